@@ -24,9 +24,9 @@
     <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>admin</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>cli</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-redis</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
@@ -64,6 +64,7 @@
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
         <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.balsa</groupId><artifactId>harness</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
     <profile>

@@ -14,6 +14,8 @@
     <test.forks>2</test.forks>
     <test.quick>MmapRaftLogTest,MmapStorageTest,Recorded*Test,MutantsTest#everyQuoteIsCurrent</test.quick>
     <sbe.schema>src/main/sbe/log.xml</sbe.schema>
+    <!-- a tailer of the log reads it with the generated decoders -->
+    <javadoc.sources>io/balsa/mmap/*.java,io/balsa/mmap/record/*.java</javadoc.sources>
   </properties>
 
   <dependencies>
@@ -40,6 +42,7 @@
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
         <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.balsa</groupId><artifactId>harness</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

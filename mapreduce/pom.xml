@@ -29,6 +29,8 @@
     <!-- parts of the names of the rows to run, see io.balsa.mapreduce.bench.SpeedBenchmark -->
     <bench.args/>
     <bench.bytes>200000000</bench.bytes>
+    <!-- with the types of other packages that its signatures name -->
+    <javadoc.sources>io/balsa/mapreduce/*.java,**/samples/*.java,**/SparkMapReduce.java,**/JobStatus.java,**/wire/Ended.java,**/InputSize.java,**/SkippedRecord.java</javadoc.sources>
   </properties>
 
   <dependencies>
@@ -37,7 +39,9 @@
     <dependency><groupId>io.balsa</groupId><artifactId>log-mmap</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>monitor</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>admin</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>cli</artifactId></dependency>
+    <dependency><groupId>io.balsa</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <!-- unpack input: zstd, bzip2 and xz -->
@@ -162,6 +166,7 @@
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
         <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.balsa</groupId><artifactId>harness</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
     <profile>

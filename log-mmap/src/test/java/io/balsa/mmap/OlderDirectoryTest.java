@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
+import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.spi.LogCorruptException;
@@ -125,8 +126,9 @@ class OlderDirectoryTest {
 
     private RaftAgent<Long> start(Path directory, int node) {
         final MmapStorage storage = MmapStorage.open(directory, Directories.SMALL);
-        final RaftAgent<Long> agent = new RaftAgent<>(RaftConfig.of(node, List.of(0, 1))
-            .withLimits(64, 64 << 10, 1 << 18, 64), storage, network.connect(node),
+        final RaftAgent<Long> agent = new RaftAgent<>(RaftConfig.builder(node, List.of(0, 1))
+            .maxCommandBytes(64).windowBytes(64 << 10).proposalBytes(1 << 18).maxPending(64).build(), storage,
+            network.connect(node),
             (index, term, command, offset, length) -> index, Runnable::run, new SplittableRandom(node), nowNs);
         agents.add(agent);
         return agent;

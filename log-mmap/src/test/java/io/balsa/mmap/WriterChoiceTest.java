@@ -13,7 +13,10 @@ import java.util.Arrays;
 import java.util.List;
 
 import io.balsa.mmap.MmapConfig.Writer;
-import io.balsa.mmap.disk.Disk;
+import io.balsa.mmap.internal.disk.ChronicleLibrary;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.mmap.internal.segment.SegmentSpace;
 import org.agrona.UnsafeApi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,9 +63,9 @@ class WriterChoiceTest {
 
     @Test
     void theProbeFailsWherePagesAreLargerThanAssumed() {
-        assumeTrue(Journal.Library.canMapPages(64 << 10), "this kernel knows no MADV_POPULATE_WRITE");
-        assertTrue(Journal.Library.canMapPages());
-        assertFalse(Journal.Library.canMapPages(UnsafeApi.pageSize() / 2));
+        assumeTrue(ChronicleLibrary.canMapPages(64 << 10), "this kernel knows no MADV_POPULATE_WRITE");
+        assertTrue(ChronicleLibrary.canMapPages());
+        assertFalse(ChronicleLibrary.canMapPages(UnsafeApi.pageSize() / 2));
     }
 
     @Test

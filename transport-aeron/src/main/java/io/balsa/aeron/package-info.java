@@ -1,6 +1,9 @@
 /**
  * Carries Raft frames over Aeron UDP, with an embedded media driver and without a thread of its own.
  *
+ * <p>This package has the API. The other classes named here are below {@code io.balsa.aeron.internal}, whose page lists
+ * the layers.
+ *
  * <pre>
  *  node A, loop thread                                                      node B, loop thread
  *  +--------------------------------------------+                  +-----------------------------+
@@ -79,6 +82,7 @@
  * {@link io.balsa.aeron.LibraryVersions} admits one minor release, since Balsa builds on parts of
  * {@code io.aeron.driver} that change between them:
  * <table class="striped">
+ * <caption>Parts of Aeron's driver that Balsa builds on</caption>
  * <tr><th>class <th>builds on <th>assumes
  * <tr><td>{@code SendingSocket}, {@code ListeningSocket} <td>{@code SendChannelEndpoint},
  * {@code ReceiveChannelEndpoint} <td>every datagram passes the overridden methods; <b>any other way bypasses the

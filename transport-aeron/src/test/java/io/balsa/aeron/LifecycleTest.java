@@ -23,6 +23,10 @@ import java.util.stream.Stream;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
+import io.balsa.aeron.internal.address.AddressLookup;
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.buffer.ProfileSizes;
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.concurrent.EpochClock;
@@ -131,7 +135,7 @@ class LifecycleTest {
             group.connect();
             for (Path node : leftovers()) {
                 final long bytes = bytesOf(node);
-                assertTrue(bytes <= profile.budget, bytes + " bytes");
+                assertTrue(bytes <= ProfileSizes.of(profile).budget(), bytes + " bytes");
                 final String megabytes = BufferPlan.mebibytes(bytes);
                 assertTrue(group.node(0).description().startsWith(profile + " profile: " + megabytes),
                     megabytes + ", but: " + group.node(0).description());

@@ -11,6 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.balsa.aeron.internal.Endpoints;
+import io.balsa.aeron.internal.link.LinkAssembly;
+import io.balsa.aeron.internal.link.LinkFrame;
 import io.balsa.raft.testkit.MemoryDir;
 import io.balsa.raft.testkit.fuzz.Allocation;
 import io.balsa.raft.testkit.fuzz.Fuzzer;
@@ -66,7 +69,7 @@ class TransportFuzzTest {
         Fuzzer.of("addresses", input -> {
             final Endpoint endpoint = Endpoint.parse(new String(input, UTF_8));
             assertFalse(endpoint.toString().matches("(?s).*[|?].*"), "it would add parameters to Aeron's channel");
-            return endpoint.isNumeric();
+            return Endpoints.isNumeric(endpoint);
         }).refusal(IllegalArgumentException.class).words("[", "]", ":", "|", "?")
             .run(Stream.of("127.0.0.1:9000", "[::1]:1").map(text -> text.getBytes(UTF_8)).toList(), 1_000);
     }

@@ -15,7 +15,7 @@ final class TcpEnd {
     static final String CONNECT = "connect";
 
     private static final InetSocketAddress RECEIVER = new InetSocketAddress(Hosts.address(TcpStream.RECEIVER), 5001);
-    private static final int PATIENCE_MS = 30_000;
+    private static final int TIMEOUT_MS = 30_000;
 
     private final byte[] block = new byte[64 << 10];
     private Socket connection = new Socket();
@@ -31,7 +31,7 @@ final class TcpEnd {
             server.bind(RECEIVER);
             Thread.ofPlatform().daemon().start(() -> end.receive(server));
         }
-        System.out.println(Child.READY);
+        System.out.println(Responder.READY);
         final BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String request = requests.readLine(); request != null; request = requests.readLine()) {
             final String[] limits = request.split(" ", -1);
@@ -44,9 +44,9 @@ final class TcpEnd {
         connection.close();
         connection = new Socket();
         connection.setTcpNoDelay(true);
-        connection.setSoTimeout(PATIENCE_MS);
-        connection.connect(RECEIVER, PATIENCE_MS);
-        return Child.READY;
+        connection.setSoTimeout(TIMEOUT_MS);
+        connection.connect(RECEIVER, TIMEOUT_MS);
+        return Responder.READY;
     }
 
     private String send(long mostBytes, long mostNs) throws IOException {

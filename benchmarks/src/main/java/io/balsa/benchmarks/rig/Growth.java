@@ -5,18 +5,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.benchmarks.Group;
+import io.balsa.harness.report.Chart;
+import io.balsa.harness.report.Spread;
+import io.balsa.harness.report.Table;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
-import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -49,29 +49,13 @@ final class Growth {
         }
     }
 
-    /** Medians of one step, with the least and the greatest. */
-    private static final class Step {
-        private final List<Double> p50 = new ArrayList<>();
-        private final List<Double> p99 = new ArrayList<>();
-        private final List<Double> perSecond = new ArrayList<>();
-
-        private void add(Histogram took, double seconds) {
-            p50.add(took.getValueAtPercentile(50) / 1e3);
-            p99.add(took.getValueAtPercentile(99) / 1e3);
-            perSecond.add(took.getTotalCount() / seconds);
-        }
-
-        private static double median(List<Double> values) {
-            return values.stream().sorted().skip(values.size() / 2).findFirst().orElseThrow();
-        }
-
-        private static String spread(List<Double> values) {
-            return String.format(Locale.ROOT, "%,.0f (%,.0f-%,.0f)", median(values),
-                values.stream().min(Double::compare).orElseThrow(), values.stream().max(Double::compare).orElseThrow());
-        }
+    private record Step(Grows grows, int amount) {
     }
 
-    private final Map<Grows, Map<Integer, Step>> steps = new EnumMap<>(Grows.class);
+    private record Figures(double p50us, double p99us, double perSecond) {
+    }
+
+    private final Map<Step, List<Figures>> found = new LinkedHashMap<>();
     private final int repeats;
 
     private Growth(int repeats) {
@@ -90,7 +74,7 @@ final class Growth {
         Files.writeString(Path.of(args[0]), growth.picture());
     }
 
-    private void measure() throws InterruptedException {
+    private void measure() throws Exception {
         try (Group group = new Group(MEMBERS)) {
             load(group.awaitLeader(), FILLING_THREADS, BYTES, WARM_NS);
             load(group.awaitLeader(), 1, BYTES, WARM_NS);
@@ -118,65 +102,52 @@ final class Growth {
         }
     }
 
-    private void step(Grows grows, int amount, Group group, int threads, int bytes) throws InterruptedException {
+    private void step(Grows grows, int amount, Group group, int threads, int bytes) throws Exception {
         final RaftNode<Void> leader = group.awaitLeader();
         load(leader, threads, bytes, SETTLE_NS);
         final Histogram took = load(leader, threads, bytes, MEASURE_NS);
-        steps.computeIfAbsent(grows, any -> new TreeMap<>()).computeIfAbsent(amount, any -> new Step())
-            .add(took, MEASURE_NS / 1e9);
+        found.computeIfAbsent(new Step(grows, amount), any -> new ArrayList<>()).add(new Figures(
+            took.getValueAtPercentile(50) / 1e3, took.getValueAtPercentile(99) / 1e3,
+            took.getTotalCount() / (MEASURE_NS / 1e9)));
         System.err.printf(Locale.ROOT, "%s %,d: p50 %,d us%n", grows.title, amount,
             took.getValueAtPercentile(50) / 1_000);
     }
 
-    private static void fill(RaftNode<Void> leader, int entries) throws InterruptedException {
+    private static void fill(RaftNode<Void> leader, int entries) throws Exception {
         while (leader.status().lastIndex() < entries) {
             load(leader, FILLING_THREADS, BYTES, SETTLE_NS);
         }
     }
 
-    /** So many threads commit one command after the other. */
-    private static Histogram load(RaftNode<Void> leader, int threads, int bytes, long ns) throws InterruptedException {
-        final Histogram took = new ConcurrentHistogram(TIMEOUT.toNanos() * 2, 3);
-        final AtomicReference<Outcome<Void>> failed = new AtomicReference<>();
-        final long endNs = System.nanoTime() + ns;
-        final List<Thread> callers = new ArrayList<>();
-        for (int i = 0; i < threads; i++) {
-            callers.add(Thread.ofVirtual().start(() -> {
-                final UnsafeBuffer command = new UnsafeBuffer(new byte[bytes]);
-                for (long sentNs = System.nanoTime(); sentNs - endNs < 0; sentNs = System.nanoTime()) {
-                    final Outcome<Void> outcome = leader.propose(command, 0, bytes, TIMEOUT);
-                    if (!(outcome instanceof Outcome.Committed<Void>)) {
-                        failed.set(outcome);
-                        return;
-                    }
-                    took.recordValue(System.nanoTime() - sentNs);
-                }
-            }));
-        }
-        for (final Thread caller : callers) {
-            caller.join();
-        }
-        if (failed.get() != null) {
-            throw new IllegalStateException("a command was not committed: " + failed.get());
-        }
-        return took;
+    /** Lets so many threads commit one command after the other. */
+    private static Histogram load(RaftNode<Void> leader, int threads, int bytes, long ns) throws Exception {
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[bytes]);
+        return new BlockingCallers(threads, (caller, number) -> {
+            final Outcome<Void> outcome = leader.propose(command, 0, bytes, TIMEOUT);
+            if (!(outcome instanceof Outcome.Committed<Void>)) {
+                throw new IllegalStateException("a command was not committed: " + outcome);
+            }
+        }).run(ns);
     }
 
     private void print() {
-        System.out.println("| what grows | to | p50 us | p99 us | commits a second |");
-        System.out.println("|---|---|---|---|---|");
-        steps.forEach((grows, amounts) -> amounts.forEach((amount, step) ->
-            System.out.printf(Locale.ROOT, "| %s | %,d | %s | %s | %s |%n", grows.title, amount,
-                Step.spread(step.p50), Step.spread(step.p99), Step.spread(step.perSecond))));
+        new Table<Step>()
+            .text("what grows", step -> step.grows().title)
+            .number("to", "%,.0f", Step::amount)
+            .text("p50 us", step -> Spread.of(found.get(step), Figures::p50us).format("%,.0f"))
+            .text("p99 us", step -> Spread.of(found.get(step), Figures::p99us).format("%,.0f"))
+            .text("commits a second", step -> Spread.of(found.get(step), Figures::perSecond).format("%,.0f"))
+            .print(System.out, found.keySet());
     }
 
     private String picture() {
         final List<Chart> charts = Arrays.stream(Grows.values()).map(grows -> {
             final Chart chart = new Chart("microseconds", grows.title);
-            steps.get(grows).forEach((amount, step) -> {
-                chart.point("p50", amount, Step.median(step.p50));
-                chart.point("p99", amount, Step.median(step.p99));
-            });
+            for (final int amount : grows.steps) {
+                final List<Figures> figures = found.get(new Step(grows, amount));
+                chart.point("p50", amount, Spread.of(figures, Figures::p50us).median());
+                chart.point("p99", amount, Spread.of(figures, Figures::p99us).median());
+            }
             return chart;
         }).toList();
         return Chart.beside("A commit, as one thing grows: else three members, 64 bytes, one thread", charts);

@@ -1,19 +1,24 @@
 package io.balsa.benchmarks.rig;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import io.balsa.benchmarks.JvmArguments;
 import io.balsa.benchmarks.NodeLogs;
 import io.balsa.benchmarks.Scratch;
 import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.benchmarks.hosts.Link;
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
+import io.balsa.harness.report.Table;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.LookOutcome;
@@ -32,6 +37,15 @@ final class LeaseReads {
     private static final int REPEATS = 3;
     private static final int LONGEST_SECONDS = 110;
     private static final int EX_UNAVAILABLE = 69;
+    private static final Table<Row> TABLE = new Table<Row>()
+        .text("reading", Row::reading)
+        .number("reads", "%,.0f", row -> row.took().getTotalCount())
+        .number("p50 us", "%,.1f", row -> row.took().getValueAtPercentile(50) / 1e3)
+        .number("p99 us", "%,.1f", row -> row.took().getValueAtPercentile(99) / 1e3)
+        .number("max us", "%,.0f", row -> row.took().getMaxValue() / 1e3);
+
+    private record Row(Reading reading, Histogram took) {
+    }
 
     private LeaseReads() {
     }
@@ -46,35 +60,31 @@ final class LeaseReads {
             System.err.println("rig: " + obstacle);
             System.exit(EX_UNAVAILABLE);
         });
-        final List<Process> members = new ArrayList<>();
+        final List<Child> members = new ArrayList<>();
         try (Scratch scratch = new Scratch(); Hosts hosts = Hosts.create(Subject.NODES, scratch.resolve("."))) {
             hosts.use(Link.parse(LINK));
             try {
                 for (int id = 0; id < Subject.NODES; id++) {
                     members.add(start(hosts, id, scratch.resolve("member-" + id)));
                 }
-                if (!members.getFirst().waitFor(LONGEST_SECONDS, TimeUnit.SECONDS)
-                    || members.getFirst().exitValue() != 0) {
+                if (!members.getFirst().endsWithin(Duration.ofSeconds(LONGEST_SECONDS))
+                    || members.getFirst().status() != 0) {
                     throw new IllegalStateException("member 0 did not finish its reads, see above");
                 }
             } finally {
-                for (final Process member : members) {
-                    member.getOutputStream().close();
-                    member.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-                    member.destroyForcibly();
+                for (final Child member : members) {
+                    member.endInput();
+                    member.endsWithin(TIMEOUT);
+                    member.close();
                 }
             }
         }
     }
 
-    private static Process start(Hosts hosts, int id, Path dir) throws IOException {
-        final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(JvmArguments.ofBalsa());
-        command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path"), LeaseReads.class.getName(),
-            String.valueOf(id), dir.toString()));
-        return new ProcessBuilder(hosts.on(id, command)).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE)
-            .start();
+    private static Child start(Hosts hosts, int id, Path dir) throws IOException {
+        final Launch jvm = Jvm.of(LeaseReads.class, Stream.concat(JvmArguments.ofBalsa().stream(),
+            Stream.of("-Xmx256m")).toList()).with(id, dir);
+        return Launch.of(hosts.on(id, jvm.words())).outputTo(Redirect.INHERIT).errorsTo(Redirect.INHERIT).start();
     }
 
     private static void runMember(int id, Path dir) throws IOException, InterruptedException {
@@ -98,27 +108,20 @@ final class LeaseReads {
                 && it.leadership().leads(),
             "the lead of member 0", Duration.ofMillis(200));
         read(node, Reading.LEASE);
-        System.out.println(Link.parse(LINK).describe() + "\n\n| reading | reads | p50 us | p99 us | max us |");
-        System.out.println("|---|---|---|---|---|");
+        System.out.println(Link.parse(LINK).describe() + "\n\n" + TABLE.header());
         for (int repeat = 0; repeat < REPEATS; repeat++) {
             for (final Reading reading : List.of(Reading.LEADER, Reading.LEASE)) {
-                final Histogram took = read(node, reading);
-                System.out.printf(Locale.ROOT, "| %s | %,d | %,.1f | %,.1f | %,.0f |%n", reading, took.getTotalCount(),
-                    took.getValueAtPercentile(50) / 1e3, took.getValueAtPercentile(99) / 1e3, took.getMaxValue() / 1e3);
+                System.out.println(TABLE.line(new Row(reading, read(node, reading))));
             }
         }
     }
 
     private static Histogram read(RaftNode<Void> node, Reading reading) {
-        final Histogram took = new Histogram(2 * TIMEOUT.toNanos(), 3);
-        final long endNs = System.nanoTime() + MEASURE_NS;
-        for (long askedNs = System.nanoTime(); askedNs - endNs < 0; askedNs = System.nanoTime()) {
+        return BlockingCallers.onThisThread(() -> {
             final LookOutcome<Integer> outcome = node.look(() -> 1, reading, TIMEOUT);
-            took.recordValue(System.nanoTime() - askedNs);
             if (!(outcome instanceof LookOutcome.Seen)) {
                 throw new IllegalStateException("a read was not answered: " + outcome);
             }
-        }
-        return took;
+        }, MEASURE_NS);
     }
 }

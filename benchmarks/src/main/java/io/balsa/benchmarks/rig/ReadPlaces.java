@@ -5,19 +5,17 @@ import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.benchmarks.Group;
+import io.balsa.harness.report.Spread;
+import io.balsa.harness.report.Table;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
-import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -61,6 +59,9 @@ final class ReadPlaces {
         }
     }
 
+    private record Row(int callers, Place place) {
+    }
+
     private record Figures(double p50, double perSecond, double leaderUs) {
     }
 
@@ -68,12 +69,12 @@ final class ReadPlaces {
     }
 
     /** Argument: how often to measure each. */
-    public static void main(String[] args) throws InterruptedException {
+    public static void main(String[] args) throws Exception {
         if (args.length != 1) {
             System.err.println("reads: needs how often to measure");
             System.exit(2);
         }
-        final Map<Integer, Map<Place, List<Figures>>> found = new TreeMap<>();
+        final Map<Row, List<Figures>> found = new LinkedHashMap<>();
         try (Group group = new Group(3)) {
             for (final Place place : Place.values()) {
                 load(group, place, CALLERS[1], WARM_NS);
@@ -83,50 +84,31 @@ final class ReadPlaces {
                 for (final int callers : CALLERS) {
                     System.err.println("repeat " + repeat + " of " + repeats + ": " + callers + " callers");
                     for (final Place place : Place.values()) {
-                        found.computeIfAbsent(callers, any -> new EnumMap<>(Place.class))
-                            .computeIfAbsent(place, any -> new ArrayList<>())
+                        found.computeIfAbsent(new Row(callers, place), any -> new ArrayList<>())
                             .add(load(group, place, callers, MEASURE_NS));
                     }
                 }
             }
         }
-        System.out.println("| callers | reads | p50 us | reads a second | the leader's CPU us each |");
-        System.out.println("|---|---|---|---|---|");
-        found.forEach((callers, places) -> places
-            .forEach(
-                (place, figures) -> System.out.printf(Locale.ROOT, "| %d | %s | %s | %s | %s |%n", callers, place.title,
-                    spread("%,.0f", figures.stream().map(Figures::p50).sorted().toList()),
-                    spread("%,.0f", figures.stream().map(Figures::perSecond).sorted().toList()),
-                    spread("%,.2f", figures.stream().map(Figures::leaderUs).sorted().toList()))));
+        new Table<Row>()
+            .text("callers", Row::callers)
+            .text("reads", row -> row.place().title)
+            .text("p50 us", row -> Spread.of(found.get(row), Figures::p50).format("%,.0f"))
+            .text("reads a second", row -> Spread.of(found.get(row), Figures::perSecond).format("%,.0f"))
+            .text("the leader's CPU us each", row -> Spread.of(found.get(row), Figures::leaderUs).format("%,.2f"))
+            .print(System.out, found.keySet());
     }
 
-    private static Figures load(Group group, Place place, int callerCount, long ns) throws InterruptedException {
+    private static Figures load(Group group, Place place, int callerCount, long ns) throws Exception {
         final RaftNode<Void> leader = group.awaitLeader();
         final List<RaftNode<Void>> nodes = place.nodes(group.nodes(), leader);
-        final Histogram took = new ConcurrentHistogram(TIMEOUT.toNanos() * 2, 3);
-        final AtomicReference<ReadOutcome> failed = new AtomicReference<>();
         final long cpuBeforeNs = cpuNs(leader);
-        final long endNs = System.nanoTime() + ns;
-        final List<Thread> callers = new ArrayList<>();
-        for (int i = 0; i < callerCount; i++) {
-            final RaftNode<Void> node = nodes.get(i % nodes.size());
-            callers.add(Thread.ofVirtual().start(() -> {
-                for (long askedNs = System.nanoTime(); askedNs - endNs < 0; askedNs = System.nanoTime()) {
-                    final ReadOutcome outcome = node.awaitReadable(place.reading(), TIMEOUT);
-                    if (!(outcome instanceof ReadOutcome.Readable)) {
-                        failed.set(outcome);
-                        return;
-                    }
-                    took.recordValue(System.nanoTime() - askedNs);
-                }
-            }));
-        }
-        for (final Thread caller : callers) {
-            caller.join();
-        }
-        if (failed.get() != null) {
-            throw new IllegalStateException("a read was not answered: " + failed.get());
-        }
+        final Histogram took = new BlockingCallers(callerCount, (caller, number) -> {
+            final ReadOutcome outcome = nodes.get(caller % nodes.size()).awaitReadable(place.reading(), TIMEOUT);
+            if (!(outcome instanceof ReadOutcome.Readable)) {
+                throw new IllegalStateException("a read was not answered: " + outcome);
+            }
+        }).run(ns);
         return new Figures(took.getValueAtPercentile(50) / 1e3, took.getTotalCount() / (ns / 1e9),
             (cpuNs(leader) - cpuBeforeNs) / 1e3 / took.getTotalCount());
     }
@@ -143,10 +125,5 @@ final class ReadPlaces {
             }
         }
         return sum;
-    }
-
-    private static String spread(String format, List<Double> sorted) {
-        final String all = format + " (" + format + "-" + format + ")";
-        return String.format(Locale.ROOT, all, sorted.get(sorted.size() / 2), sorted.getFirst(), sorted.getLast());
     }
 }

@@ -15,7 +15,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.benchmarks.FloorFile;
 import io.balsa.benchmarks.rig.Incident.Cause;
+import io.balsa.harness.Launch;
 
 /**
  * Watches the machine during an open loop. It runs in the rig's own process, which the pauses of a measured JVM do not
@@ -27,7 +29,7 @@ final class Watch {
 
     private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LATE_NS = TimeUnit.MICROSECONDS.toNanos(500);
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long SLOW_FORCE_NS = TimeUnit.MILLISECONDS.toNanos(3);
     private static final int PROBE_FILE_BYTES = 64 << 10;
     private static final int PROBE_BYTES = 64;
@@ -80,21 +82,16 @@ final class Watch {
     private static boolean takePrecedence(int core) throws InterruptedException {
         try {
             final String thread = Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName().toString();
-            return succeeds("taskset", "-cp", String.valueOf(core), thread)
-                && succeeds("chrt", "-f", "-p", "1", thread);
+            return Launch.of("taskset", "-cp", core, thread).succeeds()
+                && Launch.of("chrt", "-f", "-p", 1, thread).succeeds();
         } catch (IOException missing) {
             return false;
         }
     }
 
-    private static boolean succeeds(String... command) throws IOException, InterruptedException {
-        return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start().waitFor() == 0;
-    }
-
     private Void stolenTime() {
         for (long before = Machine.stolenNs(); !stopped;) {
-            LockSupport.parkNanos(LOOK_NS);
+            LockSupport.parkNanos(POLL_NS);
             final long stolen = Machine.stolenNs();
             if (stolen > before) {
                 incidents.add(Incident.ended(Cause.STOLEN, System.nanoTime(), stolen - before));
@@ -105,9 +102,9 @@ final class Watch {
     }
 
     private Void forces(Path probe) throws IOException {
-        try (FloorFile file = new FloorFile(probe, PROBE_FILE_BYTES, false)) {
+        try (FloorFile file = new FloorFile(probe, PROBE_FILE_BYTES, PROBE_BYTES, false)) {
             while (!stopped) {
-                LockSupport.parkNanos(LOOK_NS);
+                LockSupport.parkNanos(POLL_NS);
                 final long before = System.nanoTime();
                 file.append(PROBE_BYTES);
                 final long now = System.nanoTime();

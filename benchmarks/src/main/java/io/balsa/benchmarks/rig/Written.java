@@ -17,6 +17,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
 import io.balsa.benchmarks.rig.Results.Topic;
+import io.balsa.harness.report.Chart;
 
 /** The results as files: every cell as JSON, and charts of the medians as SVG. */
 final class Written {
@@ -108,7 +109,7 @@ final class Written {
     private void add(Chart chart, Topic topic, Contender system, int load, String name) {
         final OptionalDouble median = results.medianOf(topic, system, load, name);
         if (median.isPresent()) {
-            chart.point(system.label(), load, median.getAsDouble());
+            chart.point(system.colour(), system.label(), load, median.getAsDouble());
         }
     }
 }

@@ -3,9 +3,9 @@ package io.balsa.raft.core;
 import java.util.Arrays;
 
 /**
- * How a leader changes who decides (thesis §4), always by way of a joint phase, in which the old voters and the new
- * ones must agree, and one entry after the other. What is still to do stands in the newest configuration, so the next
- * leader goes on with it.
+ * Changes the set of voters, as leader (thesis §4). Every change passes a joint phase, in which the old and the new
+ * voters must agree, and appends one entry at a time. The newest configuration holds the remaining steps, so the next
+ * leader continues them.
  *
  * <pre>
  *  learning   newcomers are sent the log and do not count             until they are close
@@ -13,8 +13,8 @@ import java.util.Arrays;
  *  settled    the new voters decide, the others are told and go
  * </pre>
  *
- * {@link CatchUp} says who is close. One that lost what it promised earlier is not, however quick it is: it could not
- * vote. {@link RollCall} says whether both majorities are there.
+ * {@link CatchUp} says who is close. A server that lost its promises is never close, since it could not vote.
+ * {@link QuorumProbe} says whether both majorities are there.
  */
 final class Reconfiguration implements Rows.Table {
     private final RaftState state;
@@ -25,11 +25,11 @@ final class Reconfiguration implements Rows.Table {
     private final Group group;
     private final Rounds rounds;
     private final CatchUp catchUp;
-    private final RollCall rollCall;
+    private final QuorumProbe quorumProbe;
     private final Effects effects;
     private final long timeoutNs;
 
-    /** The directory of a newcomer, which has promised nothing; else 0. */
+    /** The storage id of a newcomer, which has promised nothing; else 0. */
     private final long[] newStore = new long[Rows.MAX];
     /** A removed server that echoes a later round than this one has been told that it is removed. */
     private final long[] toldAfterRound = new long[Rows.MAX];
@@ -48,7 +48,7 @@ final class Reconfiguration implements Rows.Table {
         this.catchUp = catchUp;
         this.effects = effects;
         timeoutNs = settings.electionTimeoutNs();
-        rollCall = new RollCall(state, log, rows, peers, rounds, settings);
+        quorumProbe = new QuorumProbe(state, log, rows, peers, rounds, settings);
         rows.register(this);
     }
 
@@ -58,22 +58,22 @@ final class Reconfiguration implements Rows.Table {
         toldAfterRound[row] = Long.MAX_VALUE;
     }
 
-    /** This peer says which directory it has, if it is that of a newcomer; else 0. */
+    /** Takes this peer's storage id if it is a newcomer; else 0. */
     void onNewcomer(int row, long storeId) {
         newStore[row] = storeId;
     }
 
-    /** Another directory has this row now. A farewell is not for it: its log may be of another founding. */
+    /** Stops telling this peer of its removal: it now has other storage, whose log may be of another founding. */
     void onOtherDirectory(int row) {
         if (!group.isMember(row)) {
-            endFarewell(row);
+            stopTelling(row);
         }
     }
 
     /** This server has just been elected, and has heard from no peer. */
     void begin(long firstIndex) {
         firstIndexOfTerm = firstIndex;
-        rollCall.reset();
+        quorumProbe.reset();
         peers.followerRows = group.memberRows();
         Arrays.fill(toldAfterRound, Long.MAX_VALUE);
     }
@@ -110,7 +110,7 @@ final class Reconfiguration implements Rows.Table {
         if (wanted.next().length == 0 || Arrays.equals(wanted.next(), newest.next())) {
             return append(wanted); // it relies on no other servers than before
         }
-        return switch (rollCall.take(wanted, false, nowNs)) {
+        return switch (quorumProbe.take(wanted, false, nowNs)) {
             case OPEN -> Administration.NOT_NOW;
             case ABSENT -> Administration.AT_RISK;
             case PRESENT -> append(bringsNewcomers(wanted) ? wanted : wanted.joint());
@@ -142,12 +142,12 @@ final class Reconfiguration implements Rows.Table {
     void onTime(long nowNs) {
         final long leaving = peers.followerRows & ~group.memberRows();
         if (leaving != 0) {
-            sayFarewell(leaving, nowNs);
+            tellRemoved(leaving, nowNs);
         }
         if (!group.isSettled()) {
             goOn(group.newest(), nowNs);
         }
-        rollCall.onTime();
+        quorumProbe.onTime();
     }
 
     private void goOn(Configuration newest, long nowNs) {
@@ -157,7 +157,7 @@ final class Reconfiguration implements Rows.Table {
                 catchUp.follow(Long.numberOfTrailingZeros(rest), nowNs);
             }
             if (isNextPossible() && areClose(newcomers, newest, nowNs)
-                && rollCall.take(newest, true, nowNs) == RollCall.Result.PRESENT) {
+                && quorumProbe.take(newest, true, nowNs) == QuorumProbe.Result.PRESENT) {
                 beginJointPhase(newest, nowNs);
             }
         } else if (isNextPossible()) {
@@ -197,7 +197,7 @@ final class Reconfiguration implements Rows.Table {
     }
 
     /** Replicates to removed servers until they know that this is committed, or are silent. */
-    private void sayFarewell(long leaving, long nowNs) {
+    private void tellRemoved(long leaving, long nowNs) {
         for (long rest = leaving; rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
             if (toldAfterRound[row] == Long.MAX_VALUE && group.isCommitted()
@@ -205,12 +205,12 @@ final class Reconfiguration implements Rows.Table {
                 toldAfterRound[row] = rounds.current();
             }
             if (rounds.echoed(row) > toldAfterRound[row] || nowNs - peers.heardNs[row] >= timeoutNs) {
-                endFarewell(row);
+                stopTelling(row);
             }
         }
     }
 
-    private void endFarewell(int row) {
+    private void stopTelling(int row) {
         peers.followerRows &= ~(1L << row);
         toldAfterRound[row] = Long.MAX_VALUE; // it may be added and removed again
     }

@@ -7,7 +7,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.apply.Applier;
-import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
@@ -34,7 +34,7 @@ import io.balsa.raft.spi.Storage;
  * state machine at rest: step 4 needs that for timers and a new leader's first command, step 8 for the sessions.
  */
 public final class DutyCycle {
-    /** {@link #doWork}: the calling thread has lost the node, see {@link Baton}, and must not touch it any more. */
+    /** {@link #doWork}: the calling thread has lost the node, see {@link LoopOwner}, and must not touch it any more. */
     static final int LOOP_IS_GONE = Applier.LOOP_IS_GONE;
 
     private static final int FRAMES_PER_CYCLE = 64;
@@ -46,6 +46,10 @@ public final class DutyCycle {
     private final Wiring<?> parts;
     private final RaftCore core;
     private final RaftLog log;
+    private final PeerParts peers;
+    private final Applier<?> applier;
+    /** Null where the state machine has no sessions. */
+    private final SessionParts<?> sessions;
     private final LoopForces forces;
     private final long heartbeatNs;
     private final boolean countsInMemory;
@@ -53,7 +57,7 @@ public final class DutyCycle {
 
     private long firstIndex;
     private int level;
-    private boolean isVerdictKept;
+    private boolean isSecondFoundingMarked;
     private boolean isNamingKept;
     private long askedForRoomNs;
     private boolean closed;
@@ -63,8 +67,11 @@ public final class DutyCycle {
         this.parts = parts;
         core = parts.core;
         log = parts.log;
+        peers = parts.peers;
+        applier = parts.state.applier;
+        sessions = parts.sessions;
         heartbeatNs = parts.config.heartbeatInterval().toNanos();
-        forces = new LoopForces(log, parts.baton, heartbeatNs, System::nanoTime);
+        forces = new LoopForces(log, parts.loopOwner, heartbeatNs, System::nanoTime);
         countsInMemory = parts.storage.identity().durability() == Durability.MEMORY_QUORUM;
         onPersisted = countsInMemory ? core::onPersisted : (index, term) -> {
             parts.stages.forced(index);
@@ -81,7 +88,7 @@ public final class DutyCycle {
     /** Returns how long the log grows between two compactions: what is kept, and what calls for the next one. */
     private long expectedLogBytes() {
         final long everyBytes =
-            parts.checkpoints == null ? parts.config.snapshotEveryBytes() : parts.checkpoints.everyBytes();
+            parts.state.checkpoints == null ? parts.config.snapshotEveryBytes() : parts.state.checkpoints.everyBytes();
         return everyBytes + Math.min(parts.config.keepLogBytes(), Long.MAX_VALUE - everyBytes);
     }
 
@@ -98,65 +105,65 @@ public final class DutyCycle {
         parts.nowNs = nowNs;
         parts.events.at(nowNs);
         parts.inbox.at(nowNs);
-        parts.backlog.look(nowNs, core.commitIndex(), parts.applier.appliedIndex());
+        parts.calls.backlog.poll(nowNs, core.commitIndex(), applier.appliedIndex());
         parts.looks.at(nowNs);
-        parts.reads.at(nowNs, parts.applier.appliedIndex());
-        parts.outbox.hasApplied(parts.applier.appliedIndex());
-        parts.outbox.isReadyToLead(core.isReadyToLead(nowNs) && !parts.drain.hasBegun());
+        parts.reads.at(nowNs, applier.appliedIndex());
+        peers.outbox.hasApplied(applier.appliedIndex());
+        peers.outbox.isReadyToLead(core.isReadyToLead(nowNs) && !parts.drain.hasBegun());
         int work = parts.transport.doWork();
         work += log.pollPersisted(onPersisted);
-        work += parts.offLoop.deliver();
-        lookAtTheDisk(nowNs);
+        work += parts.state.offLoop.deliver();
+        pollDisk(nowNs);
         log.beginBatch();
         // more than arrive, so that the queue empties
-        work += parts.deferred.replay(parts.inbox, 2 * FRAMES_PER_CYCLE, nowNs);
+        work += peers.deferred.replay(parts.inbox, 2 * FRAMES_PER_CYCLE, nowNs);
         do {
             work += parts.transport.poll(parts.inbox, FRAMES_PER_CYCLE);
-        } while (parts.forwarded != null && parts.forwarded.expectsMore(FRAMES_PER_CYCLE));
-        keepVerdict();
+        } while (sessions != null && sessions.forwarded.expectsMore(FRAMES_PER_CYCLE));
+        markSecondFounding();
         keepNaming();
         work += parts.proposals.drain(PROPOSALS_PER_CYCLE);
-        parts.proposals.publishWait(parts.backlog.entryNs());
-        if (parts.submissions != null) {
-            work += parts.streams.doWork(nowNs) + parts.submissions.doWork(nowNs) + parts.forwarded.append();
+        parts.proposals.publishWait(parts.calls.backlog.entryNs());
+        if (sessions != null) {
+            work += sessions.streams.doWork(nowNs) + sessions.submissions.doWork(nowNs) + sessions.forwarded.append();
         }
         if (countsInMemory) {
             work += countWhatWasAppended();
         }
-        parts.handshakeTimers.greet(nowNs);
-        parts.changes.look(nowNs);
-        parts.peerChanges.tell();
-        parts.handOvers.look(nowNs);
-        parts.drain.look();
-        parts.reads.look();
+        parts.identity.timers.sendDue(nowNs);
+        parts.changes.poll(nowNs);
+        parts.calls.peerChanges.tell();
+        parts.handOvers.poll(nowNs);
+        parts.drain.poll();
+        parts.reads.poll();
         core.onTime(nowNs);
         parts.inbox.meters().publishContact(nowNs);
         parts.reads.tell();
         if (askedForRoomNs == nowNs) { // once in a heartbeat interval
-            parts.attendance.look(core.role() == Role.LEADER, parts.newestMembers(), nowNs);
+            parts.attendance.poll(core.role() == Role.LEADER, parts.newestMembers(), nowNs);
         }
         work += core.hasForced() ? 1 : 0; // the next cycle sees at once how long that took
-        if (parts.outbox.hasSpoken()) {
+        if (peers.outbox.hasSpoken()) {
             work += parts.transport.doWork(); // messages leave before the state machine takes its time
             parts.stages.sent();
         }
         tellLevel();
-        forces.lookForReads(parts.reads.count(), parts.inbox.heartbeats(), nowNs);
+        forces.noteReads(parts.reads.count(), parts.inbox.heartbeats(), nowNs);
         if (!forces.plan(isIdle(), nowNs)) {
             log.endBatch(); // behind the messages: waking the log thread takes time, and may take this core
         }
         parts.events.members(parts.configurations, core.commitIndex());
-        final int applied = parts.applier.doWork();
+        final int applied = applier.doWork();
         if (applied == LOOP_IS_GONE) {
             return LOOP_IS_GONE;
         }
-        parts.events.ready(parts.applier.appliedTerm());
-        return work + applied + parts.reads.serve(parts.applier.appliedIndex()) + parts.feeds.doWork(nowNs);
+        parts.events.ready(applier.appliedTerm());
+        return work + applied + parts.reads.serve(applier.appliedIndex()) + parts.feeds.doWork(nowNs);
     }
 
     /** Answers to a leader's earlier entries must not wait for the force of later ones. */
     private boolean isIdle() {
-        return core.commitIndex() - parts.applier.appliedIndex() <= FEW_ENTRIES
+        return core.commitIndex() - applier.appliedIndex() <= FEW_ENTRIES
             && (core.role() != Role.LEADER || core.commitIndex() >= core.persistedIndex());
     }
 
@@ -164,17 +171,20 @@ public final class DutyCycle {
         return forces;
     }
 
-    /** The log of a second founding holds no evidence against it, so the storage must. */
-    private void keepVerdict() {
-        if (!isVerdictKept && core.belonging().isSecondFounding()) {
-            isVerdictKept = true;
+    /** Stores that this directory founded a group that already existed. Its log cannot show that, so a file does. */
+    private void markSecondFounding() {
+        if (!isSecondFoundingMarked && core.belonging().isSecondFounding()) {
+            isSecondFoundingMarked = true;
             if (!parts.storage.isSecondFounding()) {
                 parts.storage.markSecondFounding();
             }
         }
     }
 
-    /** Without this mark, a directory that crashes and is replaced could take its committed naming for a lost one. */
+    /**
+     * Stores that the naming of this directory is committed. A crash loses the commit index, so without the mark a
+     * replaced directory could think that the entry with its storage id was truncated.
+     */
     private void keepNaming() {
         final boolean isToBeKept = core.belonging().isNamingToBeKept();
         if (isToBeKept != isNamingKept) {
@@ -205,9 +215,9 @@ public final class DutyCycle {
         return countsInMemory ? log.forcedIndex() : core.persistedIndex();
     }
 
-    private void lookAtTheDisk(long nowNs) {
+    private void pollDisk(long nowNs) {
         followCompaction();
-        parts.snapshots.look(nowNs);
+        parts.snapshots.poll(nowNs);
         parts.snapshots.compactLog(forcedIndex());
         if (nowNs - askedForRoomNs >= heartbeatNs) {
             askedForRoomNs = nowNs;
@@ -216,27 +226,27 @@ public final class DutyCycle {
             final boolean full = room == RaftLog.Room.DISK_FULL;
             core.onDiskFull(full, nowNs);
             core.onDiskBehind(countsInMemory && room == RaftLog.Room.BUSY);
-            parts.outbox.diskIsFull(full);
+            peers.outbox.diskIsFull(full);
             parts.events.disk(full, log);
             if (full) {
                 parts.snapshots.writeNow(); // only a snapshot lets the log go
             }
             parts.snapshots.replaceMissing();
             parts.receiver.dropWhatIsOvertaken();
-            if (parts.checkpoints != null) {
-                parts.checkpoints.look(nowNs);
-                parts.snapshots.meetDemand(parts.sender.needsFiles(nowNs));
+            if (parts.state.checkpoints != null) {
+                parts.state.checkpoints.poll(nowNs);
+                parts.snapshots.meetDemand(parts.state.sender.needsFiles(nowNs));
             }
-            parts.handshakeTimers.readRoundTrips();
-            parts.handshakeTimers.lookForSilentPeers(nowNs);
-            parts.registrar.look(nowNs);
-            if (parts.submissions != null) {
-                parts.submissions.checkTimers(nowNs, parts.applier.appliedIndex());
+            parts.identity.timers.readRoundTrips();
+            parts.identity.timers.pollSilentPeers(nowNs);
+            parts.identity.registrar.poll(nowNs);
+            if (sessions != null) {
+                sessions.submissions.checkTimers(nowNs, applier.appliedIndex());
             }
             if (core.belonging().isOut()) {
-                parts.trouble.onOut(core.belonging().isSecondFounding());
+                peers.trouble.onOut(core.belonging().isSecondFounding());
             } else {
-                parts.trouble.look(!core.isVoter() && core.leaderId() == Outcome.Rejected.NO_LEADER, nowNs);
+                peers.trouble.poll(!core.isVoter() && core.leaderId() == Outcome.Rejected.NO_LEADER, nowNs);
             }
         }
     }
@@ -247,13 +257,13 @@ public final class DutyCycle {
         if (parts.proposals.isWaitedFor() || parts.changes.areWaitedFor() || parts.handOvers.areWaitedFor()) {
             return BUSY_NS;
         }
-        if (parts.deferred.areWaiting() || (parts.forwarded != null && parts.forwarded.areWaiting())) {
+        if (peers.deferred.areWaiting() || (sessions != null && sessions.forwarded.areWaiting())) {
             return BUSY_NS;
         }
-        final long dueNs = Math.min(Math.min(core.dueNs(nowNs), parts.links.greetingDueNs()),
+        final long dueNs = Math.min(Math.min(core.dueNs(nowNs), peers.links.handshakeDueNs()),
             Math.min(Math.min(parts.reads.dueNs(), parts.proposals.dueNs()), askedForRoomNs + heartbeatNs));
-        final long sendNs = Math.min(Math.min(parts.sender.dueNs(nowNs), parts.feeds.dueNs()),
-            parts.submissions == null ? dueNs : Math.min(parts.submissions.dueNs(nowNs), parts.streams.dueNs()));
+        final long sendNs = Math.min(Math.min(parts.state.sender.dueNs(nowNs), parts.feeds.dueNs()),
+            sessions == null ? dueNs : Math.min(sessions.submissions.dueNs(nowNs), sessions.streams.dueNs()));
         return Math.max(Math.min(Math.min(dueNs, sendNs), parts.looks.dueNs()) - nowNs, BUSY_NS);
     }
 
@@ -300,14 +310,14 @@ public final class DutyCycle {
 
     /** Waits for the force of a state on disk, and commits that state unless the member has failed. */
     void closeState() {
-        parts.applier.close(failure.isEmpty());
+        applier.close(failure.isEmpty());
     }
 
     /** Shows the member as a follower without a leader from now on. */
     void resign() {
         closed = true;
         parts.leadership.end();
-        parts.applier.wakeCallers();
+        applier.wakeCallers();
     }
 
     /** Takes nothing more and answers everything under way as stopped. The ports may be closed meanwhile. */
@@ -321,9 +331,9 @@ public final class DutyCycle {
             parts.handOvers.stop();
             parts.drain.stop();
             parts.snapshots.stop();
-            if (parts.submissions != null) {
-                parts.streams.stop();
-                parts.submissions.stop();
+            if (sessions != null) {
+                sessions.streams.stop();
+                sessions.submissions.stop();
             }
         }
     }

@@ -9,16 +9,16 @@ import io.balsa.raft.internal.apply.ClusterTime;
 import io.balsa.raft.internal.call.ForwardedChanges;
 import io.balsa.raft.internal.call.PeerChanges;
 import io.balsa.raft.internal.call.Reads;
-import io.balsa.raft.internal.peer.Credentials;
+import io.balsa.raft.internal.identity.Credentials;
+import io.balsa.raft.internal.identity.HandshakeReceiver;
+import io.balsa.raft.internal.identity.StorageFence;
 import io.balsa.raft.internal.peer.DeferredAppends;
 import io.balsa.raft.internal.peer.FieldRanges;
-import io.balsa.raft.internal.peer.HandshakeReceiver;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.peer.PartAssembly;
 import io.balsa.raft.internal.peer.PublishedLeadership;
 import io.balsa.raft.internal.peer.ReceivedEntries;
-import io.balsa.raft.internal.peer.Seats;
 import io.balsa.raft.internal.session.ForwardedEntries;
 import io.balsa.raft.internal.snapshot.SnapshotReceiver;
 import io.balsa.raft.internal.snapshot.SnapshotSender;
@@ -52,8 +52,9 @@ import io.balsa.raft.wire.VoteDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * Decodes frames into inputs of the core. A frame that does not fit (another cluster, another node, a former run of
- * either side, an unknown layout, a length or value out of range) is dropped and counted before the core sees it.
+ * Decodes frames into inputs of the core. A frame that does not fit (another group, another member, a former
+ * incarnation of either side, an unknown layout, a length or value out of range) is dropped and counted before the core
+ * sees it.
  */
 public final class Inbox implements Transport.FrameHandler {
     private static final int ENVELOPE_END = MessageHeaderDecoder.ENCODED_LENGTH + EnvelopeDecoder.ENCODED_LENGTH;
@@ -111,29 +112,28 @@ public final class Inbox implements Transport.FrameHandler {
     private long heartbeats;
     private volatile String otherCluster;
 
-    Inbox(RaftCore core, RaftLog log, Links links, Outbox outbox, StateChecks checks, QuorumTrouble trouble,
-          SnapshotReceiver receiver, SnapshotSender sender, Reads reads, Optional<ClusterTime> time,
-          Storage storage, Credentials credentials, HandshakeReceiver handshakes, ForwardedEntries forwarded,
-          DeferredAppends deferred, PublishedLeadership leadership, ForwardedChanges passedOn,
-          PeerChanges peerChanges) {
-        this.passedOn = passedOn;
-        this.peerChanges = peerChanges;
-        this.leadership = leadership;
-        this.deferred = deferred;
-        this.forwarded = forwarded;
-        this.time = time;
-        this.reads = reads;
-        this.handshakes = handshakes;
-        this.credentials = credentials;
+    /** Takes null as {@code sessions} where the state machine has none. */
+    Inbox(RaftCore core, Storage storage, PeerParts peers, StateParts<?> state, CallParts<?> calls,
+          SessionParts<?> sessions, HandshakeReceiver handshakes, SnapshotReceiver receiver,
+          PublishedLeadership leadership) {
         this.core = core;
-        this.log = log;
-        this.links = links;
-        this.outbox = outbox;
-        this.checks = checks;
-        this.receiver = receiver;
-        this.sender = sender;
         this.storage = storage;
-        this.trouble = trouble;
+        this.handshakes = handshakes;
+        this.receiver = receiver;
+        this.leadership = leadership;
+        log = storage.log();
+        links = peers.links;
+        outbox = peers.outbox;
+        checks = peers.checks;
+        trouble = peers.trouble;
+        credentials = peers.credentials;
+        deferred = peers.deferred;
+        sender = state.sender;
+        reads = calls.reads;
+        time = calls.time;
+        passedOn = calls.passedOn;
+        peerChanges = calls.peerChanges;
+        forwarded = sessions == null ? null : sessions.forwarded;
         meters = new PeerMeters(core, links.rows());
         clusterId = storage.identity().clusterId();
         selfId = storage.identity().nodeId();
@@ -166,42 +166,42 @@ public final class Inbox implements Transport.FrameHandler {
             && envelope.clusterId() == clusterId && envelope.to() == selfId && envelope.from() != selfId;
         row = links.rowOf(envelope.from());
         if (row < 0 && toUs && header.templateId() == HelloDecoder.TEMPLATE_ID
-            && handshakes.welcome(header, envelope, buffer, offset, length)) {
+            && handshakes.addStranger(header, envelope, buffer, offset, length)) {
             row = links.rowOf(envelope.from());
         }
         if (!toUs || row < 0 || header.blockLength() < leastBlockLength(header.templateId(), header.version())
             || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
             dropped++;
-            if (toUs && row < 0 && !handshakes.mayComeFromAnybody()) {
+            if (toUs && row < 0 && !handshakes.acceptsStrangers()) {
                 trouble.onStranger(envelope.from(), nowNs);
             }
             noteOtherCluster();
         } else if (header.templateId() == HelloDecoder.TEMPLATE_ID) {
             dropped += handshakes.take(header, envelope, row, buffer, offset, length, nowNs) ? 0 : 1;
             leadership.onHandshake();
-        } else if (handshakes.seats().shutsOut(row) || !links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
+        } else if (handshakes.fence().fences(row) || !links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
             dropped++;
-            greet(); // so that a peer that restarted, or took us for our former run, learns better
+            sendHandshake(); // one side has restarted, and the other must learn its incarnation
         } else if (!wrapAndCheck(buffer, offset)) {
             dropped++;
-        } else if (usurps(handshakes.seats())) {
+        } else if (leadsWithoutRight(handshakes.fence())) {
             dropped++;
-            if (handshakes.seats().isRivalFounder(row)) {
+            if (handshakes.fence().isRivalFounder(row)) {
                 trouble.onRivalFounder(envelope.from(), nowNs);
             }
-            greet(); // which tells it, or brings a newer claim
+            sendHandshake(); // tells the peer that it is out, or fetches a newer claim
         } else {
             links.heard(row, nowNs);
             dispatch(buffer, offset, offset + length);
         }
     }
 
-    /** Whether this frame is a candidate's or a leader's, and its sender may be neither. */
-    private boolean usurps(Seats seats) {
+    /** Returns whether this frame is a candidate's or a leader's, from a peer that may be neither. */
+    private boolean leadsWithoutRight(StorageFence fence) {
         return switch (header.templateId()) {
-            case AppendEntriesDecoder.TEMPLATE_ID -> seats.mayNotLead(row) && !seats.mayProveAnotherFounding(row);
+            case AppendEntriesDecoder.TEMPLATE_ID -> fence.mayNotLead(row) && !fence.mayProveAnotherFounding(row);
             case RequestVoteDecoder.TEMPLATE_ID, AppendPartDecoder.TEMPLATE_ID, InstallSnapshotDecoder.TEMPLATE_ID,
-                TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> seats.mayNotLead(row);
+                TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> fence.mayNotLead(row);
             default -> false;
         };
     }
@@ -363,8 +363,8 @@ public final class Inbox implements Transport.FrameHandler {
             length, nowNs);
     }
 
-    private void greet() {
-        if (links.mayGreet(row, nowNs)) {
+    private void sendHandshake() {
+        if (links.mayHandshake(row, nowNs)) {
             outbox.hello(row, false);
         }
     }

@@ -27,7 +27,7 @@ final class Warnings {
     private volatile boolean otherClusterIsLogged;
     private volatile Throwable thrown;
     private volatile long logThrownNs = System.nanoTime();
-    private long lookedNs = System.nanoTime();
+    private long polledNs = System.nanoTime();
     private long inCompletionNs;
     private boolean completionIsTold;
 
@@ -39,25 +39,25 @@ final class Warnings {
     /** Logs what has come up since the last call, or later where there is no memory for words. */
     void logNews() {
         try {
-            look();
+            poll();
         } catch (OutOfMemoryError e) {
             // the loop finds it out as well, and says so
         }
     }
 
-    private void look() {
-        logSlowApply(parts.applier.worthTelling());
+    private void poll() {
+        logSlowApply(parts.state.applier.worthTelling());
         logSnapshotTrouble(parts.snapshots.worthTelling());
-        logQuorumTrouble(parts.trouble.worthTelling());
-        logStateTrouble(parts.checks.worthTelling());
+        logQuorumTrouble(parts.peers.trouble.worthTelling());
+        logStateTrouble(parts.peers.checks.worthTelling());
         logAttendance();
         if (parts.time.isPresent()) {
             logClockTrouble(parts.time.get().watch().worthTelling());
         }
-        if (parts.submissions != null) {
-            logRefusal(parts.submissions.worthTelling());
+        if (parts.sessions != null) {
+            logRefusal(parts.sessions.submissions.worthTelling());
         }
-        logThrown(parts.callers.thrown());
+        logThrown(parts.calls.callers.thrown());
         if (!otherClusterIsLogged && parts.inbox.otherCluster() != null) {
             otherClusterIsLogged = true;
             warn(parts.inbox.otherCluster());
@@ -72,7 +72,8 @@ final class Warnings {
     }
 
     private void logAttendance() {
-        for (Attendance.Notice notice = parts.attendance.poll(); notice != null; notice = parts.attendance.poll()) {
+        final Attendance attendance = parts.attendance;
+        for (Attendance.Notice notice = attendance.nextNotice(); notice != null; notice = attendance.nextNotice()) {
             if (notice.kind() == Attendance.Kind.BACK) {
                 log.info(notice.describe());
             } else {
@@ -145,14 +146,14 @@ final class Warnings {
     }
 
     /**
-     * Logs a completion that blocks. Each look finds the loop in one: it is the same, or they leave time for nothing
-     * else. The watching thread only.
+     * Logs a completion that blocks. Each poll finds the loop in one: it is the same, or they leave time for nothing
+     * else. The watcher only.
      */
-    void lookAtCompletions(boolean inOne, NodeThread loop) {
+    void pollCompletions(boolean inOne, NodeThread loop) {
         final long nowNs = System.nanoTime();
-        // A long gap between two looks is a pause of the whole process.
-        inCompletionNs += Math.min(nowNs - lookedNs, LONG_COMPLETION_NS / 4);
-        lookedNs = nowNs;
+        // A long gap between two polls is a pause of the whole process.
+        inCompletionNs += Math.min(nowNs - polledNs, LONG_COMPLETION_NS / 4);
+        polledNs = nowNs;
         if (!inOne) {
             inCompletionNs = 0;
             completionIsTold = false;

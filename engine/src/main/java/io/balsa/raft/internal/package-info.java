@@ -1,13 +1,14 @@
 /**
  * Assembles and runs a member. This package and those below it are no API: their types are public only for each other.
  *
- * <p>{@code Wiring} builds the parts, and {@code NodeRunner} gives them threads. Begin with {@code DutyCycle}, which is
- * one cycle of the loop. {@link io.balsa.raft.core.RaftCore} decides at every step and does no IO. {@code Inbox} hands
- * it the peers' messages, and {@code NodeEffects} carries out each decision at once.
+ * <p>{@code Wiring} builds the parts in steps: {@code Startup} recovers the storage, and each {@code *Parts} class
+ * builds one subject. {@code NodeRunner} gives them threads. Begin with {@code DutyCycle}, which is one cycle of the
+ * loop. {@link io.balsa.raft.core.RaftCore} decides at every step and does no IO. {@code Inbox} hands it the peers'
+ * messages, and {@code NodeEffects} carries out each decision at once.
  *
  * <p>The parts lie in layers, each of which uses only earlier ones: {@code thread}, {@code status}, {@code peer},
- * {@code call}, {@code session}, {@code snapshot}, {@code apply}. Only one thread at a time runs the loop, so its state
- * needs no locks.
+ * {@code identity}, {@code call}, {@code session}, {@code snapshot}, {@code apply}. Only one thread at a time runs the
+ * loop, so its state needs no locks.
  *
  * <p>Code of the program is called in few places: {@code ApplyCall} calls the state machine and functions of its state,
  * {@code Callers} calls completions, {@code GuardedLogger} log handlers, {@code Listeners} listeners. Each clears the
@@ -27,7 +28,8 @@
  * <tr><td>{@code internal.snapshot} <td>takes, sends and receives snapshots
  * <tr><td>{@code internal.session} <td>sessions, streams, and forwarding to the leader
  * <tr><td>{@code internal.call} <td>commands, reads, membership changes and hand-overs that callers wait for
- * <tr><td>{@code internal.peer} <td>handshake, peer addresses, outgoing messages, flow control
+ * <tr><td>{@code internal.identity} <td>the handshake: each member's storage id, address and level
+ * <tr><td>{@code internal.peer} <td>each peer's incarnation, outgoing messages, flow control
  * <tr><td>{@code internal.status} <td>members, events, timings, state hashes
  * <tr><td>{@code internal.thread} <td>threads, and the {@code Mailbox} into the loop
  * <tr><td>the rest of {@code io.balsa.raft} <td>settings, outcomes, events and status; the rules of a stream

@@ -16,18 +16,18 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** What a server says of its place in the group, and what it learns of that from greetings. */
+/** What a server says of its place in the group, and what it learns of that from handshakes. */
 class BelongingTest {
     private static final long TERM = 2;
     private static final long OTHER_STORE = 77;
 
-    private final Map<Seats.Place, Seats> said = new HashMap<>();
+    private final Map<Roster.Place, Roster> said = new HashMap<>();
 
     /** Servers 1, 2 and 3 vote; {@code storeOfThird} is the directory of server 3. */
-    record Naming(long storeOfThird) implements Seated {
+    record Naming(long storeOfThird) implements Rostered {
         @Override
-        public Seats seats() {
-            return Seats.of(1, 2, 3);
+        public Roster roster() {
+            return Roster.of(1, 2, 3);
         }
 
         @Override
@@ -60,7 +60,7 @@ class BelongingTest {
 
     /** The same, and entry 2, which is not known to be committed, names its own directory. */
     private Server namedInPlaceOfAnother() {
-        said.put(new Seats.Place(2, TERM), Seats.of(1, 2, 3));
+        said.put(new Roster.Place(2, TERM), Roster.of(1, 2, 3));
         return replaced().hears(append(1, TERM).after(1, TERM).entries(TERM));
     }
 
@@ -72,7 +72,7 @@ class BelongingTest {
     @DisplayName("a newcomer asks to join until its log names it as a voter; a founder never does")
     void aNewcomerAsksToJoinUntilItIsNamed() {
         assertFalse(server(3).core().belonging().asksToJoin());
-        said.put(new Seats.Place(1, TERM), Seats.of(1, 2, 3, 4));
+        said.put(new Roster.Place(1, TERM), Roster.of(1, 2, 3, 4));
         final Server s4 = server(4).of(4).foundedBy(3, said).hears(append(1, TERM));
         assertTrue(s4.core().belonging().asksToJoin());
         s4.hears(append(1, TERM).entries(TERM));
@@ -161,14 +161,14 @@ class BelongingTest {
     }
 
     @Test
-    @DisplayName("the greeting of a newcomer that has no row changes nothing")
+    @DisplayName("the handshake of a newcomer that has no row changes nothing")
     void aNewcomerWithoutARowIsIgnored() {
-        leader().forgets().hears(new Message.Greeting(9, true)).saysNothing().hasRole(Role.LEADER);
+        leader().forgets().hears(new Message.Handshake(9, true)).saysNothing().hasRole(Role.LEADER);
     }
 
     @Test
-    @DisplayName("a removed server is sent no more once it greets from another directory; a member still is")
-    void aFarewellIsNotForAnotherDirectory() {
+    @DisplayName("a removed server is sent no more once it has another storage id; a member still is")
+    void aRemovalNoticeIsNotForAnotherDirectory() {
         final Server s1 = leader().changesTo(1, 2).persists().hears(ack(2, 2), ack(3, 2)).persists();
         s1.hears(ack(2, 3), ack(3, 3)).committed(3).forgets();
         s1.waits(HEARTBEAT_MS).saysAmongOthers("to 3: append, term 2, prev 3/2, commit 3 []").forgets();

@@ -24,7 +24,7 @@ class LeaderReplicationProgressTest {
     private static final long ROUND_TRIP_MS = 8;
     private static final long RETRY_MS = ROUND_TRIP_MS / 4;
     private static final long SILENCE_MS = 2 * HEARTBEAT_MS;
-    private static final long PATIENCE_MS = SILENCE_MS + 2 * ROUND_TRIP_MS;
+    private static final long SILENCE_LIMIT_MS = SILENCE_MS + 2 * ROUND_TRIP_MS;
     private static final int ROW = 0;
     private static final long NOW_NS = 1_000;
 
@@ -39,7 +39,7 @@ class LeaderReplicationProgressTest {
     private LeaderReplication leaderOfFourEntries() {
         log.recovered(1, 1, 4);
         final Electorate electorate = new Electorate();
-        final Group group = new Group(state, rows, peers, electorate, new Configurations(0, Seats.of(1, 2)),
+        final Group group = new Group(state, rows, peers, electorate, new Configurations(0, Roster.of(1, 2)),
             new VotePromise(0), transport, 1);
         return new LeaderReplication(state, log, peers, electorate, group, transport,
             new Settings(1, new int[] {2}, 300, 50, 15, 5_000, false, false, false, true, false, false, false));
@@ -102,16 +102,16 @@ class LeaderReplicationProgressTest {
     }
 
     @Test
-    @DisplayName("the leader wakes when its patience with a silent follower ends, if that is before the empty message")
-    void theLeaderWakesWhenItsPatienceEnds() {
-        assertRests(5, streaming().proposes(1).waits(PATIENCE_MS - 5));
+    @DisplayName("the leader wakes when the silence of a follower times out, if that is before the empty message")
+    void theLeaderWakesWhenASilenceTimesOut() {
+        assertRests(5, streaming().proposes(1).waits(SILENCE_LIMIT_MS - 5));
     }
 
     @Test
     @DisplayName("a follower that is left to the transport wakes the leader only for heartbeats")
     void aStalledFollowerWakesTheLeaderOnlyForHeartbeats() {
         final Server leader = streaming().proposes(1).transportHolds(2, true);
-        assertRests(RETRY_MS, leader.waits(PATIENCE_MS - 1));
+        assertRests(RETRY_MS, leader.waits(SILENCE_LIMIT_MS - 1));
         assertRests(HEARTBEAT_MS - 1, leader.waits(1).knowsOf(2, 2, 4));
     }
 
@@ -154,7 +154,7 @@ class LeaderReplicationProgressTest {
     void aSnapshotKeepsTheLeaderAwakeOnlyWhileItsFollowerIsHeard() {
         final Server leader = elected(first().withLogTerms(1, 1, 1).compactedTo(2));
         leader.core().onLoss(2, 1, leader.nowNs()); // it needs entry 2, the last one that is gone
-        assertRests(RETRY_MS, leader.waits(PATIENCE_MS - 1).knowsOf(2, 0, 2));
+        assertRests(RETRY_MS, leader.waits(SILENCE_LIMIT_MS - 1).knowsOf(2, 0, 2));
         assertRests(HEARTBEAT_MS - 1, leader.waits(1));
         assertRests(RETRY_MS, leader.hears(snapshotAnswer(2, 2)));
     }
@@ -215,7 +215,7 @@ class LeaderReplicationProgressTest {
     @DisplayName("a server that comes after the election is probed at the end of the log and sent a heartbeat, at once")
     void aNewcomerIsProbedAtOnce() {
         final Server leader = server(1).withNoOp().leadingTerm(2).persists().hears(ack(2, 1), ack(3, 1));
-        leader.changesTo(Seats.of(1, 2, 3).with(4)).saysAmongOthers("to 4: append, term 2, prev 2/2, commit 1 []")
+        leader.changesTo(Roster.of(1, 2, 3).with(4)).saysAmongOthers("to 4: append, term 2, prev 2/2, commit 1 []")
             .saysAmongOthers("to 4: append, term 2, prev 0/0, commit 1 []");
         leader.forgets().waits(1).doesNotSay("to 4");
     }

@@ -14,15 +14,15 @@ import org.junit.jupiter.api.Test;
 
 /** What each step of a change waits for, and how long a removed server is still sent the log (thesis §4). */
 class ReconfigurationStepsTest {
-    private static final Seats THREE = Seats.of(1, 2, 3);
-    private static final Seats GROWING = THREE.to(1, 2, 3, 4);
+    private static final Roster THREE = Roster.of(1, 2, 3);
+    private static final Roster GROWING = THREE.to(1, 2, 3, 4);
 
     /** It has committed its no-op, entry 1. */
-    private static LeadershipFixture leaderOf(Seats seats) {
-        return new LeadershipFixture(seats).beats(1, 2, 3);
+    private static LeadershipFixture leaderOf(Roster roster) {
+        return new LeadershipFixture(roster).beats(1, 2, 3);
     }
 
-    /** The roll call for this change has passed, and its first entry is entry 2. */
+    /** The quorum probe for this change has passed, and its first entry is entry 2. */
     private static LeadershipFixture leaderThatBegan(Configuration wanted) {
         final LeadershipFixture leader = leaderOf(THREE);
         assertEquals(NOT_NOW, leader.change(wanted));
@@ -53,12 +53,12 @@ class ReconfigurationStepsTest {
     @DisplayName("only the leader itself writes a joint phase: a caller may not name outgoing voters")
     void aCallerMayNotNameOutgoingVoters() {
         final LeadershipFixture leader = leaderOf(THREE);
-        assertThrows(SafetyViolation.class, () -> leader.change(Seats.of(1, 2).to(1, 2, 3).joint()));
+        assertThrows(SafetyViolation.class, () -> leader.change(Roster.of(1, 2).to(1, 2, 3).joint()));
     }
 
     @Test
-    @DisplayName("a change that keeps the next voters, or calls them off, needs no roll call; other next voters do")
-    void onlyOtherNextVotersNeedARollCall() {
+    @DisplayName("a change that keeps the next voters, or calls them off, needs no quorum probe; other next voters do")
+    void onlyOtherNextVotersNeedAProbe() {
         final LeadershipFixture leader = leaderThatBegan(GROWING).beats(1, 2, 3);
         assertEquals(3, leader.change(GROWING.with(5)));
         assertEquals(NOT_NOW, leader.beats(1, 2, 3).change(THREE.to(1, 2, 3, 5)));
@@ -66,8 +66,8 @@ class ReconfigurationStepsTest {
     }
 
     @Test
-    @DisplayName("a roll call that its caller gave up does not serve a later change")
-    void anAbandonedRollCallServesNoLaterChange() {
+    @DisplayName("a quorum probe that its caller gave up does not serve a later change")
+    void anAbandonedProbeServesNoLaterChange() {
         final LeadershipFixture leader = leaderOf(THREE);
         assertEquals(NOT_NOW, leader.change(GROWING));
         assertEquals(NOT_NOW, leader.beats(1, 2, 3).change(GROWING));
@@ -75,8 +75,8 @@ class ReconfigurationStepsTest {
     }
 
     @Test
-    @DisplayName("a roll call of an earlier term does not serve a new leader")
-    void aRollCallEndsWithItsTerm() {
+    @DisplayName("a quorum probe of an earlier term does not serve a new leader")
+    void aProbeEndsWithItsTerm() {
         final LeadershipFixture leader = leaderOf(THREE);
         assertEquals(NOT_NOW, leader.change(GROWING));
         assertEquals(NOT_NOW, leader.isElected().waits(0).hears(2, 3).change(GROWING));
@@ -135,7 +135,7 @@ class ReconfigurationStepsTest {
     @Test
     @DisplayName("a leader that adds itself along with a newcomer waits only for that one")
     void aLeaderDoesNotWaitForItself() {
-        final LeadershipFixture leader = new LeadershipFixture(Seats.of(2, 3).to(1, 2, 3, 4));
+        final LeadershipFixture leader = new LeadershipFixture(Roster.of(2, 3).to(1, 2, 3, 4));
         assertVoters(leader.beats(3, 2, 3), 2, 3);
         assertVoters(leader.beats(3, 2, 3, 4), 1, 2, 3, 4);
     }
@@ -172,7 +172,7 @@ class ReconfigurationStepsTest {
 
     @Test
     @DisplayName("a removed server is sent the log while its removal is not committed")
-    void aFarewellWaitsForTheCommit() {
+    void aRemovalNoticeWaitsForTheCommit() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth();
         assertTrue(leader.beats(3, 4).replicatesTo(4));
         assertFalse(leader.beats(2, 2, 4).replicatesTo(4));
@@ -180,7 +180,7 @@ class ReconfigurationStepsTest {
 
     @Test
     @DisplayName("a removed server is sent the log while it lacks the entry that removes it")
-    void aFarewellWaitsForTheEntry() {
+    void aRemovalNoticeWaitsForTheEntry() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth();
         for (int beat = 0; beat < 3; beat++) {
             assertTrue(leader.beats(1, 2, 3).hearsUpTo(4, 1, true).waits(0).replicatesTo(4));
@@ -190,7 +190,7 @@ class ReconfigurationStepsTest {
 
     @Test
     @DisplayName("only the echo of a round that began after the commit shows that a removed server knows of it")
-    void aFarewellEndsWithALaterRound() {
+    void aRemovalNoticeEndsWithALaterRound() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth();
         assertTrue(leader.beats(1, 2, 4).replicatesTo(4));
         assertFalse(leader.beats(1, 2, 4).replicatesTo(4));
@@ -198,15 +198,15 @@ class ReconfigurationStepsTest {
 
     @Test
     @DisplayName("a removed server is given up when it has been silent for an election timeout")
-    void aFarewellEndsAfterATimeoutOfSilence() {
+    void aRemovalNoticeEndsAfterATimeoutOfSilence() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth();
         assertTrue(leader.waits(TIMEOUT_NS - 1).replicatesTo(4));
         assertFalse(leader.waits(1).replicatesTo(4));
     }
 
     @Test
-    @DisplayName("a farewell that an earlier term left unfinished does not shorten a later one")
-    void aFarewellEndsWithItsTerm() {
+    @DisplayName("a removal notice that an earlier term left unfinished does not shorten a later one")
+    void aRemovalNoticeEndsWithItsTerm() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth().beats(1, 2, 4);
         assertFalse(leader.isElected().replicatesTo(4));
         assertEquals(4, leader.beats(1, 2).change(THREE.with(4)));
@@ -216,8 +216,8 @@ class ReconfigurationStepsTest {
     }
 
     @Test
-    @DisplayName("a server that is added again during its farewell is told of its next removal too")
-    void aFarewellEndsWhenTheServerIsAddedAgain() {
+    @DisplayName("a server that is added again during its removal notice is told of its next removal too")
+    void aRemovalNoticeEndsWhenTheServerIsAddedAgain() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth().beats(1, 2, 4);
         assertEquals(3, leader.change(THREE.with(4)));
         assertEquals(4, leader.beats(2, 2, 4).change(THREE));
@@ -226,8 +226,8 @@ class ReconfigurationStepsTest {
     }
 
     @Test
-    @DisplayName("a farewell lasts until a configuration that was appended meanwhile is committed too")
-    void aFarewellWaitsForTheNewestConfiguration() {
+    @DisplayName("a removal notice lasts until a configuration that was appended meanwhile is committed too")
+    void aRemovalNoticeWaitsForTheNewestConfiguration() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth().beats(1, 2, 4);
         assertEquals(3, leader.change(THREE.with(5)));
         assertTrue(leader.beats(1, 4).replicatesTo(4));
@@ -236,7 +236,7 @@ class ReconfigurationStepsTest {
 
     @Test
     @DisplayName("another directory under a removed server's id is sent nothing; under a member's id it is")
-    void aFarewellIsNotForAnotherDirectory() {
+    void aRemovalNoticeIsNotForAnotherDirectory() {
         final LeadershipFixture leader = leaderThatRemovedTheFourth();
         leader.leadership.onOtherDirectory(leader.rows.rowOf(3));
         assertTrue(leader.replicatesTo(3));

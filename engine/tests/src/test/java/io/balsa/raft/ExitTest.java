@@ -1,19 +1,19 @@
 package io.balsa.raft;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Path;
+import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -33,16 +33,11 @@ class ExitTest {
     @ParameterizedTest
     @EnumSource
     void theProcessEndsWithThatStatusAndTheFilesAreClosed(Where where) throws IOException, InterruptedException {
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "@../node/bin/jvm.args", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
-            "-cp", System.getProperty("java.class.path"), Program.class.getName(), where.name())
-            .redirectError(ProcessBuilder.Redirect.DISCARD).start();
-        try {
-            assertTrue(process.waitFor(20, TimeUnit.SECONDS), "it ends");
-            assertEquals("closed true", new String(process.getInputStream().readAllBytes(), UTF_8).strip());
-            assertEquals(STATUS, process.exitValue());
-        } finally {
-            process.destroyForcibly();
+        try (Child program =
+            Jvm.withFlags(Program.class, "-XX:+UseSerialGC").with(where).errorsTo(Redirect.DISCARD).start()) {
+            assertTrue(program.endsWithin(Duration.ofSeconds(20)), "it ends");
+            assertEquals(List.of("closed true"), program.output().lines().toList());
+            assertEquals(STATUS, program.status());
         }
     }
 
@@ -68,21 +63,23 @@ class ExitTest {
             };
             // of two, so that it never leads, where a command is to be refused
             final List<Integer> members = where == Where.REJECTED ? List.of(1, 2) : List.of(1);
-            final RaftNode<Long> node = RaftNode.start(RaftConfig.of(1, members).withLimits(256, 1 << 16, 1 << 16, 64),
+            final RaftNode<Long> node = RaftNode.start(RaftConfig.builder(1, members).maxCommandBytes(256)
+                .windowBytes(1 << 16).proposalBytes(1 << 16).maxPending(64).build(),
                 storage, new Loopback(2, 1 << 12).port(1), machine);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 node.close();
                 System.out.println("closed " + storage.closed);
             }));
             while (where != Where.REJECTED
-                && node.awaitReadable(Duration.ofSeconds(20)) instanceof ReadOutcome.NotReadable) {
+                && node.awaitReadable(Reading.LEADER, Duration.ofSeconds(20)) instanceof ReadOutcome.NotReadable) {
                 Thread.onSpinWait();
             }
             if (where == Where.LOG_HANDLER) {
                 LOGGER.addHandler(new Exiting());
             }
             if (where == Where.LOOK) {
-                final CompletableFuture<LookOutcome<Object>> unused = node.lookAsync(() -> exitIf(true));
+                final CompletableFuture<LookOutcome<Object>> unused =
+                    node.lookAsync(() -> exitIf(true), Reading.LEADER);
             }
             node.offer(new UnsafeBuffer(new byte[1]), 0, 1, new Program(where));
         }

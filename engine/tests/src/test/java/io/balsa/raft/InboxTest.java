@@ -27,8 +27,9 @@ class InboxTest {
 
     private final Loopback network = new Loopback(3, 1 << 12);
     private final RingLog log = new RingLog(64, 1 << 13);
-    private final RaftAgent<Long> agent = new RaftAgent<>(RaftConfig.of(1, List.of(1, 2, 3))
-        .withLimits(1 << 13, 1 << 16, 1 << 17, 64), new MemoryStorage(1, log), network.port(1),
+    private final RaftAgent<Long> agent = new RaftAgent<>(RaftConfig.builder(1, List.of(1, 2, 3))
+        .maxCommandBytes(1 << 13).windowBytes(1 << 16).proposalBytes(1 << 17).maxPending(64).build(),
+        new MemoryStorage(1, log), network.port(1),
         (index, term, command, offset, length) -> index, Runnable::run, new SplittableRandom(1), 0);
     private final RingLog peersLog = new RingLog(64, 1 << 13);
 
@@ -123,20 +124,20 @@ class InboxTest {
     }
 
     @Test
-    @DisplayName("a node without a leader greets the one that a peer follows, though nobody has told it that server")
-    void theLeaderOfAPeerIsGreeted() {
+    @DisplayName("a node without a leader sends a handshake to the unknown one that a peer follows")
+    void theLeaderOfAPeerGetsAHandshake() {
         final RaftAgent<Long> alone = agentOfTwo();
-        final long greetingsBefore = network.port(1).controlFrames.get(2);
+        final long sentBefore = network.port(1).controlFrames.get(2);
         final Outbox peer = outbox(MemoryStorage.CLUSTER, PEER_BOOT, Links.UNKNOWN);
         AgentGroup.introduced(peer, 0, 3, "there").hello(0, true);
         alone.doWork(2);
-        assertEquals(greetingsBefore, network.port(1).controlFrames.get(2), "the members are fixed, 3 is none");
+        assertEquals(sentBefore, network.port(1).controlFrames.get(2), "the members are fixed, 3 is none");
         AgentGroup.introduced(peer, 5, 3, "").hello(0, true);
         alone.doWork(3);
-        assertEquals(greetingsBefore, network.port(1).controlFrames.get(2), "the peer follows nobody");
+        assertEquals(sentBefore, network.port(1).controlFrames.get(2), "the peer follows nobody");
         AgentGroup.introduced(peer, 5, 3, "there").hello(0, true);
         alone.doWork(4);
-        assertEquals(greetingsBefore + 1, network.port(1).controlFrames.get(2));
+        assertEquals(sentBefore + 1, network.port(1).controlFrames.get(2));
     }
 
     @Test

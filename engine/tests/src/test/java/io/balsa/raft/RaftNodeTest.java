@@ -37,7 +37,8 @@ class RaftNodeTest {
     private RaftNode<Integer> node;
 
     private RaftNode<Integer> start() {
-        node = RaftNode.start(RaftConfig.of(1, List.of(1)).withLimits(256, 1 << 16, 1 << 16, 64), storage, transport,
+        node = RaftNode.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(256).windowBytes(1 << 16)
+            .proposalBytes(1 << 16).maxPending(64).build(), storage, transport,
             (index, term, command, offset, length) -> {
                 if (length == 1 && command.getByte(offset) == POISON[0]) {
                     throw new IllegalStateException("no such command");
@@ -61,7 +62,7 @@ class RaftNodeTest {
     /** The node leads and has committed its no-op. */
     private RaftNode<Integer> started() {
         start();
-        while (node.awaitReadable(LONG) instanceof ReadOutcome.NotReadable) {
+        while (node.awaitReadable(Reading.LEADER, LONG) instanceof ReadOutcome.NotReadable) {
             Thread.onSpinWait(); // it has not elected itself yet
         }
         return node;
@@ -100,10 +101,10 @@ class RaftNodeTest {
         started();
         for (int i = 1; i <= 50; i++) {
             node.propose(command(), LONG);
-            assertEquals(new ReadOutcome.Readable(1 + i), node.awaitReadable(LONG));
+            assertEquals(new ReadOutcome.Readable(1 + i), node.awaitReadable(Reading.LEADER, LONG));
             assertEquals(i, applied.get());
         }
-        assertEquals(new ReadOutcome.Readable(51), node.readableAsync().join());
+        assertEquals(new ReadOutcome.Readable(51), node.readableAsync(Reading.LEADER).join());
     }
 
     @Test
@@ -163,7 +164,7 @@ class RaftNodeTest {
         assertEquals(2, status.appliedIndex());
         assertEquals(1, applied.get(), "nothing is skipped and nothing after it applied");
         assertEquals(new Outcome.Rejected<>(Outcome.Reason.STOPPED, -1), node.propose(command(), LONG));
-        assertEquals(new ReadOutcome.NotReadable(Outcome.Reason.STOPPED, -1), node.awaitReadable(LONG));
+        assertEquals(new ReadOutcome.NotReadable(Outcome.Reason.STOPPED, -1), node.awaitReadable(Reading.LEADER, LONG));
         assertTrue(storage.closed);
         assertTrue(transport.closed);
     }
@@ -254,7 +255,7 @@ class RaftNodeTest {
         started();
         final ConcurrentLinkedQueue<Object> seen = new ConcurrentLinkedQueue<>();
         final CompletableFuture<Void> told = new CompletableFuture<>();
-        node.offerRead(new ReadCompletion() {
+        node.offerRead(Reading.LEADER, new ReadCompletion() {
             @Override
             public void onReadable(long readIndex) {
                 final long before = System.nanoTime();
@@ -303,7 +304,8 @@ class RaftNodeTest {
     void aMemberOfThreeDoesNotStartAlone() {
         final MemoryStorage storage = new MemoryStorage(1, log);
         storage.requireFounders(Set.of(1, 2, 3));
-        final RaftConfig alone = RaftConfig.of(1, List.of(1)).withLimits(64, 64 << 10, 1 << 14, 8);
+        final RaftConfig alone = RaftConfig.builder(1, List.of(1)).maxCommandBytes(64).windowBytes(64 << 10)
+            .proposalBytes(1 << 14).maxPending(8).build();
         final RaftException e = assertThrows(RaftException.class, () -> RaftNode.start(alone, storage, transport,
             (index, term, command, offset, length) -> index));
         assertEquals("made for the members [1, 2, 3], not for [1]", e.getMessage());

@@ -120,7 +120,7 @@ class TurnsTest {
 
     private void start(int nodes, int maxCommandBytes) {
         group = new AgentGroup(nodes, nodes == 1 ? 256 : 4096, maxCommandBytes, 1 << 20, id -> new Ledger(0),
-            config -> config.withSnapshots(0, 0));
+            AgentGroup.MANUAL_SNAPSHOTS);
         for (int id = 1; id <= nodes; id++) {
             locks.put(id, new Lock());
             group.restarts(id, ExactlyOnce.of(locks.get(id), Codec.LONG), MemoryStorage::foundedToday);
@@ -232,7 +232,7 @@ class TurnsTest {
             away(1, 30);
             assertEquals(applied, consumers.getFirst().commands);
             return true;
-        }));
+        }, Reading.LEADER));
         assertEquals(3, applied.size());
     }
 
@@ -309,7 +309,7 @@ class TurnsTest {
             group.runsFor(1);
             assertFalse(more.stream().anyMatch(CompletableFuture::isDone));
             return true;
-        }));
+        }, Reading.LEADER));
         group.runsFor(10);
         assertEquals(1024, looksRun);
     }

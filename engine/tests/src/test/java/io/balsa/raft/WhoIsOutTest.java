@@ -25,8 +25,7 @@ class WhoIsOutTest {
     private boolean foundsAlone;
     private MemoryStorage former;
     private final AgentGroup group = new AgentGroup(3, 1024, LONGEST_COMMAND, 64 << 10, id -> machine(),
-        config -> (foundsAlone ? RaftConfig.of(3, List.of(3)).withLimits(LONGEST_COMMAND, 64 << 10, 4 << 20, 1024)
-            : config).withSnapshots(0, 0));
+        config -> AgentGroup.MANUAL_SNAPSHOTS.apply(foundsAlone ? config.nodeId(3).members(List.of(3)) : config));
 
     WhoIsOutTest() {
         for (int id = 1; id <= 3; id++) {
@@ -199,7 +198,7 @@ class WhoIsOutTest {
     }
 
     @Test
-    void aRemovedVoterAtAnotherAddressDoesNotTakeTheSeatOfANewcomer() {
+    void aRemovedVoterAtAnotherAddressDoesNotTakeTheIdOfANewcomer() {
         isolate(3);
         change(Change.remove(3));
         final CompletableFuture<ChangeOutcome> added = group.agent(1).change(Change.add(3, "new"));
@@ -212,7 +211,7 @@ class WhoIsOutTest {
         assertTrue(status(3).removed());
     }
 
-    /** Found by seed 9072602, in which a late greeting of the learner's previous directory was named. */
+    /** Found by seed 9072602, in which a late handshake of the learner's previous directory was named. */
     @Test
     void aLearnerThatMovedIsNotOutBeforeTheNamingOfAnotherDirectoryIsCommitted() {
         change(Change.remove(3));

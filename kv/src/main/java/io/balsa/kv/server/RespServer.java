@@ -33,23 +33,23 @@ import io.balsa.kv.server.connection.OpenConnections;
 import io.balsa.kv.server.connection.ScanCursors;
 import io.balsa.kv.server.connection.Shared;
 import io.balsa.kv.server.connection.StoreMetrics;
+import io.balsa.kv.server.forward.ClientPaths;
+import io.balsa.kv.server.forward.FollowerHeaps;
+import io.balsa.kv.server.forward.Forwarder;
+import io.balsa.kv.server.forward.LeaderPath;
+import io.balsa.kv.server.forward.Upstreams;
 import io.balsa.kv.server.net.ClientBudget;
 import io.balsa.kv.server.net.ClientSocket;
 import io.balsa.kv.server.net.Origin;
 import io.balsa.kv.server.net.RareWarning;
 import io.balsa.kv.server.net.SocketLoop;
 import io.balsa.kv.server.net.WebPages;
+import io.balsa.kv.server.pipeline.Router;
+import io.balsa.kv.server.pipeline.SessionPool;
 import io.balsa.kv.server.pubsub.Channels;
 import io.balsa.kv.server.pubsub.LeaderWatch;
-import io.balsa.kv.server.route.ClientPaths;
-import io.balsa.kv.server.route.Couriers;
-import io.balsa.kv.server.route.FollowerHeaps;
 import io.balsa.kv.server.route.GrowthGate;
-import io.balsa.kv.server.route.LeaderPath;
-import io.balsa.kv.server.route.Router;
-import io.balsa.kv.server.route.SessionPool;
 import io.balsa.kv.server.route.SharedReads;
-import io.balsa.kv.server.route.Upstreams;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.kv.store.Users;
 import io.balsa.monitor.Access;
@@ -84,7 +84,7 @@ public final class RespServer implements AutoCloseable {
      * @param requestDeadline how long a request may look for a leader that answers it
      * @param maxConnections  one more takes the place of an idle one, or is answered with an error and closed
      * @param readBudget      bytes of large commands and replies that wait, of all connections together, and as
-     *                        many of long answers that couriers bring unexpectedly; twice as many, outside the heap, of
+     *                        many of long answers that come on shared routes; twice as many, outside the heap, of
      *                        pipelines whose clients do not read yet; a quarter of messages that wait for subscribers
      */
     public record Settings(Duration requestDeadline, int maxConnections, long readBudget) {
@@ -93,10 +93,10 @@ public final class RespServer implements AutoCloseable {
 
     /** Pairs a socket loop with the reads that its connections share. */
     private record Loop(SocketLoop sockets, SharedReads reads) {
-        Loop(String name, SharedReads reads, Couriers couriers) {
+        Loop(String name, SharedReads reads, Forwarder forwarder) {
             this(new SocketLoop(name, () -> {
                 reads.ask();
-                couriers.dispatch();
+                forwarder.dispatch();
             }), reads);
         }
     }
@@ -117,15 +117,16 @@ public final class RespServer implements AutoCloseable {
                        Protection protection, HostPort advertised) {
         this.serverSocket = serverSocket;
         this.settings = settings;
-        this.upstreams = new Upstreams(settings.readBudget, protection.connector());
+        this.upstreams = new Upstreams(protection.connector());
         this.open = new OpenConnections(settings.maxConnections);
-        final Router router = new Router(replica, machine, upstreams);
+        final Router router =
+            new Router(replica, machine, new Forwarder(replica, machine, upstreams, settings.readBudget));
         router.usersAreConfirmed(protection.usersIndex() == 0);
         final Channels channels = new Channels(machine::users, settings.readBudget / 4);
         machine.listen(channels);
         final NodeServices node = new NodeServices(advertised, System.nanoTime(), open, new LongAdder(), channels,
             new LeaderWatch(replica, advertised, channels, machine::users, settings.requestDeadline.toNanos()),
-            new Upstreams(settings.readBudget, protection.connector()),
+            new Upstreams(protection.connector()),
             new ClientPaths(protection.tls(), new LeaderPath(replica, protection.connector()),
                 new FollowerHeaps(replica, router.gate(), protection.connector())));
         this.shared = new Shared(replica, machine, router,
@@ -139,7 +140,7 @@ public final class RespServer implements AutoCloseable {
         router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));
         this.loops =
             IntStream.range(0, Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_EACH, 1, MOST_LOOPS))
-                .mapToObj(i -> new Loop("resp-" + i, new SharedReads(replica), router.couriers())).toList();
+                .mapToObj(i -> new Loop("resp-" + i, new SharedReads(replica), router.forwarder())).toList();
         // Not virtual: the connections may have work for every carrier.
         this.acceptor = Thread.ofPlatform().daemon().name("resp-accept").unstarted(this::accept);
         this.idleLook = Thread.ofVirtual().name("resp-idle").unstarted(this::closeIdle);
@@ -254,8 +255,8 @@ public final class RespServer implements AutoCloseable {
         path.begin(electionTimeout);
         Thread.ofVirtual().name("resp-leader").start(() -> {
             while (!closed) {
-                path.look(System.nanoTime());
-                LockSupport.parkNanos(path.awaitsFirstTrial() ? LEADER_AWAITED_NS : FIRST_LOOK_NS);
+                path.poll(System.nanoTime());
+                LockSupport.parkNanos(path.awaitsFirstProbe() ? LEADER_AWAITED_NS : FIRST_LOOK_NS);
             }
         });
     }

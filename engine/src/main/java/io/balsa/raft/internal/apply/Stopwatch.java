@@ -2,12 +2,12 @@ package io.balsa.raft.internal.apply;
 
 import java.util.function.LongSupplier;
 
-import io.balsa.raft.internal.thread.Baton;
+import io.balsa.raft.internal.thread.LoopOwner;
 
 /**
  * Times the calls of the state machine in laps, since a reading of the clock costs more than a short command. A batch
- * begins with a lap of one call, and each quick lap doubles the next. A look of the watching thread ends a lap early,
- * which bounds the lap when commands turn slow. Without such a thread each call is a lap.
+ * begins with a lap of one call, and each quick lap doubles the next. A poll of the watcher ends a lap early, which
+ * bounds the lap when commands turn slow. Without such a thread each call is a lap.
  */
 final class Stopwatch {
     private static final int MOST_CALLS = 16;
@@ -15,17 +15,17 @@ final class Stopwatch {
     private static final int LAPS_IN_BUDGET = 8;
 
     private final LongSupplier clock;
-    private final Baton baton;
+    private final LoopOwner loopOwner;
     private final long budgetNs;
     private long deadlineNs;
     private long readNs;
     private int lapCalls;
     private int callsLeft;
-    private int looks;
+    private int polls;
 
-    Stopwatch(LongSupplier clock, Baton baton, long budgetNs) {
+    Stopwatch(LongSupplier clock, LoopOwner loopOwner, long budgetNs) {
         this.clock = clock;
-        this.baton = baton;
+        this.loopOwner = loopOwner;
         this.budgetNs = budgetNs;
     }
 
@@ -43,7 +43,7 @@ final class Stopwatch {
 
     /** Returns when the lap of the call that begins now began. */
     long beforeCall() {
-        if (callsLeft == 0 || looks != baton.looks()) {
+        if (callsLeft == 0 || polls != loopOwner.polls()) {
             beginLap();
         }
         return readNs;
@@ -51,11 +51,11 @@ final class Stopwatch {
 
     /** Returns the time if the call has ended its lap, and otherwise when that lap began. */
     long afterCall() {
-        if (--callsLeft == 0 || looks != baton.looks()) {
+        if (--callsLeft == 0 || polls != loopOwner.polls()) {
             final long beganNs = readNs;
             readNs = clock.getAsLong();
             callsLeft = 0;
-            lapCalls = baton.isWatched() && readNs - beganNs < budgetNs / LAPS_IN_BUDGET
+            lapCalls = loopOwner.isWatched() && readNs - beganNs < budgetNs / LAPS_IN_BUDGET
                 ? Math.min(2 * lapCalls, MOST_CALLS) : 1;
         }
         return readNs;
@@ -76,7 +76,7 @@ final class Stopwatch {
     }
 
     private void beginLap() {
-        looks = baton.looks();
+        polls = loopOwner.polls();
         readNs = clock.getAsLong();
         callsLeft = lapCalls;
     }

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.peer.ChangeFields;
-import io.balsa.raft.internal.peer.Credentials;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.peer.PartAssembly;
@@ -82,7 +82,7 @@ public final class ForwardedChanges {
     }
 
     /** Sends what is due, and ends the requests whose leader is gone. */
-    void look(long nowNs) {
+    void poll(long nowNs) {
         if (open.isEmpty()) {
             return;
         }

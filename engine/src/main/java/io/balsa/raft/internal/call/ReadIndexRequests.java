@@ -27,7 +27,7 @@ public final class ReadIndexRequests {
     private final Callers callers;
     private final Freshness freshness;
     private final long repeatNs;
-    private final long patienceNs;
+    private final long timeoutNs;
 
     private int[] slot = new int[1];
     private long[] questionOf = new long[1];
@@ -52,17 +52,17 @@ public final class ReadIndexRequests {
 
     /**
      * @param repeatNs   a question is sent again when its answer is this late
-     * @param patienceNs callers wait so long for an answer; without a leader there is none
+     * @param timeoutNs callers wait so long for an answer; without a leader there is none
      */
     ReadIndexRequests(RaftCore core, Links links, Outbox outbox, Callers callers, Freshness freshness,
-                      long repeatNs, long patienceNs) {
+                      long repeatNs, long timeoutNs) {
         this.core = core;
         this.links = links;
         this.outbox = outbox;
         this.callers = callers;
         this.freshness = freshness;
         this.repeatNs = repeatNs;
-        this.patienceNs = patienceNs;
+        this.timeoutNs = timeoutNs;
     }
 
     /** Makes room for so many reads, a power of two. */
@@ -84,14 +84,14 @@ public final class ReadIndexRequests {
         askedNs[at] = nowNs;
     }
 
-    /** Asks the leader though nobody waits for it. */
-    void wonder() {
+    /** Asks the leader without a waiting read, to learn how old the state is. */
+    void refresh() {
         isWanted = true;
     }
 
-    /** Sends what is to be sent, and lets nobody wait for ever. */
-    void look(long nowNs) {
-        refuseWhoWaitsTooLong(nowNs);
+    /** Sends the question that is due, and refuses overdue reads. */
+    void poll(long nowNs) {
+        refuseOverdue(nowNs);
         if (!isOpen && (answered != tail || isWanted)) {
             number++;
             isOpen = true;
@@ -159,9 +159,9 @@ public final class ReadIndexRequests {
         return served;
     }
 
-    /** Nobody has answered; or the leader is silent since, and the state may never come so far. */
-    private void refuseWhoWaitsTooLong(long nowNs) {
-        while (head != tail && nowNs - askedNs[(int) head & mask] >= patienceNs
+    /** Refuses overdue reads: no leader has answered, or it fell silent before the state reached the index. */
+    private void refuseOverdue(long nowNs) {
+        while (head != tail && nowNs - askedNs[(int) head & mask] >= timeoutNs
             && (head == answered || core.belonging().lacksLeader())) {
             answered = Math.max(answered, head + 1);
             callers.notReadable(slot[(int) head++ & mask], Outcome.Reason.NOT_LEADER, core.leaderId());
@@ -180,7 +180,7 @@ public final class ReadIndexRequests {
         answered = tail;
     }
 
-    /** When {@link #look} has something to do although nothing has come. */
+    /** When {@link #poll} has something to do although nothing has come. */
     long dueNs() {
         return isOpen ? overdueNs : Long.MAX_VALUE;
     }

@@ -42,12 +42,12 @@ import org.agrona.concurrent.UnsafeBuffer;
  * any network; only {@link #appendEntries} and {@link #installSnapshot} tell their callers, who send it again.
  */
 public final class Outbox implements Rows.Table {
-    /** What a node says of itself; see {@link Introduction}. */
-    public interface Words {
-        /** Adds them to a greeting for the peer in this row, {@code advertised} among them. */
+    /** Writes what this member says of itself in a handshake. */
+    public interface HandshakeWriter {
+        /** Writes the fields for the peer in this row, {@code advertised} among them. */
         void writeTo(HelloEncoder hello, int row, String advertised);
 
-        /** Returns the flags of a greeting that change while the node runs. */
+        /** Returns the flags of a handshake that change while the node runs. */
         default long flags() {
             return 0;
         }
@@ -123,7 +123,7 @@ public final class Outbox implements Rows.Table {
     private int partsCode;
 
     private LongSupplier durableIndex = () -> 0;
-    private Words introduction = (to, row, advertised) -> {
+    private HandshakeWriter introduction = (to, row, advertised) -> {
         throw new IllegalStateException("this node has nothing to say of itself yet");
     };
     private boolean diskFull;
@@ -160,19 +160,19 @@ public final class Outbox implements Rows.Table {
 
     public void hello(int row, boolean answer) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row);
-        greet(row, answer);
+        sendHandshake(row, answer);
     }
 
-    /** As {@link #hello}, but to whatever run is there: for a peer that may not be in the one we know. */
-    void helloToAnyRun(int row) {
+    /** Sends a handshake to any incarnation, for a peer that may have restarted. */
+    public void helloToAnyRun(int row) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(Links.UNKNOWN);
-        greet(row, false);
+        sendHandshake(row, false);
     }
 
-    /** Tells this run of another directory than the row's that it is out, and whether it has a successor. */
-    void refusal(int row, long itsBoot, long itsStore, boolean isTaken) {
+    /** Tells an incarnation with another storage id than the row's that it is out, and adds these flags. */
+    public void refusal(int row, long itsBoot, long itsStore, long flags) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(itsBoot)
-            .reserved(helloFlags | introduction.flags() | (isTaken ? Seats.IS_TAKEN : 0));
+            .reserved(helloFlags | introduction.flags() | flags);
         hello.knownBoot(itsBoot).knownStore(itsStore).storeId(storeId).answer(BooleanType.YES)
             .olderCopy(BooleanType.NO).votes(bool(voter));
         introduction.writeTo(hello, row, advertise);
@@ -180,7 +180,7 @@ public final class Outbox implements Rows.Table {
         send(row, Transport.CONTROL, hello.limit());
     }
 
-    private void greet(int row, boolean answer) {
+    private void sendHandshake(int row, boolean answer) {
         hello.envelope().reserved(helloFlags | introduction.flags());
         hello.knownBoot(links.boot(row)).knownStore(links.storeId(row)).storeId(storeId).answer(bool(answer))
             .olderCopy(bool(links.isOlderCopy(row))).votes(bool(voter));
@@ -188,8 +188,8 @@ public final class Outbox implements Rows.Table {
         send(row, Transport.CONTROL, hello.limit());
     }
 
-    /** Adds flags to greetings; see {@link Credentials#HAS_SESSIONS}. */
-    public void greetWith(long flags) {
+    /** Adds flags to all later handshakes. */
+    public void addHandshakeFlags(long flags) {
         helloFlags |= flags;
     }
 
@@ -198,13 +198,13 @@ public final class Outbox implements Rows.Table {
         voter = does;
     }
 
-    /** Says this of itself from here on, in greetings, and how much of its log counts. */
-    public void introduceItself(Words words, LongSupplier itsDurableIndex) {
-        introduction = words;
+    /** Sets the source of the handshakes' content, and that of the durable index. */
+    public void introduceItself(HandshakeWriter writer, LongSupplier itsDurableIndex) {
+        introduction = writer;
         durableIndex = itsDurableIndex;
     }
 
-    static CountsWhen countsWhen(Durability durability) {
+    public static CountsWhen countsWhen(Durability durability) {
         return switch (durability) {
             case FORCED -> CountsWhen.FORCED;
             case MEMORY_QUORUM -> CountsWhen.APPENDED;
@@ -468,7 +468,7 @@ public final class Outbox implements Rows.Table {
             entry.leaderTerm = term;
             log.read(prevLogIndex + 1, prevLogIndex + 1, beginParts);
         }
-        // Whoever asks again for an entry that has left, or was cut off, gets it from its first part.
+        // An entry that has left, or was cut off, is sent again from its first part.
         entry.index = partsCode == Transport.BACK_PRESSURED ? prevLogIndex + 1 : 0;
         if (partsCode == Transport.ACCEPTED) {
             packed = prevLogIndex + 1;

@@ -32,24 +32,24 @@ class LinksTest {
     }
 
     @Test
-    @DisplayName("before anything is heard nobody is known, and everybody is greeted, at intervals")
+    @DisplayName("before anything is heard nobody is known, and all get handshakes, at intervals")
     void beforeAnythingIsHeardNobodyIsKnown() {
         assertFalse(links.isKnown(0));
-        assertTrue(links.greetingIsDue(0, 0));
-        assertFalse(links.greetingIsDue(0, 999));
-        assertTrue(links.greetingIsDue(0, 1_000));
-        assertTrue(links.greetingIsDue(1, 1_000), "each peer for itself");
+        assertTrue(links.handshakeIsDue(0, 0));
+        assertFalse(links.handshakeIsDue(0, 999));
+        assertTrue(links.handshakeIsDue(0, 1_000));
+        assertTrue(links.handshakeIsDue(1, 1_000), "each peer for itself");
     }
 
     @Test
-    @DisplayName("a greeting is believed, and ends ours if it is meant for our present run")
-    void aGreetingIsBelieved() {
+    @DisplayName("a handshake is believed, and ends ours if it is meant for our present run")
+    void aHandshakeIsBelieved() {
         assertTrue(hello(run(7), Links.UNKNOWN, STORE));
         assertTrue(links.isKnown(0));
         assertEquals(run(7), links.boot(0));
-        assertTrue(links.greetingIsDue(0, 5_000), "it has not compared this run with what it remembers of us");
+        assertTrue(links.handshakeIsDue(0, 5_000), "it has not compared this run with what it remembers of us");
         assertTrue(hello(run(7), OURS, STORE));
-        assertFalse(links.greetingIsDue(0, 10_000));
+        assertFalse(links.handshakeIsDue(0, 10_000));
         assertTrue(links.fits(0, run(7), OURS));
     }
 
@@ -73,16 +73,16 @@ class LinksTest {
     }
 
     @Test
-    @DisplayName("before its greeting a run is learnt from a frame that names ours")
-    void beforeItsGreetingARunIsLearntFromAFrame() {
+    @DisplayName("before its handshake a run is learnt from a frame that names ours")
+    void beforeItsHandshakeARunIsLearntFromAFrame() {
         assertTrue(links.fits(0, run(7), OURS));
         assertTrue(links.isKnown(0));
-        assertTrue(links.greetingIsDue(0, 0), "it has still to greet us: only that names its store");
+        assertTrue(links.handshakeIsDue(0, 0), "only its handshake names its storage id");
     }
 
     @Test
-    @DisplayName("a restarted peer is believed when it greets, not before")
-    void aRestartedPeerIsBelievedWhenItGreets() {
+    @DisplayName("a restarted peer is believed after its handshake, not before")
+    void aRestartedPeerIsBelievedAfterItsHandshake() {
         hello(run(7), OURS, STORE);
         assertFalse(links.fits(0, run(8), OURS));
         assertTrue(hello(run(8), Links.UNKNOWN, STORE));
@@ -110,8 +110,8 @@ class LinksTest {
     }
 
     @Test
-    @DisplayName("a late greeting from before a peer was wiped is undone by its next one")
-    void aLateGreetingFromBeforeAPeerWasWipedIsUndone() {
+    @DisplayName("a late handshake from before a peer was wiped is undone by its next one")
+    void aLateHandshakeFromBeforeAPeerWasWipedIsUndone() {
         hello(run(1), Links.UNKNOWN, OTHER_STORE);
         hello(run(8), Links.UNKNOWN, STORE);
         assertFalse(links.fits(0, run(1), OURS));
@@ -198,11 +198,11 @@ class LinksTest {
     }
 
     @Test
-    @DisplayName("an older copy is greeted until it knows")
-    void anOlderCopyIsGreetedUntilItKnows() {
+    @DisplayName("an older copy gets handshakes until it knows")
+    void anOlderCopyGetsHandshakesUntilItKnows() {
         hello(run(7), Links.UNKNOWN, STORE, 1, 0);
         links.promises(0, 5, 200);
         hello(run(8), OURS, STORE, 4, 0);
-        assertTrue(links.greetingIsDue(0, 10_000));
+        assertTrue(links.handshakeIsDue(0, 10_000));
     }
 }

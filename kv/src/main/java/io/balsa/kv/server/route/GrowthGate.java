@@ -10,7 +10,7 @@ import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.spi.GuardedLogger;
 
 /**
- * Refuses commands by which the state would outgrow the heap of this node or of one that it leads. Asked before a
+ * Refuses commands by which the state would outgrow the heap of this member or of one that it leads. Asked before a
  * command is proposed: what is in the log is executed by all. Reads, deletes and writes that make a value shorter pass.
  * For any thread.
  */
@@ -23,23 +23,23 @@ public final class GrowthGate {
     private final Fullness fullness = new Fullness(GuardedLogger.of("io.balsa.kv.server.GrowthGate")::log);
     private volatile long followersLimit = Long.MAX_VALUE;
 
-    GrowthGate(KvStateMachine machine) {
+    public GrowthGate(KvStateMachine machine) {
         this.machine = machine;
     }
 
     /** Sets the least that a follower's heap has for the state. */
-    void followersLimit(long bytes) {
+    public void followersLimit(long bytes) {
         followersLimit = bytes;
     }
 
-    /** How large the state may grow. */
+    /** Returns how large the state may grow. */
     public long limit() {
         return Math.min(machine.share().growth(), followersLimit);
     }
 
     /** Tells whether the store is full, and logs a change of that. Call it every few seconds at least. */
     public boolean isFull() {
-        return fullness.look(machine.heapBytes(), limit(), false, System.nanoTime());
+        return fullness.update(machine.heapBytes(), limit(), false, System.nanoTime());
     }
 
     /** Returns what the command may add, for {@link #settled} when its fate is known, or {@link #REFUSED}. */
@@ -54,12 +54,12 @@ public final class GrowthGate {
     }
 
     /** Returns by how many bytes the state may still grow. */
-    long room() {
+    public long room() {
         return Math.max(0, limit() - machine.heapBytes());
     }
 
     /** Returns the memory that one request may take beside the state, at every member. */
-    long allowance() {
+    public long allowance() {
         return HeapShare.allowance(machine.heapBytes(), Math.max(0, room() - underWay.get()));
     }
 
@@ -72,7 +72,7 @@ public final class GrowthGate {
         return false;
     }
 
-    /** A command was applied, or never will be, or may be by another leader. */
+    /** Releases the growth of a command that was applied or refused, or is left to another leader. */
     void settled(long growth) {
         if (growth != 0) {
             underWay.addAndGet(-growth);
@@ -80,8 +80,8 @@ public final class GrowthGate {
     }
 
     /** Notes that a write is refused, and returns its answer. */
-    KvReply.Failure refusal() {
-        fullness.look(machine.heapBytes(), limit(), true, System.nanoTime());
+    public KvReply.Failure refusal() {
+        fullness.update(machine.heapBytes(), limit(), true, System.nanoTime());
         return new KvReply.Failure(KvReply.Code.OOM, "command not allowed: the state takes "
             + HeapShare.mebibytes(machine.heapBytes()) + " of the " + HeapShare.mebibytes(limit())
             + " that the heap of "

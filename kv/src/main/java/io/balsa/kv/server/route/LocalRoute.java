@@ -42,16 +42,16 @@ public final class LocalRoute implements Route {
     private final ConnectionReads reads;
     private final BooleanSupplier usersAreConfirmed;
     private Caller caller = Caller.ANONYMOUS;
-    /** One question serves all reads of a round: it is asked after all of them arrived. */
+    /** One read index serves all reads of a round: it is requested after all of them arrived. */
     private ReadBarrier barrier;
 
-    LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate) {
+    public LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate) {
         this(replica, machine, gate, null, new ConnectionReads(), () -> true);
     }
 
     /** Makes the route of one connection. Where {@code shared} asks for its reads, nothing here waits. */
-    LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate, SharedReads shared, ConnectionReads reads,
-               BooleanSupplier usersAreConfirmed) {
+    public LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate, SharedReads shared,
+                      ConnectionReads reads, BooleanSupplier usersAreConfirmed) {
         this.replica = replica;
         this.machine = machine;
         this.gate = gate;
@@ -88,8 +88,8 @@ public final class LocalRoute implements Route {
         return offer(encoder.execute(client, sequence, acknowledged, marked(command)), Math.max(0, growth));
     }
 
-    /** Hands over the effects of a trial, which has measured their growth. */
-    Attempt submit(long client, long sequence, long acknowledged, Command effects, long growth) {
+    /** Hands over the effects of a script run, which has measured their growth. */
+    public Attempt submit(long client, long sequence, long acknowledged, Command effects, long growth) {
         if (couldEndEarly(effects)) {
             return new Unsent(TIME_LAGS);
         }
@@ -99,7 +99,7 @@ public final class LocalRoute implements Route {
     }
 
     /** Returns a command as it goes into the log. */
-    Command marked(Command command) {
+    public Command marked(Command command) {
         return replica.leadership().level() >= Levels.COUNTED_WORK ? command.allowing(gate.allowance()) : command;
     }
 
@@ -191,7 +191,7 @@ public final class LocalRoute implements Route {
     private static final class Write extends ReplicaCall implements Completion<KvReply> {
         private final GrowthGate gate;
         private final long growth;
-        /** A key holder was logged as anonymous before this node had applied the users, and is named next time. */
+        /** A key holder was logged as anonymous before this member had applied the users, and is named next time. */
         private final boolean mayRetry;
 
         /** Holds the growth that {@code gate} admitted until the write is settled. */
@@ -202,7 +202,7 @@ public final class LocalRoute implements Route {
         }
 
         @Override
-        void complete(Result outcome) {
+        public void complete(Result outcome) {
             gate.settled(growth);
             super.complete(outcome);
         }

@@ -10,14 +10,14 @@ import io.balsa.kv.server.net.ClientBudget;
 import io.balsa.kv.server.route.Route.Result;
 
 /**
- * Keeps the replies of one connection within the node's budget. A reply counts with all its bytes, also those that it
+ * Keeps the replies of one connection within the member's budget. A reply counts with all its bytes, also those that it
  * shares with the state: it keeps them alive when the state changes. For the thread that has the connection.
  *
  * <p>A read takes its memory while it builds its reply, logged commands before they are offered, and a reply from the
  * leader before it is received. Each waits where there is none. What comes beyond that overdraws the budget.
  */
 public final class ReplyRoom {
-    private static final long FIRST_WISH_BYTES = 256 << 10;
+    private static final long FIRST_RESERVED_BYTES = 256 << 10;
     /** Each failed attempt asks for so many times what it had, which bounds the work that is done in vain. */
     private static final int GROWTH = 4;
     /** A reply of up to this part of the budget need not wait behind longer ones. */
@@ -56,7 +56,7 @@ public final class ReplyRoom {
         return take(read);
     }
 
-    /** Returns a reply that the node builds itself, as {@link #build} does, or the refusal. */
+    /** Returns a reply that the member builds itself, as {@link #build} does, or the refusal. */
     public KvReply reply(Function<LongPredicate, KvReply> builder) {
         return build(memory -> new Result.Answered(builder.apply(memory))) instanceof Result.Answered(KvReply reply)
             ? reply : NO_ROOM;
@@ -71,11 +71,11 @@ public final class ReplyRoom {
         hasTurn = account.awaitTurn();
         try {
             while (hasTurn && result == null) {
-                final long wish = counted(Math.max(FIRST_WISH_BYTES, asked));
-                if (!account.await(wish, sinceNs)) {
+                final long wanted = counted(Math.max(FIRST_RESERVED_BYTES, asked));
+                if (!account.await(wanted, sinceNs)) {
                     break;
                 }
-                held = wish;
+                held = wanted;
                 result = attempt(read);
             }
         } finally {
@@ -141,7 +141,7 @@ public final class ReplyRoom {
     }
 
     /** Takes the memory for a reply that the leader has begun to send, and tells whether it is there. */
-    boolean receive(long bytes) {
+    public boolean receive(long bytes) {
         if (held == 0) {
             return await(bytes);
         }
@@ -152,14 +152,14 @@ public final class ReplyRoom {
     /**
      * Takes the memory for the replies of logged commands, and tells whether it is there.
      *
-     * @param trial builds one more of them aside, as a read does; or null
+     * @param dryRun builds one more of them aside, as a read does; or null
      */
-    boolean expect(long bytes, Function<LongPredicate, KvReply> trial) {
+    public boolean expect(long bytes, Function<LongPredicate, KvReply> dryRun) {
         expects = true;
-        if (trial != null && take(memory -> new Result.Answered(trial.apply(memory))) instanceof Result.Refused) {
+        if (dryRun != null && take(memory -> new Result.Answered(dryRun.apply(memory))) instanceof Result.Refused) {
             return false;
         }
-        if (!await(bytes + (trial == null ? 0 : asked))) {
+        if (!await(bytes + (dryRun == null ? 0 : asked))) {
             return false;
         }
         if (held > 0) {
@@ -174,7 +174,7 @@ public final class ReplyRoom {
     }
 
     /** Counts the reply of a slot from the moment that it comes, since that may be longer than expected. */
-    void watch(Slot slot, ReplicaCall call) {
+    public void watch(Slot slot, ReplicaCall call) {
         slot.isWatched = true;
         final Runnable count = () -> {
             final long more = arrive(slot, Math.min(call.replyBytes(), mostBytes));
@@ -200,13 +200,13 @@ public final class ReplyRoom {
     }
 
     /** Ends the {@link #watch} of a slot whose turn has come. */
-    synchronized void unwatch(Slot slot) {
+    public synchronized void unwatch(Slot slot) {
         arrived -= slot.arrivedBytes;
         slot.arrivedBytes = -1;
     }
 
     /** Gives back what is left of the memory for logged commands, once all are answered. */
-    void endExpecting() {
+    public void endExpecting() {
         if (expects) {
             expects = false;
             account.releaseReply(takeFromBehind(Long.MAX_VALUE));

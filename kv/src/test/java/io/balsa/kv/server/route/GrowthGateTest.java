@@ -11,13 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-import io.balsa.cli.group.NodeStatus;
+import io.balsa.admin.NodeStatus;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.server.FakeCluster;
 import io.balsa.kv.server.FakeNodes;
 import io.balsa.kv.server.RespSocket;
+import io.balsa.kv.server.forward.FollowerHeaps;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.Sessions;
 import org.junit.jupiter.api.AfterEach;

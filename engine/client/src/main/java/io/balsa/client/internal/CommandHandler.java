@@ -1,0 +1,151 @@
+package io.balsa.client.internal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+import io.balsa.raft.CommandId;
+import io.balsa.raft.ExactlyOnce;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.Nullable;
+
+/** Submits the commands of clients' streams at a member. The group's state keeps their order. */
+public final class CommandHandler<R extends @Nullable Object> {
+    /** In election timeouts: an election and the repetition after it fit, and the client has asked others by then. */
+    private static final int PATIENCE = 4;
+    /** A request about a session outlives its caller, so that the session is given back. */
+    private static final Duration FOR_A_SESSION = Duration.ofSeconds(10);
+    private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+    private static final String ENDS = ", which ends the stream: read the state, and open another";
+    private static final String BUSY = "too many commands are under way at its port";
+
+    private final LocalMember<R> member;
+    private final Codec<?> commands;
+    private final Codec<R> replies;
+    /** For callers that the port does not watch. */
+    private final Duration timeout;
+    private final int maxCommandBytes;
+    private final int window;
+    /** Leaves half of {@code maxPending} to the member's own callers. */
+    private final Quota underWay;
+    private final ReplySizes sizes = new ReplySizes();
+
+    private CommandHandler(LocalMember<R> member, Codec<?> commands, Codec<R> replies) {
+        this.member = member;
+        this.commands = commands;
+        this.replies = replies;
+        timeout = member.config().electionTimeout().multipliedBy(PATIENCE);
+        maxCommandBytes = member.config().maxCommandBytes() - ExactlyOnce.HEADER_BYTES;
+        window = member.streamWindow();
+        underWay = new Quota(Math.max(1, member.config().maxPending() / 2));
+    }
+
+    /** Offers streams for the group. A command reaches the log only if {@code commands} decodes it to a value. */
+    public static <R extends @Nullable Object> void serve(ServedGroup group, LocalMember<R> member, Codec<?> commands,
+                                                          Codec<R> replies) {
+        final CommandHandler<R> handler = new CommandHandler<>(member, commands, replies);
+        group.on(PortOperation.OPEN_STREAM, handler::open).on(PortOperation.SUBMIT, handler::submit)
+            .on(PortOperation.CLOSE_STREAM, handler::close);
+    }
+
+    /** Tells the clients of a group without streams what its port lacks. */
+    public static void decline(ServedGroup group) {
+        final ServedGroup.Handler none = request -> completedFuture(Result.notHere("the port takes no commands for"
+            + " group " + group.name() + "; give ClientPort's serve the codecs of commands and replies"));
+        group.on(PortOperation.OPEN_STREAM, none).on(PortOperation.SUBMIT, none).on(PortOperation.CLOSE_STREAM, none);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the action passes every result on
+    private CompletableFuture<Result> open(PortRequest request) {
+        if (member.leadership().level() < Levels.ORDERED_COMMANDS) { // a new group is about to rise
+            return completedFuture(Result.elsewhere(member.leadership().hasLeader()
+                ? "a stream needs a group of level 5: run this version on all members, then `member upgrade`; a member"
+                    + " that still catches up says this too"
+                : "it knows no leader"));
+        }
+        if (underWay.left() <= 0) {
+            return completedFuture(Result.overloaded(BUSY));
+        }
+        final CompletableFuture<Result> result = new CompletableFuture<>();
+        underWay.hold(1, () -> member.openSession(request.isWatched() ? FOR_A_SESSION : timeout))
+            .whenComplete((outcome, thrown) -> {
+                if (thrown != null) {
+                    result.completeExceptionally(thrown);
+                } else if (!result.complete(opened(outcome)) && outcome instanceof SubmitOutcome.Applied<Long> unused) {
+                    member.closeSession(unused.reply(), FOR_A_SESSION); // its caller has left, and never learns the id
+                }
+            });
+        return result;
+    }
+
+    private Result opened(SubmitOutcome<Long> outcome) {
+        return outcome instanceof SubmitOutcome.Applied<Long> opened
+            ? Result.done(opened.index(),
+                StreamMessages.opened(new StreamMessages.Opened(opened.reply(), maxCommandBytes, window)))
+            : Result.elsewhere("it opened no session: " + outcome);
+    }
+
+    private CompletableFuture<Result> close(PortRequest request) {
+        final long session = StreamMessages.readOpened(request.body()).session();
+        sizes.forget(session);
+        return underWay.left() <= 0 ? completedFuture(Result.overloaded(BUSY))
+            : underWay.hold(1, () -> member.closeSession(session, FOR_A_SESSION)).thenApply(CommandHandler::closed);
+    }
+
+    private static Result closed(SubmitOutcome<Long> outcome) {
+        if (outcome instanceof SubmitOutcome.Applied<Long> closed) {
+            return Result.done(closed.index(), new byte[0]);
+        }
+        return outcome instanceof SubmitOutcome.Rejected<Long> no && no.reason() == SubmitOutcome.Reason.NOT_UPGRADED
+            ? Result.refused("closing a session needs a group of level 8; the session stays until it expires")
+            : Result.elsewhere("it closed no session: " + outcome);
+    }
+
+    /** Takes the first commands of a batch, as many as there is room for. The client repeats the rest. */
+    private CompletableFuture<Result> submit(PortRequest request) {
+        final StreamMessages.Batch batch = StreamMessages.readBatch(request.body());
+        batch.commands().forEach(this::check);
+        final long left = underWay.left();
+        if (left <= 0) {
+            return completedFuture(Result.overloaded(BUSY));
+        }
+        final ReplySizes.Expected expected = sizes.of(batch.first().session());
+        final int taken = Math.clamp(Math.min(left, expected.allowedFrom(batch.first())), 0, batch.commands().size());
+        if (taken == 0) { // another member would take no more
+            final StreamMessages.Replies none = new StreamMessages.Replies(List.of(), false);
+            return completedFuture(Result.done(0, StreamMessages.replies(none)));
+        }
+        return underWay.hold(taken, () -> new BatchAnswer<>(member, replies, submit(batch.first(),
+            batch.commands().subList(0, taken), request.isWatched() ? FOREVER : timeout), expected).begin());
+    }
+
+    private List<CompletableFuture<SubmitOutcome<R>>> submit(CommandId first, List<byte[]> batch, Duration patience) {
+        try {
+            return member.submitInOrder(first, batch, patience);
+        } catch (IllegalArgumentException refusal) { // of the node's own guard
+            throw new RaftException("a command cannot be read, which ends the stream: " + refusal.getMessage(),
+                refusal);
+        }
+    }
+
+    /** In the log, a command that the state machine cannot read would stop every member. */
+    private void check(byte[] command) {
+        if (command.length > maxCommandBytes) {
+            throw new RaftException("a command has " + command.length + " bytes, and this member's maxCommandBytes"
+                + " allows " + maxCommandBytes + ENDS);
+        }
+        try {
+            // A codec may change its input.
+            Objects.requireNonNull(commands.decodeStrictly(command.clone()), "it is null");
+        } catch (RuntimeException | StackOverflowError e) {
+            throw new RaftException("a command cannot be read (" + e + ")" + ENDS, e);
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.balsa.raft.core;
+
+/**
+ * Decides whether this server may vote.
+ *
+ * <p>A server that lost its promises votes again after {@link Readmission} or {@link UnsafeRecovery}. A newcomer votes
+ * once a configuration lists its storage id as a voter's. It learns that from its own log, or from a candidate that may
+ * need its vote to commit that very entry.
+ */
+final class VotingRights {
+    private final RaftState state;
+    private final LogTerms log;
+    private final Rows rows;
+    private final Effects effects;
+    private final Readmission readmission;
+    private final UnsafeRecovery unsafeRecovery;
+    private final Group group;
+    private final long storeId;
+    private final boolean recovers;
+    private boolean joining;
+    private boolean asksToBeNamed;
+
+    VotingRights(RaftState state, LogTerms log, Rows rows, Electorate electorate, Group group, Effects effects,
+                 Settings settings) {
+        this.state = state;
+        this.group = group;
+        storeId = settings.storeId();
+        joining = settings.joining();
+        this.log = log;
+        this.rows = rows;
+        this.effects = effects;
+        readmission = new Readmission(state, rows, electorate, settings.rebuilt(), settings.forgotVotes());
+        recovers = settings.unsafeRecovery() && settings.rebuilt();
+        unsafeRecovery = new UnsafeRecovery(rows, electorate, recovers);
+        voteUnsafelyIfDue(); // where there is nobody else to hear
+    }
+
+    /**
+     * Returns whether this server may vote for a candidate with this last entry.
+     *
+     * @param admitted whether the candidate's configuration lists this storage id as a voter's
+     */
+    boolean mayVoteFor(long lastLogIndex, long lastLogTerm, boolean admitted) {
+        return (state.voter || joining && admitted) && unsafeRecovery.admits(lastLogIndex, lastLogTerm);
+    }
+
+    /** Makes this newcomer a voter. */
+    void join() {
+        joining = false;
+        state.voter = true;
+        effects.promote(state.currentTerm, state.votedFor);
+    }
+
+    /** Makes a newcomer a voter once its own log lists it. Its vote in this term counts as spent. */
+    private void joinIfNamed() {
+        if (group.isVoter() && group.knowsOwnStore() && group.isOwnStore(storeId)) {
+            if (state.votedFor == RaftState.NOBODY) {
+                state.voteFor(state.selfId);
+            }
+            join();
+        }
+    }
+
+    /** Returns whether this server is a newcomer that waits for its first naming. */
+    boolean asksToJoin() {
+        return joining;
+    }
+
+    /** Returns whether this server could vote, except that the configuration lists another storage id for it. */
+    boolean asksToBeNamed() {
+        return asksToBeNamed;
+    }
+
+    /**
+     * Returns whether this server, if it is a voter, may campaign with its log. Its own vote too counts only with the
+     * listed storage id.
+     */
+    boolean mayCampaign() {
+        if (!recovers && !group.isOwnStore(storeId)) {
+            return false;
+        }
+        return unsafeRecovery.admits(log.lastIndex(), log.lastTerm());
+    }
+
+    /** Takes the term of a member that knows this server's present incarnation. */
+    void onTermOf(int from, long term) {
+        final int row = rows.rowOf(from);
+        if (row >= 0) {
+            readmission.onTerm(row, term);
+        }
+    }
+
+    /** Takes a member's last entry, whether it votes, and whether it waits for {@link UnsafeRecovery}. */
+    void onMember(int from, long lastLogIndex, long lastLogTerm, boolean votes, boolean recovers) {
+        final int row = rows.rowOf(from);
+        if (row >= 0) {
+            unsafeRecovery.onMember(row, lastLogIndex, lastLogTerm, votes, recovers);
+            voteUnsafelyIfDue();
+        }
+    }
+
+    /** Takes the voters of a member's configuration, and whether it has others that lack a row here. */
+    void onVoters(int from, long voterRows, boolean andStrangers) {
+        final int row = rows.rowOf(from);
+        if (row >= 0) {
+            unsafeRecovery.onVoters(row, voterRows, andStrangers);
+        }
+    }
+
+    /** Returns whether this server needs that member's handshake before it votes again. */
+    boolean awaitsWordOf(int member) {
+        if (!readmission.isPending()) {
+            return false;
+        }
+        final int row = rows.rowOf(member);
+        return readmission.awaitsTermOf(row) || (!state.voter && unsafeRecovery.awaits(row));
+    }
+
+    private void voteUnsafelyIfDue() {
+        if (!state.voter && unsafeRecovery.isDue()) {
+            unsafeRecovery.begin(log.lastIndex(), log.lastTerm());
+            if (readmission.voteUnsafely()) {
+                effects.persistVote(state.currentTerm, state.votedFor);
+            }
+        }
+    }
+
+    /** Checks whether this server has become a voter. Called in every cycle. */
+    void poll() {
+        if (joining) {
+            joinIfNamed();
+        }
+        if (asksToBeNamed && state.voter && group.isOwnStore(storeId)) {
+            asksToBeNamed = false;
+        }
+        recoverUnsafely();
+    }
+
+    /** Ends an unsafe recovery once a leader is there, whose log covers the best one, and this log does as well. */
+    private void recoverUnsafely() {
+        if (unsafeRecovery.isOpen() && state.leaderId != RaftState.NOBODY && mayCampaign()) {
+            unsafeRecovery.close();
+            asksToBeNamed = !group.isOwnStore(storeId);
+            complete();
+        }
+    }
+
+    /**
+     * Takes the index that this server must hold to vote again, from the current leader.
+     *
+     * @param heldIndex up to where it durably holds the leader's log
+     */
+    void onReadmission(long confirmedIndex, long heldIndex) {
+        if (confirmedIndex < group.newestIndex()) {
+            return; // a majority without this server must hold the entry that names its directory
+        }
+        if (readmission.isDue(confirmedIndex, heldIndex)) {
+            asksToBeNamed = !group.isOwnStore(storeId);
+            if (!asksToBeNamed) {
+                complete();
+            }
+        } else if (state.voter && group.awaitsNaming() && readmission.isDueToReplace(confirmedIndex, heldIndex)) {
+            askToBeNamed();
+        }
+    }
+
+    /**
+     * Asks to be named in place of the listed directory. Its own naming was truncated, or it was formatted as a
+     * voter's; the listed one may have voted in this term. A replaced directory never asks.
+     */
+    private void askToBeNamed() {
+        if (state.votedFor == RaftState.NOBODY) {
+            state.voteFor(state.selfId);
+            effects.persistVote(state.currentTerm, state.votedFor);
+        }
+        asksToBeNamed = true;
+    }
+
+    private void complete() {
+        readmission.complete();
+        effects.promote(state.currentTerm, state.votedFor);
+    }
+}

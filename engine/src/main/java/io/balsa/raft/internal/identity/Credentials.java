@@ -1,0 +1,184 @@
+package io.balsa.raft.internal.identity;
+
+import java.util.Arrays;
+
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.wire.Wish;
+
+/**
+ * Decides whose votes and acknowledgements count, from the peers' handshakes and the newest membership.
+ *
+ * <p>A peer must have the listed storage id: a directory that was wiped, or restored from a copy, has forgotten its
+ * promises. It must also know the group's level, or it could acknowledge entries that it cannot read.
+ */
+public final class Credentials implements Rows.Table {
+    /** Handshake flag, in the envelope's reserved field, which older programs ignore: the sender has sessions. */
+    public static final long HAS_SESSIONS = 1;
+    /** Handshake flag: the sender buffers {@link #MOST_BUFFERED} bytes of a snapshot. */
+    public static final long HAS_SNAPSHOT_ROOM = 2;
+    /** Handshake flag: the directory {@link io.balsa.raft.spi.Storage#upgradesByItself} and has replaced none. */
+    public static final long IS_FOUNDER = 4;
+    /** The second byte of the flags is the level that the sender knows to be committed; 0 in older programs. */
+    static final int LEVEL_SHIFT = 8;
+    /** The most unwritten bytes. They gather only when the disk stalls while a long, fast path is full. */
+    public static final int MOST_BUFFERED = 16 << 20;
+    /** Receivers of all versions buffer this much. */
+    static final int LEAST_BUFFERED = 2 << 20;
+
+    private final Links links;
+    private final Configurations configurations;
+    private final int ownLevel;
+    private final int[] speaks = new int[Rows.MAX];
+    private final boolean[] recovers = new boolean[Rows.MAX];
+    private final boolean[] lacksSessions = new boolean[Rows.MAX];
+    private final boolean[] hasSnapshotRoom = new boolean[Rows.MAX];
+    private final boolean[] isFounder = new boolean[Rows.MAX];
+    private final int[] committedLevel = new int[Rows.MAX];
+    private final short[] wish = new short[Rows.MAX];
+    private final String[] address = new String[Rows.MAX];
+    /** The storage id that the newest membership lists for each peer. */
+    private final long[] namedStoreId = new long[Rows.MAX];
+    private int level = Levels.FIRST;
+    private boolean hasChanged = true;
+
+    /** Takes as {@code ownLevel} the newest level that this member's program and storage know. */
+    public Credentials(Links links, Configurations configurations, int ownLevel) {
+        this.ownLevel = ownLevel;
+        this.links = links;
+        this.configurations = configurations;
+        links.rows().register(this);
+    }
+
+    @Override
+    public void clear(int row) {
+        speaks[row] = 0;
+        recovers[row] = false;
+        lacksSessions[row] = false;
+        hasSnapshotRoom[row] = false;
+        isFounder[row] = false;
+        committedLevel[row] = 0;
+        wish[row] = Wish.NOTHING.value();
+        address[row] = "";
+        namedStoreId[row] = Membership.ANY_STORE;
+    }
+
+    /** Takes the membership that counts from now on. */
+    public void configured(Members members) {
+        Levels.requireKnown(members.level(), ownLevel);
+        hasChanged = true;
+        level = members.level();
+        Arrays.fill(namedStoreId, Membership.ANY_STORE);
+        for (final Membership.Member member : members.membership().members()) {
+            final int row = links.rowOf(member.id());
+            if (row >= 0) {
+                namedStoreId[row] = member.store();
+            }
+        }
+    }
+
+    /** Records the handshake of a peer's present incarnation. */
+    void onHello(int row, int itSpeaks, boolean itRecovers, Wish itsWish, String at) {
+        hasChanged = true;
+        speaks[row] = itSpeaks;
+        recovers[row] = itRecovers;
+        wish[row] = itsWish.value();
+        address[row] = at;
+    }
+
+    /** Records the flags of a peer's handshake. */
+    void onFlags(int row, long flags) {
+        lacksSessions[row] = (flags & HAS_SESSIONS) == 0;
+        hasSnapshotRoom[row] = (flags & HAS_SNAPSHOT_ROOM) != 0;
+        isFounder[row] = (flags & IS_FOUNDER) != 0;
+        committedLevel[row] = (int) (flags >>> LEVEL_SHIFT) & 0xFF;
+        if (speaksForTheGroup(row)) { // no leader sends this node the entry of a level that it does not know
+            Levels.requireKnown(committedLevel[row], ownLevel);
+        }
+    }
+
+    /** Returns whether this peer's level is the group's. An unlisted directory may belong to a second founding. */
+    private boolean speaksForTheGroup(int row) {
+        final Members newest = (Members) configurations.newest();
+        return newest.isEmpty()
+            || newest.isMember(links.id(row)) && newest.isStoreOf(links.id(row), links.storeId(row));
+    }
+
+    boolean isFounder(int row) {
+        return isFounder[row];
+    }
+
+    /** Returns the level that this peer knows to be committed; 0 if it does not say. */
+    int committedLevel(int row) {
+        return committedLevel[row];
+    }
+
+    int ownLevel() {
+        return ownLevel;
+    }
+
+    /** Returns how many unwritten bytes of a snapshot this peer buffers; it drops what exceeds them. */
+    public int snapshotRoom(int row) {
+        return hasSnapshotRoom[row] ? MOST_BUFFERED : LEAST_BUFFERED;
+    }
+
+    /** Returns whether the last handshake of some member showed a state machine without sessions. */
+    public boolean someMemberLacksSessions() {
+        for (int row = 0; row < links.rows().count(); row++) {
+            if (lacksSessions[row] && !links.isFree(row)
+                && ((Members) configurations.newest()).isMember(links.id(row))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether this peer's votes and acknowledgements count. In an unsafe recovery any storage id does. */
+    public boolean count(int row) {
+        return knowsLevel(row)
+            && (namedStoreId[row] == Membership.ANY_STORE || namedStoreId[row] == links.storeId(row) || recovers[row]);
+    }
+
+    /** Returns whether this peer's program knows the group's level. */
+    public boolean knowsLevel(int row) {
+        return level == Levels.FIRST || speaks[row] >= level;
+    }
+
+    /** Returns whether this peer's storage id differs from the listed one, outside an unsafe recovery. */
+    public boolean isUnnamed(int row) {
+        return namesAnother(row, links.storeId(row)) && !recovers[row];
+    }
+
+    /** Returns whether the newest membership lists another storage id than that one for this peer. */
+    boolean namesAnother(int row, long store) {
+        return namedStoreId[row] != Membership.ANY_STORE && namedStoreId[row] != store;
+    }
+
+    /** Returns whether a handshake or a membership has arrived since {@link #markRead}. */
+    boolean hasChanged() {
+        return hasChanged;
+    }
+
+    /** Notes that the changes were handled; {@code all} is false if some were left for later. */
+    void markRead(boolean all) {
+        hasChanged = !all;
+    }
+
+    /** Returns the newest level that this peer's program knows. */
+    public int speaks(int row) {
+        return speaks[row];
+    }
+
+    /** Returns the address in this peer's handshake; empty if it has none. */
+    String address(int row) {
+        return address[row];
+    }
+
+    Wish wish(int row) {
+        return Wish.get(wish[row]);
+    }
+}

@@ -1,0 +1,336 @@
+package io.balsa.raft.internal.identity;
+
+import java.nio.ByteOrder;
+
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.peer.FieldRanges;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.peer.Outbox;
+import io.balsa.raft.internal.status.QuorumTrouble;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.wire.BooleanType;
+import io.balsa.raft.wire.CountsWhen;
+import io.balsa.raft.wire.EnvelopeDecoder;
+import io.balsa.raft.wire.HelloDecoder;
+import io.balsa.raft.wire.MessageHeaderDecoder;
+import io.balsa.raft.wire.StandingHere;
+import io.balsa.raft.wire.Wish;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Reads the peers' handshakes: their incarnation, storage id, recovered state and request. A handshake can also show
+ * that this member's own directory is out, or an older copy.
+ */
+public final class HandshakeReceiver {
+    private final RaftCore core;
+    private final Links links;
+    private final Outbox outbox;
+    private final QuorumTrouble trouble;
+    private final Storage storage;
+    private final Credentials credentials;
+    private final StorageFence fence;
+    private final PeerAddresses addresses;
+    private final Configurations configurations;
+    private final CountsWhen countsWhen;
+    private final int selfId;
+    private final HelloDecoder hello = new HelloDecoder();
+    private final UnsafeBuffer voters = new UnsafeBuffer(new byte[2 * Membership.MOST_MEMBERS * Short.BYTES]);
+
+    public HandshakeReceiver(RaftCore core, Links links, Outbox outbox, QuorumTrouble trouble, Storage storage,
+                             Credentials credentials, StorageFence fence, PeerAddresses addresses,
+                             Configurations configurations) {
+        this.fence = fence;
+        this.core = core;
+        this.links = links;
+        this.outbox = outbox;
+        this.trouble = trouble;
+        this.storage = storage;
+        this.credentials = credentials;
+        this.addresses = addresses;
+        this.configurations = configurations;
+        countsWhen = Outbox.countsWhen(storage.identity().durability());
+        selfId = storage.identity().nodeId();
+    }
+
+    /**
+     * Takes the handshake of an unknown server. If the log holds the membership, this member's may be stale, or the
+     * sender's. Otherwise the two were started with different members.
+     *
+     * @return whether that server has a row now
+     */
+    public boolean addStranger(MessageHeaderDecoder header, EnvelopeDecoder envelope, DirectBuffer buffer, int offset,
+                               int length) {
+        if (!isWhole(header, buffer, offset, length) || header.version() < HelloDecoder.speaksSinceVersion()) {
+            return false;
+        }
+        final boolean belongs =
+            hello.wish() == Wish.TO_JOIN || hello.configurationIndex() > 0 || acceptsStrangers();
+        hello.skipAdvertised();
+        return belongs && addresses.addStranger(envelope.from(), hello.at());
+    }
+
+    /** Returns the fence that the handshakes feed. */
+    public StorageFence fence() {
+        return fence;
+    }
+
+    /** Notes a candidate, whose address later handshakes may pass on. */
+    public void onCandidate(int peer) {
+        addresses.onCandidate(peer);
+    }
+
+    /** Returns whether unknown servers may be members: the log holds the membership, or this one is a newcomer. */
+    public boolean acceptsStrangers() {
+        return configurations.newestIndex() > 0 || core.belonging().asksToJoin();
+    }
+
+    /** Reads the fixed part of a handshake; false where any part of it is cut short or out of range. */
+    private boolean isWhole(MessageHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
+        if (header.blockLength() < leastBlockLength(header.version())
+            || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
+            return false;
+        }
+        if (!FieldRanges.hold(hello.wrapAndApplyHeader(buffer, offset, header))) {
+            return false;
+        }
+        final int end = offset + length;
+        final int advertisedEnd = endOfText(buffer, hello.limit(), end);
+        if (header.version() < HelloDecoder.speaksSinceVersion()) {
+            return advertisedEnd <= end;
+        }
+        final int votersEnd = endOfBytes(buffer, endOfAddress(buffer, advertisedEnd, end), end);
+        return votersEnd <= end
+            && (header.version() < HelloDecoder.leaderAtSinceVersion() || endOfAddress(buffer, votersEnd, end) <= end);
+    }
+
+    /** Returns the least length of a handshake's fixed part in this version. */
+    public static int leastBlockLength(int version) {
+        if (version < HelloDecoder.speaksSinceVersion()) {
+            return HelloDecoder.speaksEncodingOffset();
+        }
+        return version < HelloDecoder.leaderIdSinceVersion() ? HelloDecoder.leaderIdEncodingOffset()
+            : HelloDecoder.BLOCK_LENGTH;
+    }
+
+    /** Returns where the text ends; beyond {@code end} if it is cut short. */
+    private static int endOfText(DirectBuffer buffer, int at, int end) {
+        return at + HelloDecoder.advertisedHeaderLength() > end ? end + 1
+            : at + HelloDecoder.advertisedHeaderLength() + (buffer.getShort(at, ByteOrder.LITTLE_ENDIAN) & 0xFFFF);
+    }
+
+    /** Returns where the address ends; beyond {@code end} if it is cut short, or too long for a membership. */
+    private static int endOfAddress(DirectBuffer buffer, int at, int end) {
+        final int begin = at + HelloDecoder.atHeaderLength();
+        final int textEnd = endOfText(buffer, at, end);
+        return textEnd <= end && Membership.holdsAddress(buffer.getStringWithoutLengthUtf8(begin, textEnd - begin))
+            ? textEnd : end + 1;
+    }
+
+    /** Returns where the bytes end; beyond {@code end} if they are cut short. */
+    private static int endOfBytes(DirectBuffer buffer, int at, int end) {
+        final int begin = at + HelloDecoder.votersHeaderLength();
+        final int length = begin > end ? -1 : buffer.getInt(at, ByteOrder.LITTLE_ENDIAN);
+        return length < 0 || length > end - begin ? end + 1 : begin + length;
+    }
+
+    /**
+     * Takes the handshake of a known peer.
+     *
+     * @param row its row
+     * @return false if it is malformed, outdated or refused
+     */
+    public boolean take(MessageHeaderDecoder header, EnvelopeDecoder envelope, int row, DirectBuffer buffer, int offset,
+                        int length, long nowNs) {
+        if (!isWhole(header, buffer, offset, length)) {
+            handshakeAnyRun(row, nowNs);
+            return false;
+        }
+        stopIfCopy(envelope);
+        final boolean isNewRun = envelope.fromBoot() != links.boot(row);
+        if (hello.countsWhen() != countsWhen) {
+            trouble.onOtherDurability(row);
+            return false;
+        }
+        final StorageFence.Claim claim = header.version() < HelloDecoder.speaksSinceVersion() ? null
+            : StorageFence.Claim.of(hello, envelope.reserved());
+        if (claim != null && fences(envelope, row, claim, nowNs)) {
+            return false;
+        }
+        if (hello.storeId() != links.storeId(row)) {
+            core.belonging().onOtherDirectory(row);
+        }
+        if (!links.onHello(row, envelope.fromBoot(), envelope.toBoot(), hello.storeId(), hello.keptTerm(),
+            hello.keptIndex(), hello.advertised())) {
+            if (header.version() >= HelloDecoder.speaksSinceVersion()
+                && !links.isFormerRun(row, envelope.fromBoot(), hello.storeId())) {
+                addresses.onHello(envelope.from(), hello.at()); // or the answer would go to where it was before
+            }
+            handshakeAnyRun(row, nowNs);
+            return false;
+        }
+        fence.onHello(row, claim);
+        final boolean isAnswer = hello.answer() == BooleanType.YES;
+        if (links.isOlderCopy(row)) {
+            core.onLoss(envelope.from(), hello.keptIndex(), nowNs);
+            outbox.hello(row, true);
+        } else {
+            links.promises(row, hello.term(), 0);
+            onMember(header.version(), envelope, row, isNewRun, nowNs);
+            if (!isAnswer) {
+                outbox.hello(row, true);
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether the sender is fenced, and tells it so unless that would disturb the group. */
+    private boolean fences(EnvelopeDecoder envelope, int row, StorageFence.Claim claim, long nowNs) {
+        final int limit = hello.limit();
+        hello.skipAdvertised();
+        final String address = hello.at();
+        hello.limit(limit);
+        if (!fence.refuses(row, claim, address)) {
+            return fence.isOccupied(row, claim, nowNs);
+        }
+        final boolean isRefusal = hello.answer() == BooleanType.YES && hello.standingHere() == StandingHere.REMOVED;
+        if (!claim.knowsItIsOut() && !isRefusal && !fence.isStillNamed(row, claim)) {
+            final int leader = core.belonging().leaderHeard();
+            if (leader >= 0 && leader != envelope.from() && !address.equals(addresses.addressOf(envelope.from()))) {
+                addresses.lend(envelope.from(), address, nowNs); // followers have nothing to say to each other
+            }
+            outbox.refusal(row, envelope.fromBoot(), claim.store(),
+                fence.isTaken(row, claim) ? StorageFence.IS_TAKEN : 0);
+        }
+        return true;
+    }
+
+    /**
+     * Handles a peer's notice that this directory is out. The notice counts from a listed directory. From any other it
+     * counts only if this founding has never grown, so a second founding stops no member of the first. A member that
+     * hears a leader ignores it, and learns from the log.
+     */
+    private void onRemovalNotice(EnvelopeDecoder envelope) {
+        if (envelope.toBoot() != links.ownBoot() || hello.configurationIndex() < configurations.newestIndex()
+            || !(core.isVoter() || core.belonging().wasNamed()) || core.belonging().leaderHeard() >= 0) {
+            return;
+        }
+        if (fence.isListed(envelope.from(), hello.storeId())) {
+            core.belonging().onRemoved();
+        } else if (!core.belonging().mayHaveGrown()) {
+            onEarlierFounding(envelope.from(), (envelope.reserved() & StorageFence.IS_TAKEN) != 0);
+        }
+    }
+
+    /**
+     * Handles the notice of an unlisted peer. A founder that has missed all membership entries of its own group gets
+     * the same notice after its removal, and may be added again. So unless its id is taken, only a leader concludes
+     * that there are two foundings.
+     */
+    private void onEarlierFounding(int witness, boolean isTaken) {
+        if (isTaken && core.lastIndex() == 0) {
+            storage.votes().demote(links.ownBoot() >>> 32);
+            throw new RaftException("this empty directory was to found a group, but node " + witness
+                + " knows that group with another directory for node " + selfId + ". This node stops; it may be "
+                + "started again, and is then rebuilt by its peers before it votes");
+        }
+        if (isTaken || core.role() == Role.LEADER) {
+            core.belonging().onSecondFounding();
+        } else {
+            core.belonging().onRemoved();
+        }
+    }
+
+    /**
+     * Answers a handshake from or to a former incarnation. The answer names no incarnation: if both sides named a wrong
+     * one, each would refuse the other's handshakes for ever.
+     */
+    private void handshakeAnyRun(int row, long nowNs) {
+        if (links.mayHandshake(row, nowNs)) {
+            outbox.helloToAnyRun(row);
+        }
+    }
+
+    private void onMember(int version, EnvelopeDecoder envelope, int row, boolean isNewRun, long nowNs) {
+        final boolean isOfLevel1 = version < HelloDecoder.speaksSinceVersion();
+        final String address = isOfLevel1 ? "" : hello.at();
+        final int votersLength = isOfLevel1 ? 0 : hello.getVoters(voters, 0, voters.capacity());
+        credentials.onFlags(row, envelope.reserved());
+        credentials.onHello(row, isOfLevel1 ? 1 : hello.speaks(), hello.recovers() == BooleanType.YES,
+            isOfLevel1 ? Wish.NOTHING : hello.wish(), address);
+        core.belonging().onNewcomer(envelope.from(), credentials.wish(row) == Wish.TO_JOIN ? links.storeId(row) : 0);
+        addresses.onHello(envelope.from(), address);
+        if (version >= HelloDecoder.leaderAtSinceVersion()) {
+            final String leaderAt = hello.leaderAt();
+            locateLeader(hello.leaderId(), leaderAt);
+            final int leaderRow = links.rowOf(hello.leaderId());
+            if (leaderRow >= 0 && !leaderAt.isEmpty() && leaderAt.equals(credentials.address(leaderRow))
+                && hello.configurationIndex() > configurations.newestIndex()
+                && fence.isListed(envelope.from(), hello.storeId())) {
+                fence.trustAsLeader(leaderRow);
+            }
+        }
+        if (!isOfLevel1 && hello.standingHere() == StandingHere.REMOVED) {
+            onRemovalNotice(envelope);
+        }
+        final boolean votes = hello.votes() == BooleanType.YES;
+        final boolean recovers = hello.recovers() == BooleanType.YES;
+        trouble.onMember(row, votes, recovers);
+        if (isNewRun && recovers) { // it may vote again before it has told a leader here that it did not
+            core.onLoss(envelope.from(), hello.lastLogIndex(), nowNs);
+        }
+        if (recovers) {
+            tellOfVoters(envelope.from(), votersLength);
+        }
+        if (envelope.toBoot() == links.ownBoot()) { // a former incarnation may have voted since
+            links.heard(row, nowNs);
+            core.onTermOf(envelope.from(), hello.term());
+            core.onMember(envelope.from(), hello.lastLogIndex(), hello.lastLogTerm(), votes, recovers);
+            outbox.votes(core.isVoter());
+        }
+    }
+
+    /**
+     * Learns the leader's address from a peer. A rebuilt member or a newcomer may know only followers, and a member and
+     * a leader that have both moved cannot find each other.
+     */
+    private void locateLeader(int leader, String address) {
+        final boolean maybeMember =
+            links.rowOf(leader) >= 0 || acceptsStrangers() || hello.configurationIndex() > 0;
+        if (!address.isEmpty() && core.belonging().lacksLeader() && maybeMember) {
+            addresses.onLeader(leader, address);
+        }
+    }
+
+    private void tellOfVoters(int from, int length) {
+        long known = 0;
+        boolean strangers = false;
+        for (int at = 0; at < length; at += Short.BYTES) {
+            final int voter = voters.getShort(at, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
+            final int itsRow = links.rowOf(voter);
+            known |= itsRow < 0 ? 0 : 1L << itsRow;
+            strangers |= itsRow < 0 && voter != selfId;
+        }
+        core.belonging().onVoters(from, known, strangers);
+    }
+
+    /**
+     * Stops this member if its directory is an older copy: the peer knows a later incarnation with this storage id, or
+     * remembers promises that the directory has lost.
+     */
+    private void stopIfCopy(EnvelopeDecoder envelope) {
+        final boolean laterRun = hello.knownBoot() != Links.UNKNOWN
+            && Links.isNoLaterRun(links.ownBoot(), hello.knownBoot());
+        final boolean kept = hello.olderCopy() == BooleanType.NO || envelope.toBoot() != links.ownBoot();
+        if (hello.knownStore() == storage.identity().storeId() && (laterRun || !kept)) {
+            storage.votes().demote(hello.knownBoot() >>> 32);
+            throw new RaftException("node " + envelope.from() + " knows a later state of this directory than it is in: "
+                + "it is an older copy, or there are two, and it has forgotten votes and entries. This node stops; it "
+                + "may be started again, and is then rebuilt by its peers before it votes");
+        }
+    }
+}

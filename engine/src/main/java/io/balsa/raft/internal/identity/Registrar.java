@@ -1,0 +1,140 @@
+package io.balsa.raft.internal.identity;
+
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Membership.Member;
+import io.balsa.raft.wire.Wish;
+
+/**
+ * Records in the membership, as leader, what handshakes report: the storage id of a newcomer or of a rebuilt voter, and
+ * the address of a member that has moved. The set of voters stays the same.
+ *
+ * <p>It also writes the first membership entry of a new group, when {@link Upgrades} allows it.
+ */
+public final class Registrar {
+    /** The least interval between two entries that only change addresses. */
+    private static final long MOVES_NS = 1_000_000_000;
+
+    private final RaftCore core;
+    private final Configurations configurations;
+    private final Links links;
+    private final Credentials credentials;
+    private final StorageFence fence;
+    private final PeerAddresses addresses;
+    private final Member self;
+    private final Upgrades upgrades;
+    private final long founding;
+    private long movedNs;
+    private long polledNs;
+    /** Whether the last poll left a naming for later. */
+    private boolean isPutOff;
+
+    /**
+     * Takes as {@code self} this member with its storage id and address. The group gets {@code founding} as its id if
+     * this member raises it to {@link Levels#FOUNDING}.
+     */
+    public Registrar(RaftCore core, Configurations configurations, Links links, Credentials credentials,
+                     StorageFence fence, PeerAddresses addresses, Member self, Upgrades upgrades, long founding) {
+        this.founding = founding;
+        this.fence = fence;
+        this.core = core;
+        this.configurations = configurations;
+        this.links = links;
+        this.credentials = credentials;
+        this.addresses = addresses;
+        this.self = self;
+        this.upgrades = upgrades;
+    }
+
+    /** Appends the changes, if this member leads and no other change is under way. Called at intervals. */
+    public void poll(long nowNs) {
+        polledNs = nowNs;
+        if (core.role() == Role.LEADER && core.administration().mayChange()) {
+            final Members newest = newest();
+            if (newest.level() >= Levels.MEMBERS) {
+                writeChanges(newest, nowNs);
+            } else {
+                final int level = upgrades.levelOfNewGroup(newest.voters(), nowNs);
+                if (level > newest.level()) {
+                    core.administration().change(at(level), nowNs);
+                }
+            }
+        }
+    }
+
+    private void writeChanges(Members newest, long nowNs) {
+        if (credentials.hasChanged()) { // nearly never, and comparing allocates
+            final boolean mayMove = movedNs == 0 || nowNs - movedNs >= MOVES_NS;
+            isPutOff = false;
+            final Members known = known(newest, mayMove);
+            if (known.membership().equals(newest.membership())) {
+                credentials.markRead(mayMove && !isPutOff);
+            } else {
+                movedNs = mayMove ? nowNs : movedNs;
+                core.administration().change(known, nowNs);
+            }
+        }
+    }
+
+    private Members newest() {
+        return (Members) configurations.newest();
+    }
+
+    /** Returns the present members at this level, with their known storage ids and addresses. */
+    public Members at(int level) {
+        final Membership raised = newest().membership().withLevel(level);
+        final boolean lacksId = level >= Levels.FOUNDING && raised.founding() == Membership.NO_FOUNDING;
+        return known(new Members(lacksId ? raised.withFounding(founding) : raised), true);
+    }
+
+    private Members known(Members members, boolean withAddresses) {
+        return new Members(members.membership().withMembers(members.membership().members().stream()
+            .map(member -> known(member, withAddresses)).toList()));
+    }
+
+    private Member known(Member member, boolean withAddress) {
+        final int row = links.rowOf(member.id());
+        if (row >= 0 && fence.isElsewhere(row)) {
+            return member;
+        }
+        if (row >= 0 && fence.awaitsHolder(row, polledNs)) {
+            isPutOff = true;
+            return member;
+        }
+        final long store = row < 0 ? self.store() : links.storeId(row);
+        final String address = row < 0 ? self.address() : addressOf(member, row);
+        final boolean isNewStore = store != member.store() && store != Links.UNKNOWN && mayName(member, row);
+        return (isNewStore ? member.withStore(store) : member)
+            .withAddress(address.isEmpty() || !withAddress ? member.address() : address);
+    }
+
+    /** Returns the address in the member's last handshake, unless a membership has moved it since. */
+    private String addressOf(Member member, int row) {
+        final String announced = credentials.address(row);
+        final boolean wasMoved =
+            !member.address().isEmpty() && member.address().equals(addresses.addressOf(member.id()));
+        return wasMoved ? member.address() : announced;
+    }
+
+    /**
+     * Returns whether this member's storage id may be recorded. A voter that was wiped and started as if new has
+     * forgotten its votes, so its new directory is named only after a rebuild.
+     */
+    private boolean mayName(Member member, int row) {
+        if (row < 0) {
+            return member.store() == Membership.ANY_STORE || core.belonging().asksToBeNamed();
+        }
+        final Wish wish = credentials.wish(row);
+        final boolean isVoter = member.votes() || member.voted();
+        return switch (wish) {
+            case TO_BE_NAMED -> true;
+            case TO_JOIN -> !isVoter;
+            default -> member.store() == Membership.ANY_STORE;
+        };
+    }
+}

@@ -1,0 +1,130 @@
+package io.balsa.kv.server.forward;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.kv.data.Value;
+import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.ReadBudget;
+import io.balsa.kv.server.route.Route;
+import io.balsa.kv.server.route.Slot;
+import io.balsa.kv.store.Caller;
+import io.balsa.kv.store.Command;
+import io.balsa.kv.store.Item;
+import io.balsa.kv.store.KvView;
+import io.balsa.kv.store.Needs;
+import io.balsa.kv.wire.OpCode;
+
+/**
+ * Hands one round of a connection to the {@link ForwardBatcher}, and counts its replies until it is closed.
+ * Nothing here waits.
+ */
+final class SharedRoute implements Route, ForwardedCall.Round {
+    private static final int MOST_CALLS = 64;
+    /** Bounds the requests of a round and their expected replies together. */
+    private static final int MOST_BYTES = ReadBudget.SMALL_BYTES;
+
+    private final ForwardBatcher batcher;
+    private final ReadBudget budget;
+    private final long deadlineNs;
+    private final List<ForwardedCall> round = new ArrayList<>(1);
+    private Caller caller = Caller.ANONYMOUS;
+    /** Reply bytes that are not reserved in the budget. The monitor guards these three fields. */
+    private long uncounted;
+    private long reserved;
+    private boolean isClosed;
+
+    SharedRoute(ForwardBatcher batcher, ReadBudget budget, long deadlineNs) {
+        this.budget = budget;
+        this.batcher = batcher;
+        this.deadlineNs = deadlineNs;
+    }
+
+    /** Tells whether a batch is so short and quick that other clients can wait behind it, judged by a member's view. */
+    static boolean takes(List<Slot> slots, KvView view) {
+        if (slots.size() > MOST_CALLS) {
+            return false;
+        }
+        long bytes = 0;
+        for (final Slot slot : slots) {
+            if (slot.reply == null) {
+                final Command command = slot.call instanceof Call.Update(Command update) ? update
+                    : slot.call instanceof Call.Point(Command point) ? point : null;
+                if (command == null || command.needs(Needs.LEADER_RUN | Needs.EFFORT)) {
+                    return false;
+                }
+                for (final byte[] word : command.arguments()) {
+                    bytes += Integer.BYTES + word.length;
+                    bytes += bytes > MOST_BYTES ? 0 : replyBytes(view, command, word, slot.call instanceof Call.Look);
+                }
+            }
+        }
+        return bytes <= MOST_BYTES;
+    }
+
+    /**
+     * Estimates how many bytes of a key's value the reply holds, if the word is a key. The reply of a logged command
+     * may be impossible to get again, so such a command counts with the whole value, unless it adds data.
+     */
+    private static long replyBytes(KvView view, Command command, byte[] word, boolean isLook) {
+        final boolean showsValues = command.hasNeeds() || command.op() == OpCode.GET || command.op() == OpCode.MGET;
+        final Item item = showsValues ? view.item(word) : null;
+        if (item == null) {
+            return 0;
+        }
+        final Value value = item.value();
+        final boolean mayShowAll = !isLook && (command.op() != OpCode.CALL || !command.needs(Needs.MEMORY));
+        return mayShowAll ? value.heapBytes()
+            : value.heapBytes() / Math.max(1, value.partCount()) * Math.max(1, command.arguments().size() - 2);
+    }
+
+    @Override
+    public void actFor(Caller next) {
+        caller = next;
+    }
+
+    @Override
+    public Attempt submit(long client, long sequence, long acknowledged, Command command) {
+        round.add(new ForwardedCall(this, new Call.Update(command), client, sequence, acknowledged));
+        return round.getLast();
+    }
+
+    @Override
+    public Attempt submit(Call call) {
+        round.add(new ForwardedCall(this, call, 0, 0, 0));
+        return round.getLast();
+    }
+
+    @Override
+    public void flush() {
+        if (!round.isEmpty()) {
+            batcher.add(caller, round, deadlineNs);
+        }
+    }
+
+    /** Drops the reply of a read beyond {@link #MOST_BYTES}: its client repeats the read on its own connection. */
+    @Override
+    public synchronized boolean keep(long bytes, boolean isLook) {
+        final long due = uncounted + bytes;
+        if (due <= MOST_BYTES) {
+            uncounted = due;
+            return true;
+        }
+        final long counted = Math.min(due, budget.total()); // any one reply fits
+        if (isLook || isClosed || !budget.reserve(counted)) {
+            return false;
+        }
+        reserved += counted;
+        uncounted = 0;
+        return true;
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (reserved > 0) {
+            budget.release(reserved);
+            reserved = 0;
+        }
+    }
+}

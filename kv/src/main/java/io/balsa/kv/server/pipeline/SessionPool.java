@@ -1,0 +1,39 @@
+package io.balsa.kv.server.pipeline;
+
+import java.util.ArrayDeque;
+import java.util.Iterator;
+
+/** Keeps the idle sessions of this member, all of whose commands are answered. For any thread. */
+public final class SessionPool {
+    private final int capacity;
+    private final ArrayDeque<NodeSession> idle = new ArrayDeque<>();
+
+    public SessionPool(int capacity) {
+        this.capacity = capacity;
+    }
+
+    /** Takes a user's most recently used session, which is the least likely to have expired; or returns null. */
+    synchronized NodeSession take(long owner) {
+        final Iterator<NodeSession> sessions = idle.iterator();
+        while (sessions.hasNext()) {
+            final NodeSession session = sessions.next();
+            if (session.owner == owner) {
+                sessions.remove();
+                return session;
+            }
+        }
+        return null;
+    }
+
+    /** Drops all sessions: the most recently used one has expired, so the older ones have too. */
+    synchronized void forget() {
+        idle.clear();
+    }
+
+    synchronized void giveBack(NodeSession session) {
+        idle.push(session);
+        if (idle.size() > capacity) {
+            idle.removeLast();
+        }
+    }
+}

@@ -1,0 +1,265 @@
+package io.balsa.kv.store;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+
+import io.balsa.kv.command.CommandException;
+import io.balsa.kv.command.CommandSpec;
+import io.balsa.kv.command.CommandTable;
+import io.balsa.kv.command.Keyspace;
+import io.balsa.kv.command.RdbPayload;
+import io.balsa.kv.command.Work;
+import io.balsa.kv.data.KvReply;
+import io.balsa.kv.data.Limits;
+import io.balsa.kv.script.ScriptHost;
+import io.balsa.kv.wire.OpCode;
+import io.balsa.raft.spi.Levels;
+
+/**
+ * Runs a command at the leader, on a view, to learn its {@link Effects}. Scripts run this way, so that no other member
+ * runs Lua; so do commands such as COPY, whose need of memory depends on the keys.
+ */
+public final class ScriptRun extends Execution {
+    private static final KvReply.Failure TOO_MUCH = KvReply.Failure.error("the writes and the reply must fit one log "
+        + "entry of " + Limits.COMMAND_BYTES + " bytes; nothing was changed. Do less in one script or transaction");
+    /** The log gets only the writes that succeeded, so no RESTORE below that level has ever held a stream. */
+    private static final KvReply.Failure NO_STREAMS_YET = KvReply.Failure.error("Bad data format: streams need level "
+        + Levels.STREAMS + "; run 'balsa member upgrade' when all nodes are up and run this program");
+
+    /**
+     * Bounds one run.
+     *
+     * @param room   by how many bytes the state may grow
+     * @param level  the highest that the group has committed
+     * @param isLate asked before each command; every member will spend as long on the writes as the leader does
+     */
+    public record Bounds(long room, int level, BooleanSupplier isLate) {
+    }
+
+    /** Ends a run whose writes do not fit the heap. */
+    public static final class NoRoomException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        NoRoomException() {
+            super(null, null, false, false);
+        }
+    }
+
+    /** Ends a run that meets a command above the group's level. */
+    public static final class LevelException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        /** In upper case. */
+        public final String command;
+        public final int level;
+
+        LevelException(CommandSpec spec) {
+            super(null, null, false, false);
+            command = spec.name();
+            level = spec.level();
+        }
+    }
+
+    /**
+     * Ends a run whose entry could not name what it has read of a speculative state. It can be repeated after a commit.
+     */
+    public static final class TooEarlyException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        /** The key that an entry under way changes; null where any change is in the way. */
+        public final byte[] key;
+
+        TooEarlyException(byte[] key) {
+            super(null, null, false, false);
+            this.key = key;
+        }
+    }
+
+    /** Holds a command that has changed the draft, and how many events the draft had before it. */
+    private record Write(List<byte[]> words, int eventsBefore) {
+    }
+
+    private final SpeculativeState state;
+    private final KvView view;
+    private final TracedDraft draft;
+    private final BiFunction<List<byte[]>, ScriptHost, KvReply> scripts;
+    private final Bounds bounds;
+    private final List<Write> writes = new ArrayList<>();
+    private long writtenBytes;
+    private long growth;
+    /** Whether the entry will do what the draft shows, if it holds. */
+    private boolean draftPredicts;
+
+    /** Prepares one run; {@code scripts} executes EVAL and its relatives. */
+    public ScriptRun(KvView view, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds, long seed) {
+        this(SpeculativeState.of(view), scripts, bounds, seed);
+    }
+
+    /** Prepares a run on the state that the uncommitted entries will produce. */
+    public ScriptRun(SpeculativeState state, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds,
+                     long seed) {
+        this(state, new TracedDraft(state, seed), scripts, bounds);
+    }
+
+    private ScriptRun(SpeculativeState state, TracedDraft draft, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts,
+                      Bounds bounds) {
+        super(draft);
+        this.state = state;
+        this.view = draft.view();
+        this.draft = draft;
+        this.scripts = scripts;
+        this.bounds = bounds;
+        final boolean counts = bounds.level >= Levels.COUNTED_WORK;
+        final long allowance = HeapShare.allowance(view.heapBytes(), bounds.room);
+        bound(Work.ofScriptRun(counts ? Work.STEPS : Long.MAX_VALUE, allowance), counts);
+    }
+
+    /**
+     * Runs a command, and returns what the log gets in its place.
+     *
+     * @param latest the cluster time up to which the result holds if the command has read the time
+     * @throws NoRoomException   when the state would grow by more than there is room for
+     * @throws LevelException    when a script calls a command that the group does not have yet
+     * @throws TooEarlyException when the entries under way have to be applied first
+     */
+    public Command effectsOf(Command command, long latest) {
+        final Draft.Mark start = draft.mark();
+        KvReply reply;
+        try {
+            reply = run(command);
+        } catch (CommandException boundPassed) {
+            reply = takeBack(start, boundPassed.failure());
+        }
+        draft.endCommand();
+        final List<KeyContent> predicted = predicted();
+        final long rights = command.number() & (Needs.READ_RIGHT | Needs.WRITE_RIGHT);
+        final Command effects = new Effects(
+            command.op() == OpCode.TRANSACTION ? Transaction.of(command.arguments()).watched() : List.of(),
+            draft.read(), draft.hasReadAll() ? view.revision() : Effects.ANY,
+            draft.hasListedKeys() ? view.written() : Effects.ANY,
+            draft.hasReadTime() ? view.now() : Effects.ANY,
+            Math.min(draft.listedUntil(), draft.hasReadTime() ? latest : Keyspace.NEVER),
+            writes.stream().map(Write::words).toList(), reply,
+            view.moment().hasDate() ? OptionalLong.of(view.moment().dateAhead()) : OptionalLong.empty(),
+            predicted).command(rights);
+        if (!effects.fits() && state.hasChanges()) {
+            throw new TooEarlyException(null); // the entry of this failure names nothing that was read
+        }
+        draftPredicts = effects.fits() && command.op() != OpCode.TRANSACTION; // a watched key may stop a transaction
+        return effects.fits() ? effects
+            : new Effects(List.of(), List.of(), Effects.ANY, Effects.ANY, Effects.ANY, Keyspace.NEVER, List.of(),
+                TOO_MUCH, OptionalLong.empty(), List.of())
+                .command(rights);
+    }
+
+    private List<KeyContent> predicted() {
+        if (!state.hasChanges()) {
+            return List.of();
+        }
+        // Every member takes the digests, at each replay again, and no step counts them.
+        if (draft.hasReadAll() || draft.hasListedKeys() || draft.digestedBytes() > Limits.VALUE_BYTES) {
+            throw new TooEarlyException(null);
+        }
+        final List<KeyContent> predicted = draft.predicted();
+        final boolean mayPredict = bounds.level >= Levels.PIPELINED_SCRIPTS && view.moment().hasDate();
+        final byte[] awaited = mayPredict || predicted.isEmpty() ? draft.undecidedKey() : predicted.getFirst().key();
+        if (awaited != null) {
+            throw new TooEarlyException(awaited);
+        }
+        return predicted;
+    }
+
+    /** Returns the speculative state with its effects as the next entry, mostly without executing them again. */
+    public SpeculativeState stateAfter(Command effects) {
+        return draftPredicts ? state.with(draft, effects) : state.after(effects);
+    }
+
+    /** Returns the most bytes that the state had grown by during the run. */
+    public long growth() {
+        return growth;
+    }
+
+    @Override
+    KvReply call(String name, List<byte[]> words) {
+        if (bounds.isLate.getAsBoolean()) {
+            throw new CommandException("the script or transaction has run for too long; nothing was changed");
+        }
+        if (isExhausted()) {
+            throw new CommandException(TOO_COSTLY);
+        }
+        if (Needs.isOfScripts(name)) {
+            return callScript(name, words);
+        }
+        final CommandSpec spec = CommandTable.find(name);
+        if (spec.level() > bounds.level) {
+            throw new LevelException(spec);
+        }
+        if (bounds.level < Levels.STREAMS && name.startsWith("RESTORE") && RdbPayload.hasStream(words.get(3))) {
+            return NO_STREAMS_YET;
+        }
+        final int eventsBefore = draft.events().size();
+        final KvReply reply = super.call(name, words);
+        if (spec.has(CommandSpec.Trait.SHOWS_TIME)) {
+            draft.now();
+        }
+        draft.endCommand();
+        if (draft.events().size() > eventsBefore) {
+            note(new Write(words, eventsBefore));
+        }
+        return reply;
+    }
+
+    /** A missing script undoes its transaction: the client has loaded it, and cannot know that the leader changed. */
+    private KvReply callScript(String name, List<byte[]> words) {
+        final int writesBefore = writes.size();
+        final KvReply reply = scripts.apply(words, called -> callFromScript(called, name.endsWith("_RO")));
+        if (reply instanceof KvReply.Failure why && why.line().startsWith("NOSCRIPT ")
+            && writes.size() == writesBefore) {
+            throw new CommandException(why);
+        }
+        return reply;
+    }
+
+    private void note(Write write) {
+        writes.add(write);
+        writtenBytes += write.words.stream().mapToLong(word -> word.length + 1L).sum();
+        if (writtenBytes > Limits.COMMAND_BYTES) {
+            throw new CommandException(TOO_MUCH);
+        }
+        growth = Math.max(growth, draft.view().heapBytes() - view.heapBytes());
+        if (growth > bounds.room) {
+            throw new NoRoomException();
+        }
+    }
+
+    private KvReply callFromScript(List<byte[]> words, boolean isReadOnly) {
+        final String name = CommandTable.name(words.getFirst());
+        final CommandSpec spec = CommandTable.find(name);
+        if (spec == null) {
+            return KvReply.Failure.error(Needs.isKnown(name) ? "This Redis command is not allowed from script"
+                : "Unknown Redis command called from script: '" + name.replaceAll("[^!-~]", "?") + "'");
+        }
+        if (!spec.takes(words.size())) {
+            return KvReply.Failure.error("Wrong number of args calling Redis command from script");
+        }
+        if (isReadOnly && spec.has(CommandSpec.Trait.WRITES)) {
+            return KvReply.Failure.error("Write commands are not allowed from read-only scripts.");
+        }
+        if (words.size() > Limits.ARGUMENTS || words.stream().anyMatch(word -> word.length > Limits.VALUE_BYTES)) {
+            return KvReply.Failure.error("a command has at most " + Limits.ARGUMENTS + " words of "
+                + Limits.VALUE_BYTES + " bytes each");
+        }
+        return call(name, words);
+    }
+
+    @Override
+    KvReply takeBack(Draft.Mark start, KvReply.Failure why) {
+        while (!writes.isEmpty() && writes.getLast().eventsBefore >= start.events()) {
+            writes.removeLast();
+        }
+        return super.takeBack(start, why);
+    }
+}

@@ -1,0 +1,106 @@
+package io.balsa.aeron.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+import io.balsa.aeron.ClusterKey;
+
+/** Reads and writes files that only their owner may use. */
+public enum KeyFile {
+    CLUSTER("cluster key", 4096, "that 'keygen' has made", "a file or into " + ClusterKey.VARIABLE),
+    CLIENT("client key", 4096, "that holds one key", "a file"),
+    CLIENTS("client keys", 64 << 10, "that lists the keys", "a file");
+
+    /** Shorter than a key, since a path has repeated slashes merged. */
+    private static final Pattern KEY_IN_PATH = Pattern.compile("[A-Za-z0-9+/]{36}=(?![A-Za-z0-9/])");
+
+    private final String content;
+    private final int maxBytes;
+    private final String rightFile;
+    private final String rightPlace;
+
+    KeyFile(String content, int maxBytes, String rightFile, String rightPlace) {
+        this.content = content;
+        this.maxBytes = maxBytes;
+        this.rightFile = rightFile;
+        this.rightPlace = rightPlace;
+    }
+
+    public String read(Path file) {
+        if (KEY_IN_PATH.matcher(file.toString()).find() && !Files.exists(file)) { // every other message would show it
+            throw new IllegalArgumentException("a " + (this == CLUSTER ? "cluster" : "client")
+                + " key stands where the name of its file belongs; put the key into " + rightPlace);
+        }
+        try {
+            requirePrivate(file);
+            try (InputStream in = Files.newInputStream(file)) {
+                final byte[] bytes = in.readNBytes(maxBytes + 1);
+                if (bytes.length > maxBytes) {
+                    throw new IllegalArgumentException(
+                        name(file) + " is longer than " + maxBytes + " bytes; name a file " + rightFile);
+                }
+                return new String(bytes, UTF_8);
+            }
+        } catch (IOException e) {
+            throw new IllegalArgumentException(name(file) + " cannot be read: " + explain(e), e);
+        }
+    }
+
+    /** Sets the mode together with the creation, so that the text is private from its first byte. */
+    public void create(Path file, String text) {
+        try (FileChannel out = FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+            final ByteBuffer bytes = UTF_8.encode(text);
+            while (bytes.hasRemaining()) {
+                out.write(bytes);
+            }
+            out.force(true);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(name(file) + " cannot be made: " + explain(e), e);
+        }
+    }
+
+    public String name(Path file) {
+        return content + " file " + file;
+    }
+
+    /** Root may share a file with a group for reading: that is how a secret is mounted for an unprivileged service. */
+    public static boolean isPrivate(String mode, String owner) {
+        return mode.endsWith("------") || (mode.endsWith("r-----") && owner.equals("root"));
+    }
+
+    private void requirePrivate(Path file) throws IOException {
+        final PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
+        if (attributes.isDirectory()) {
+            throw new IllegalArgumentException(name(file) + " is a directory; name a file " + rightFile);
+        }
+        final String mode = PosixFilePermissions.toString(attributes.permissions());
+        if (!isPrivate(mode, attributes.owner().getName())) {
+            throw new IllegalArgumentException(
+                name(file) + " is open to other users (" + mode + "); run: chmod 600 " + file);
+        }
+    }
+
+    private static String explain(IOException failure) {
+        return switch (failure) {
+            case NoSuchFileException missing -> "no such file or directory; check the path";
+            case AccessDeniedException denied -> "permission denied; check its owner and its directory";
+            case FileAlreadyExistsException there -> "it exists and may be in use; choose another name";
+            default -> String.valueOf(failure.getMessage());
+        };
+    }
+}

@@ -1,0 +1,18 @@
+package io.balsa.aeron.internal;
+
+import java.util.concurrent.TimeUnit;
+
+/** Holds the timeouts that several layers of the transport depend on. */
+public final class Timeouts {
+    /** A publication is connected for this long after a status message. */
+    public static final long CONNECTION_NS = TimeUnit.SECONDS.toNanos(1);
+    /** A receiver drops a connection after this long without a datagram. */
+    public static final long IMAGE_NS = TimeUnit.SECONDS.toNanos(2);
+    /** Longer than a living peer takes to answer a new publication, on a busy machine too. */
+    public static final long UNANSWERED_NS = TimeUnit.SECONDS.toNanos(5);
+    /** How long a link keeps a message that its receiver does not take. By then the asker has asked again. */
+    public static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private Timeouts() {
+    }
+}

@@ -1,0 +1,33 @@
+package io.balsa.aeron.internal.buffer;
+
+import java.net.InetSocketAddress;
+
+import io.balsa.aeron.internal.Endpoints;
+
+/**
+ * Describes the publications of one stream to one port.
+ *
+ * @param term   the length of their terms, unless a {@code TermChange} has lengthened them
+ * @param unsent how many bytes may wait to be sent
+ * @param mtu    the longest datagram
+ */
+public record Channel(InetSocketAddress address, int term, int unsent, int mtu) {
+    /** Names a publication whose pages Aeron allocates. */
+    public String uri() {
+        return uri(term) + "|sparse=false";
+    }
+
+    /** Names a publication whose pages a {@link LogAllocator} allocates. */
+    public String sparseUri(int termLength) {
+        return uri(termLength) + "|sparse=true";
+    }
+
+    private String uri(int termLength) {
+        return Endpoints.channel(address) + "|term-length=" + termLength + "|pub-wnd="
+            + publicationWindow(termLength) + "|mtu=" + mtu;
+    }
+
+    public int publicationWindow(int termLength) {
+        return Math.min(unsent, termLength / 2);
+    }
+}

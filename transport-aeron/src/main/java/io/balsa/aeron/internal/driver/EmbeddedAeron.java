@@ -1,0 +1,362 @@
+package io.balsa.aeron.internal.driver;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+import io.aeron.Aeron;
+import io.aeron.Image;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
+import io.aeron.driver.reports.LossReportUtil;
+import io.aeron.exceptions.AeronException;
+import io.aeron.logbuffer.LogBufferDescriptor;
+import io.balsa.aeron.internal.Timeouts;
+import io.balsa.aeron.internal.TransportThreads;
+import io.balsa.aeron.internal.buffer.BufferDirectory;
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.buffer.LogAllocator;
+import io.balsa.aeron.internal.buffer.RemovedFolders;
+import io.balsa.aeron.internal.buffer.Shortage;
+import io.balsa.aeron.internal.flow.Flows;
+import io.balsa.aeron.internal.seal.Gates;
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.TransportException;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
+import org.agrona.LangUtil;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.AgentTerminationException;
+import org.agrona.concurrent.CachedNanoClock;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NoOpLock;
+import org.agrona.concurrent.YieldingIdleStrategy;
+
+/** One media driver and one client of it, both run by whoever calls {@link #invoke}. */
+public final class EmbeddedAeron implements AutoCloseable {
+    /**
+     * Longer than any pause of a loop that should survive it: a garbage collection, a stopped process, a suspended
+     * machine. The client and the driver live and die together, so neither needs to notice the other's death.
+     */
+    private static final long PAUSE_SURVIVED_NS = TimeUnit.HOURS.toNanos(1);
+    /** At most one datagram for each publication leaves in one turn, so a burst needs several. */
+    private static final int MAX_TURNS = 16;
+    /** The same between hosts, where datagrams are short. */
+    private static final int MAX_TURNS_BETWEEN_HOSTS = 64;
+
+    /** Driver and client judge each other's life by an epoch clock. This one follows no step of the wall clock. */
+    private static final EpochClock STEADY_CLOCK = steadyClock(System.currentTimeMillis(), System.nanoTime());
+
+    private final BufferDirectory directory;
+    private final MediaDriver driver;
+    private final Aeron client;
+    private final AgentInvoker driverInvoker;
+    private final AgentInvoker clientInvoker;
+    private final Errors errors;
+    private final DriverSockets sockets;
+    private final CachedNanoClock clock;
+
+    private EmbeddedAeron(BufferDirectory directory, MediaDriver driver, Aeron client, Errors errors,
+                          DriverSockets sockets) {
+        this.directory = directory;
+        this.driver = driver;
+        this.client = client;
+        this.errors = errors;
+        this.sockets = sockets;
+        clock = driver.context().senderCachedNanoClock();
+        driverInvoker = driver.sharedAgentInvoker();
+        clientInvoker = client.conductorAgentInvoker();
+    }
+
+    public static EmbeddedAeron launch(Optional<Predicate<InetSocketAddress>> faults, Gates gates,
+                                       BufferDirectory directory,
+                                       Tuning tuning) {
+        return launch(faults, gates, directory, tuning, false);
+    }
+
+    /** Starts a driver, which is a {@link SparseDriver} if it has few connections. */
+    public static EmbeddedAeron launch(Optional<Predicate<InetSocketAddress>> faults, Gates gates,
+                                       BufferDirectory directory,
+                                       Tuning tuning,
+                                       boolean isSparse) {
+        final TransportThreads threads = tuning.threads();
+        final Errors errors = new Errors(new Shortage(directory.path(), threads::warn),
+            new SendTrouble(threads::warn), new RemovedFolders(directory, threads::warn));
+        final MediaDriver.Context driverContext = driverContext(directory, errors);
+        final Aeron.Context clientContext = clientContext(directory, errors);
+        directory.make();
+        SocketBell bell = null;
+        MediaDriver driver = null;
+        try {
+            bell = new SocketBell();
+            final Flows flows = new Flows(tuning::isOnThisHost, directory.growthLimit(),
+                new LogAllocator(directory, tuning::offLoop), threads);
+            final DriverSockets sockets = new DriverSockets(bell, gates, flows, faults);
+            sockets.installIn(driverContext);
+            tuning.apply(driverContext, clientContext);
+            driver = MediaDriver.launch(driverContext);
+            gates.follow(driverContext.nanoClock());
+            flows.onLaunched(driverContext);
+            if (isSparse) {
+                SparseDriver.thin(driverContext);
+            }
+            allocateLossReport(directory, isSparse);
+            clientContext.driverAgentInvoker(driver.sharedAgentInvoker());
+            return new EmbeddedAeron(directory, driver, Aeron.connect(clientContext), errors, sockets);
+        } catch (IOException | RuntimeException | InternalError e) {
+            CloseHelper.quietCloseAll(driver, bell);
+            directory.remove();
+            throw new TransportException("cannot start the media driver in " + directory.path() + ": "
+                + Causes.of(e) + "; check free space and permissions there", e);
+        }
+    }
+
+    public Aeron client() {
+        return client;
+    }
+
+    /**
+     * Runs driver and client once.
+     *
+     * @param burst whether more was just offered than one turn sends: then the driver goes on until all of it has
+     *              left, or for long enough
+     * @return how much was done
+     * @throws TransportException when either has died
+     */
+    public int invoke(boolean burst) {
+        try {
+            sockets.beginBatch();
+            int done = driverInvoker.invoke();
+            int work = done + clientInvoker.invoke();
+            for (int turn = 1; goesOn(turn, burst && done > 0); turn++) {
+                done = driverInvoker.invoke();
+                work += done;
+            }
+            work += sockets.flows.repair(clock.nanoTime());
+            if (!driverInvoker.isRunning() || client.isClosed()) {
+                throw dead(errors.last());
+            }
+            return work;
+        } catch (InternalError e) {
+            // A mapped page could not be had: the file system filled up under a file that was not allocated in full.
+            throw dead(e);
+        }
+    }
+
+    private boolean goesOn(int turn, boolean isInBurst) {
+        return sockets.takeMore() ? turn < MAX_TURNS_BETWEEN_HOSTS : isInBurst && turn < MAX_TURNS;
+    }
+
+    /** Sleeps until a datagram comes, a flow's timer is due, {@link #wake} is called, or the time runs out. */
+    public void await(long timeoutNs) {
+        sockets.bell.await(Math.min(timeoutNs, sockets.flows.restNs(clock.nanoTime())));
+    }
+
+    /** Ends the sleep, or the next one. Any thread. */
+    public void wake() {
+        sockets.bell.ring();
+    }
+
+    public DriverSockets sockets() {
+        return sockets;
+    }
+
+    public Errors errors() {
+        return errors;
+    }
+
+    /** The time of the driver's last turn, which costs nothing. */
+    public long nowNs() {
+        return clock.nanoTime();
+    }
+
+    /** A peer has connected; for each subscription to call. */
+    public void onImage(Image image) {
+        onMade();
+    }
+
+    /** Buffers for a peer were made. */
+    public void onMade() {
+        errors.shortage.onMade();
+    }
+
+    /** Tells the operator what has come up, or is over; called now and then. */
+    public void tellNews(long nowNs) {
+        errors.shortage.look(nowNs);
+        errors.sendTrouble.look(nowNs);
+        errors.removedFolders.look();
+    }
+
+    @Override
+    public void close() {
+        CloseHelper.quietCloseAll(client, driver, sockets.bell);
+        directory.remove();
+    }
+
+    private TransportException dead(Throwable cause) {
+        return new TransportException("the media driver in " + directory.path() + " has stopped: "
+            + (cause == null ? "its thread was interrupted" : cause) + "; restart this node", cause);
+    }
+
+    private static EpochClock steadyClock(long startMs, long startNs) {
+        return () -> startMs + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+    }
+
+    private static MediaDriver.Context driverContext(BufferDirectory directory, ErrorHandler errors) {
+        final BufferPlan plan = directory.plan();
+        return AeronDefaults.driver()
+            .aeronDirectoryName(directory.ofDriver().toString())
+            .threadingMode(ThreadingMode.INVOKER)
+            .epochClock(STEADY_CLOCK)
+            .asyncExecutorEnabled(false)
+            .dirDeleteOnStart(true)
+            .dirDeleteOnShutdown(false) // it would follow links
+            .warnIfDirectoryExists(false)
+            .errorHandler(errors)
+            // Room is checked by the plan, and again by the driver for each log; a low-water warning adds nothing.
+            .performStorageChecks(true)
+            .lowStorageWarningThreshold(0)
+            .publicationTermBufferLength(plan.appendTerm())
+            .ipcTermBufferLength(LogBufferDescriptor.TERM_MIN_LENGTH)
+            .counterValuesBufferLength(BufferPlan.COUNTER_VALUES)
+            .publicationTermWindowLength(plan.receiverWindow())
+            .initialWindowLength(plan.receiverWindow())
+            .socketRcvbufLength(plan.sockets().receive())
+            .socketSndbufLength(plan.sockets().send())
+            .mtuLength(plan.appendMtu())
+            .spiesSimulateConnection(false)
+            // Detecting failures is Raft's part. These only clean up after a peer, and bound how old a frame can be
+            // that was buffered for a dead one; shorter, and a busy machine loses connections for nothing.
+            .publicationConnectionTimeoutNs(Timeouts.CONNECTION_NS)
+            .imageLivenessTimeoutNs(Timeouts.IMAGE_NS)
+            .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(100))
+            .untetheredWindowLimitTimeoutNs(TimeUnit.SECONDS.toNanos(1))
+            .untetheredRestingTimeoutNs(TimeUnit.SECONDS.toNanos(1))
+            .counterFreeToReuseTimeoutNs(TimeUnit.MILLISECONDS.toNanos(500))
+            // The timer interval rounds up every other timeout; by default it is a second.
+            .timerIntervalNs(TimeUnit.MILLISECONDS.toNanos(10))
+            .statusMessageTimeoutNs(TimeUnit.MILLISECONDS.toNanos(50))
+            // A lost retransmission is not asked for again before this has passed.
+            .retransmitUnicastLingerNs(TimeUnit.MILLISECONDS.toNanos(2))
+            .clientLivenessTimeoutNs(PAUSE_SURVIVED_NS)
+            .publicationUnblockTimeoutNs(2 * PAUSE_SURVIVED_NS)
+            .driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(PAUSE_SURVIVED_NS));
+    }
+
+    private static Aeron.Context clientContext(BufferDirectory directory, ErrorHandler errors) {
+        return AeronDefaults.client()
+            .aeronDirectoryName(directory.ofDriver().toString())
+            .useConductorAgentInvoker(true)
+            .epochClock(STEADY_CLOCK)
+            .clientLock(NoOpLock.INSTANCE)
+            .awaitingIdleStrategy(YieldingIdleStrategy.INSTANCE)
+            .driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(PAUSE_SURVIVED_NS))
+            .keepAliveIntervalNs(TimeUnit.SECONDS.toNanos(1))
+            .idleSleepDurationNs(TimeUnit.MILLISECONDS.toNanos(1))
+            .resourceLingerDurationNs(TimeUnit.MILLISECONDS.toNanos(500))
+            .errorHandler(errors)
+            // What the engine throws while it handles a frame must reach the engine's loop, not a counter here.
+            .subscriberErrorHandler(LangUtil::rethrowUnchecked);
+    }
+
+    /** The driver maps this file sparse and writes to it when datagrams are lost: its pages must exist by then. */
+    private static void allocateLossReport(BufferDirectory directory, boolean isSparse) throws IOException {
+        final File report = LossReportUtil.file(directory.ofDriver().toString());
+        try (RandomAccessFile file = new RandomAccessFile(report, "rw")) {
+            file.write(new byte[isSparse ? SparseDriver.REPORT_BYTES : Math.toIntExact(file.length())]);
+        }
+    }
+
+    /** Names the threads and, for tests, changes the contexts before they are used. */
+    @FunctionalInterface
+    public interface Tuning {
+        Tuning NONE = (driver, client) -> {};
+
+        static Tuning named(String name) {
+            return new Tuning() {
+                @Override
+                public void apply(MediaDriver.Context driver, Aeron.Context client) {
+                    // the contexts stay as they are
+                }
+
+                @Override
+                public TransportThreads threads() {
+                    return new TransportThreads(name);
+                }
+            };
+        }
+
+        void apply(MediaDriver.Context driver, Aeron.Context client);
+
+        default TransportThreads threads() {
+            return TransportThreads.UNNAMED;
+        }
+
+        /** Whether one long datagram gets there, without a network that needs congestion control. */
+        default boolean isOnThisHost(InetAddress address) {
+            return address.isLoopbackAddress();
+        }
+
+        /** How long a link keeps messages that their receiver does not take. */
+        default long giveUpNs() {
+            return Timeouts.GIVE_UP_NS;
+        }
+
+        /** Runs the allocation of a long log. */
+        default void offLoop(Runnable task) {
+            threads().start("buffers", task);
+        }
+    }
+
+    /** Counts what Aeron reports and keeps the last of it; a network that misbehaves must not flood a console. */
+    public static final class Errors implements ErrorHandler {
+        private final Shortage shortage;
+        private final SendTrouble sendTrouble;
+        private final RemovedFolders removedFolders;
+        private long count;
+        private Throwable last;
+
+        Errors(Shortage shortage, SendTrouble sendTrouble, RemovedFolders removedFolders) {
+            this.shortage = shortage;
+            this.sendTrouble = sendTrouble;
+            this.removedFolders = removedFolders;
+        }
+
+        /** The client reports why buffers to send to this peer could not be made. */
+        public void onRefused(String peer, Throwable error) {
+            shortage.onErrorFor(peer, error);
+            onError(error);
+        }
+
+        @Override
+        public void onError(Throwable error) {
+            count++;
+            shortage.onError(error);
+            sendTrouble.onError(error);
+            removedFolders.onError();
+            // The reason of a death is worth more than the complaints that follow it.
+            if (!isFatal(last)) {
+                last = error;
+            }
+        }
+
+        public long count() {
+            return count;
+        }
+
+        /** The last error, or the one that was the end; null when there was none. */
+        public Throwable last() {
+            return last;
+        }
+
+        private static boolean isFatal(Throwable error) {
+            return error instanceof Error || error instanceof AgentTerminationException
+                || AeronException.isFatal(error);
+        }
+    }
+}

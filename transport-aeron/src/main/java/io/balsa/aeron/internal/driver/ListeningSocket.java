@@ -1,0 +1,157 @@
+package io.balsa.aeron.internal.driver;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+
+import io.aeron.driver.DataPacketDispatcher;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.ImageConnection;
+import io.aeron.driver.media.ReceiveChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.logbuffer.LogBufferDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.SetupFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
+import io.balsa.aeron.internal.flow.ReceiveFlow;
+import io.balsa.aeron.internal.flow.Report;
+import io.balsa.aeron.internal.seal.Gate;
+import org.agrona.BitUtil;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+
+/** Receives on one port through a {@link Gate}, and adds a {@link Report} to each status message of its images. */
+final class ListeningSocket extends ReceiveChannelEndpoint {
+    private static final int STATUS_LENGTH = StatusMessageFlyweight.HEADER_LENGTH + Report.LENGTH;
+
+    private final DriverSockets sockets;
+    private final Gate gate;
+    private final SocketReader reader;
+    private final NanoClock clock;
+    private final SocketOverflow overflow;
+    private final ByteBuffer statusBytes = ByteBuffer.allocateDirect(STATUS_LENGTH);
+    private final StatusMessageFlyweight status = new StatusMessageFlyweight(statusBytes);
+    /** Reads Aeron's replies: a status message has its type, session and stream where a NAK has them. */
+    private final NakFlyweight reply = new NakFlyweight();
+    private int port;
+
+    ListeningSocket(DriverSockets sockets, UdpChannel channel, DataPacketDispatcher dispatcher, AtomicCounter state,
+                    MediaDriver.Context driver) {
+        super(channel, dispatcher, state, driver);
+        this.sockets = sockets;
+        gate = sockets.gates.listeningAt(channel.remoteData(), super::sendTo,
+            (datagram, to) -> DriverSockets.sendQuietly(sendDatagramChannel, datagram, to));
+        reader = new SocketReader(this::read, gate);
+        clock = driver.nanoClock();
+        overflow = new SocketOverflow(Path.of("/proc/self/net"), socketRcvbufLength(),
+            task -> sockets.flows.threads.start("socket-check", task), sockets.flows.threads::warn,
+            clock.nanoTime());
+    }
+
+    @Override
+    public void openChannel() {
+        super.openChannel();
+        sockets.bell.hear(receiveDatagramChannel, reader);
+        port = receiveDatagramChannel.socket().getLocalPort();
+    }
+
+    @Override
+    public InetSocketAddress receive(ByteBuffer buffer) {
+        return sockets.receive(reader, buffer);
+    }
+
+    @Override
+    public int onDataPacket(DataHeaderFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress source,
+                            int transportIndex) {
+        if (length < DataHeaderFlyweight.HEADER_LENGTH) {
+            return 0; // Aeron would read the rest of the header from the datagram before
+        }
+        if (!framesFitATerm(buffer, length)) {
+            return 0; // Aeron's search for gaps would fail in each cycle, and so hold up all other connections
+        }
+        final ReceiveFlow flow = sockets.flows.receiving(header.sessionId(), header.streamId());
+        if (flow != null && !flow.isReady()) {
+            return 0;
+        }
+        final int taken = super.onDataPacket(header, buffer, length, source, transportIndex);
+        if (flow != null && taken > 0) {
+            flow.follow(source);
+            if (header.reservedValue() > 0) {
+                onNumbered(flow, header, length, clock.nanoTime());
+            }
+        }
+        return taken;
+    }
+
+    private static boolean framesFitATerm(UnsafeBuffer datagram, int length) {
+        int offset = 0;
+        while (offset <= length - DataHeaderFlyweight.HEADER_LENGTH) {
+            final int frameLength = datagram.getInt(offset, ByteOrder.LITTLE_ENDIAN);
+            if (frameLength <= 0 || frameLength > LogBufferDescriptor.TERM_MAX_LENGTH) {
+                return frameLength == 0; // a heartbeat
+            }
+            offset += BitUtil.align(frameLength, FrameDescriptor.FRAME_ALIGNMENT);
+        }
+        return true;
+    }
+
+    @Override
+    public void onSetupMessage(SetupFlyweight setup, UnsafeBuffer buffer, int length, InetSocketAddress source,
+                               int transportIndex) {
+        if (sockets.admits(setup)) {
+            super.onSetupMessage(setup, buffer, length, source, transportIndex);
+        }
+    }
+
+    private void onNumbered(ReceiveFlow flow, DataHeaderFlyweight header, int length, long nowNs) {
+        if (flow.onDatagram(header.reservedValue(), nowNs)) {
+            overflow.onLoss(port, nowNs);
+        }
+        final boolean isOneWholeFrame = header.flags() == DataHeaderFlyweight.BEGIN_AND_END_FLAGS
+            && length - header.frameLength() < DataHeaderFlyweight.HEADER_LENGTH;
+        if (!isOneWholeFrame) {
+            sockets.expectMore();
+        }
+    }
+
+    @Override
+    protected void send(ByteBuffer buffer, int length, ImageConnection[] connections) {
+        reply.wrap(buffer, 0, length);
+        final ReceiveFlow flow = sockets.flows.receiving(reply.sessionId(), reply.streamId());
+        if (flow == null) {
+            super.send(buffer, length, connections);
+        } else if (flow.isReady()) {
+            sendReply(flow, buffer);
+        }
+    }
+
+    private void sendReply(ReceiveFlow flow, ByteBuffer buffer) {
+        if (reply.headerType() == HeaderFlyweight.HDR_TYPE_SM) {
+            status.putBytes(0, reply, 0, StatusMessageFlyweight.HEADER_LENGTH);
+            status.frameLength(STATUS_LENGTH);
+            flow.writeReport(status, StatusMessageFlyweight.HEADER_LENGTH, sockets.longestTerm(), clock.nanoTime());
+            sendTo(statusBytes.clear(), flow.sender());
+        } else if (reply.headerType() != HeaderFlyweight.HDR_TYPE_NAK
+            || flow.admitsNak(reply.length(), clock.nanoTime())) {
+            sendTo(buffer, flow.sender());
+        }
+    }
+
+    @Override
+    public int sendTo(ByteBuffer buffer, InetSocketAddress to) {
+        return gate.send(buffer, to);
+    }
+
+    private InetSocketAddress read(ByteBuffer buffer) {
+        final InetSocketAddress source = super.receive(buffer);
+        if (source != null) {
+            sockets.onDatagram(source);
+        }
+        return source;
+    }
+}

@@ -1,0 +1,155 @@
+package io.balsa.aeron.internal.flow;
+
+import java.net.InetAddress;
+import java.util.function.Predicate;
+
+import io.aeron.driver.Configuration;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NetworkPublication;
+import io.aeron.driver.UnicastFlowControl;
+import io.aeron.driver.status.SystemCounterDescriptor;
+import io.balsa.aeron.internal.TransportThreads;
+import io.balsa.aeron.internal.buffer.LogAllocator;
+import org.agrona.collections.Hashing;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.status.AtomicCounter;
+
+/** Holds the {@link SendFlow}s and {@link ReceiveFlow}s of one media driver, and runs their timers. */
+public final class Flows {
+    public final LogAllocator allocator;
+    public final TransportThreads threads;
+    private final Predicate<InetAddress> isOnThisHost;
+    private long growthLimit;
+    private final Int2ObjectHashMap<SendFlow> sending = new Int2ObjectHashMap<>();
+    private final Long2ObjectHashMap<ReceiveFlow> receiving = new Long2ObjectHashMap<>();
+    /** Waits for its publication, which an invoked driver makes or refuses within the same call. */
+    private SendFlow initialized;
+    private int publications;
+    private AtomicCounter mappedBytes;
+    private volatile int longestWanted = TermLengths.LONGEST;
+
+    public Flows(Predicate<InetAddress> isOnThisHost, long growthLimit, LogAllocator allocator,
+                 TransportThreads threads) {
+        this.threads = threads;
+        this.allocator = allocator;
+        this.isOnThisHost = isOnThisHost;
+        this.growthLimit = growthLimit;
+    }
+
+    public void installIn(MediaDriver.Context driver) {
+        driver.termBufferSparseFile(allocator.hasSparseImages());
+        driver.unicastFlowControlSupplier(
+            (channel, streamId, registrationId) -> isOnThisHost.test(channel.remoteData().getAddress())
+                ? new UnicastFlowControl() : new SendFlow(this));
+        driver.congestControlSupplier(
+            (registrationId, channel, streamId, sessionId, term, mtu, control, source, clock, context, counters) -> {
+                final long key = Hashing.compoundKey(sessionId, streamId);
+                final ReceiveFlow flow = new ReceiveFlow(this, key, control, isOnThisHost.test(control.getAddress()),
+                    allocator.image(registrationId, term),
+                    Configuration.receiverWindowLength(term, context.initialWindowLength()),
+                    context.receiverCachedNanoClock().nanoTime());
+                receiving.put(key, flow);
+                return flow;
+            });
+    }
+
+    public void onLaunched(MediaDriver.Context driver) {
+        mappedBytes = driver.systemCounters().get(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED);
+    }
+
+    /** Returns the longest term for which this driver has memory now. */
+    public int longestTerm() {
+        return TermLengths.fitting(growthLimit - mappedBytes.get());
+    }
+
+    public long mappedBytes() {
+        return mappedBytes.get();
+    }
+
+    /** Lets terms grow only within so many bytes beyond those that are mapped now. */
+    public void growAtMostBy(long bytes) {
+        growthLimit = mappedBytes.get() + Math.min(growthLimit - mappedBytes.get(), bytes);
+    }
+
+    /** Keeps publications to a term beyond which no receiver goes, however much memory it has. Any thread. */
+    public void wantAtMost(int term) {
+        longestWanted = term;
+    }
+
+    public int longestWanted() {
+        return longestWanted;
+    }
+
+    /** Returns whether some publication goes to another host. */
+    public boolean leaveHost() {
+        return !sending.isEmpty();
+    }
+
+    /** Returns the flow of a publication, or null if that stays on this host. */
+    public SendFlow sending(int sessionId) {
+        return sending.get(sessionId);
+    }
+
+    /** Returns the flow of an image, or null if there is no such image. */
+    public ReceiveFlow receiving(int sessionId, int streamId) {
+        return receiving.get(Hashing.compoundKey(sessionId, streamId));
+    }
+
+    public int images() {
+        return receiving.size();
+    }
+
+    public int publications() {
+        return publications;
+    }
+
+    void onInitialized(SendFlow flow) {
+        initialized = flow;
+    }
+
+    public void add(NetworkPublication publication, NetworkPath path) {
+        publications++;
+        if (initialized != null && initialized.sessionId() == publication.sessionId()) {
+            initialized.attach(publication, path);
+            sending.put(publication.sessionId(), initialized);
+        }
+        initialized = null;
+    }
+
+    public void remove(NetworkPublication publication) {
+        publications--;
+        final SendFlow flow = sending.remove(publication.sessionId());
+        if (flow != null) {
+            flow.detach();
+        }
+    }
+
+    /** Removes a closed image's flow, unless its sender has connected anew. */
+    void remove(long key, ReceiveFlow flow) {
+        receiving.remove(key, flow);
+    }
+
+    /** Sends again what is lost, and returns how much was done. */
+    public int repair(long nowNs) {
+        int work = 0;
+        if (leaveHost()) {
+            for (final SendFlow flow : sending.values()) {
+                work += flow.repair(nowNs);
+            }
+        }
+        return work;
+    }
+
+    /** Returns the time until a flow has something to do although no datagram comes. */
+    public long restNs(long nowNs) {
+        long restNs = Long.MAX_VALUE;
+        for (final SendFlow flow : sending.values()) {
+            restNs = Math.min(restNs, flow.restNs(nowNs));
+        }
+        for (final ReceiveFlow flow : receiving.values()) {
+            restNs = Math.min(restNs, flow.restNs(nowNs));
+        }
+        return restNs;
+    }
+}

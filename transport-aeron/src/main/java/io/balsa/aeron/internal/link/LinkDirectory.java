@@ -1,0 +1,143 @@
+package io.balsa.aeron.internal.link;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import io.balsa.aeron.internal.buffer.BufferDirectory;
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.buffer.ClientRoom;
+import io.balsa.aeron.internal.buffer.MemoryLimit;
+import io.balsa.aeron.internal.buffer.OwnFolders;
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.TransportException;
+import io.balsa.raft.spi.Trees;
+import org.agrona.CloseHelper;
+
+/**
+ * The folder of one link's driver. Links come and go with their processes, so what a killed one leaves would stay for
+ * ever: whoever opens a link removes what belongs to nobody.
+ *
+ * <p>Beside each folder is a file that its owner keeps locked. The lock says whether there is an owner, and nothing
+ * else does: a stopped process gives no sign of life, one in another container has no process id here, and of one that
+ * was killed while it started the driver's own files tell nothing, however long one waits for them.
+ */
+public final class LinkDirectory implements AutoCloseable {
+    private static final String PREFIX = "balsa-link-";
+    private static final String LOCK = ".lock";
+    private static final Pattern NAME = Pattern.compile("(" + PREFIX + "\\d{1,18}-[0-9a-f]+)(" + LOCK + ")?");
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final Path folder;
+    private final FileChannel lock;
+
+    private LinkDirectory(Path folder, FileChannel lock) {
+        this.folder = folder;
+        this.lock = lock;
+    }
+
+    /**
+     * Makes a name for a folder this process's own, after it has removed what is nobody's.
+     *
+     * @throws TransportException when {@code base} cannot be written to
+     */
+    public static LinkDirectory claim(Path base) {
+        try {
+            Files.createDirectories(base);
+            removeLeftovers(base);
+            while (true) {
+                final Path folder = base.resolve(ownPrefix() + HexFormat.of().toHexDigits(RANDOM.nextInt()));
+                final FileChannel lock = FileChannel.open(lockOf(folder), StandardOpenOption.CREATE_NEW,
+                    StandardOpenOption.WRITE);
+                // Until it is locked, another process may take the file for a leftover: then it is locked, or gone.
+                if (lock.tryLock() != null && Files.exists(lockOf(folder))) {
+                    return new LinkDirectory(folder, lock);
+                }
+                lock.close();
+            }
+        } catch (IOException e) {
+            throw new TransportException("cannot use " + base + " for network buffers: " + Causes.of(e)
+                + "; make it writable or name another directory", e);
+        }
+    }
+
+    /** Starts a driver in the folder. */
+    public EmbeddedAeron launch(BufferPlan plan, LinkRole role, EmbeddedAeron.Tuning tuning) {
+        final long growthLimit =
+            plan.growthLimit(false, BufferDirectory.freeBytes(folder.getParent()), MemoryLimit.besideHeap());
+        return EmbeddedAeron.launch(Optional.empty(), role.gates(),
+            new BufferDirectory(folder, plan, growthLimit, plan.describe()), tuning, role.isClient());
+    }
+
+    /** Returns the room that a port's clients have here. */
+    public ClientRoom room(long mostBytes) {
+        return ClientRoom.of(folder.getParent(), mostBytes, folder.getParent().toFile()::getUsableSpace);
+    }
+
+    /** Gives the name up. The driver has ended, and has removed its folder. */
+    @Override
+    public void close() {
+        Trees.deleteQuietly(lockOf(folder));
+        CloseHelper.quietClose(lock);
+    }
+
+    private static void removeLeftovers(Path base) throws IOException {
+        final Set<Path> folders = new TreeSet<>();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(base, PREFIX + "*")) {
+            for (final Path each : all) {
+                final Matcher name = NAME.matcher(each.getFileName().toString());
+                if (name.matches() && !each.getFileName().toString().startsWith(ownPrefix())) {
+                    folders.add(base.resolve(name.group(1)));
+                }
+            }
+        }
+        folders.forEach(LinkDirectory::removeIfNobodys);
+    }
+
+    /**
+     * Removes the folder if nobody has locked it. Not for one of this process, which loses its lock of a file with the
+     * first channel to it that it closes.
+     */
+    private static synchronized void removeIfNobodys(Path folder) {
+        final Path lockFile = lockOf(folder);
+        if (Files.notExists(lockFile, LinkOption.NOFOLLOW_LINKS)) {
+            OwnFolders.delete(folder); // an owner makes that file before the folder and removes it after
+        } else if (Trees.isOwn(lockFile)) { // another account's could be a pipe, whose opening waits
+            try (FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+                if (lock.tryLock() != null) {
+                    OwnFolders.delete(folder);
+                    Files.deleteIfExists(lockFile);
+                }
+            } catch (IOException e) {
+                // its owner has just removed it, or it is no file
+            }
+        }
+    }
+
+    /**
+     * Names what this process makes, and no other has made: in a container each one has the same process id, so the
+     * time at which it began belongs to the name.
+     */
+    private static String ownPrefix() {
+        final ProcessHandle self = ProcessHandle.current();
+        final long began = self.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
+        return PREFIX + self.pid() + "-" + Long.toHexString(began);
+    }
+
+    private static Path lockOf(Path folder) {
+        return folder.resolveSibling(folder.getFileName() + LOCK);
+    }
+}

@@ -1,0 +1,209 @@
+package io.balsa.aeron.internal.link;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.aeron.Aeron;
+import io.aeron.Image;
+import io.aeron.ImageFragmentAssembler;
+import io.aeron.Subscription;
+import io.aeron.exceptions.RegistrationException;
+import io.aeron.logbuffer.FragmentHandler;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.logbuffer.Header;
+import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * Receives the messages of one Aeron stream for a {@code RequestLink}. At a client port each key has one, so the
+ * subscription tells who sent a message; the ids in a frame's own header are the sender's word. Loop thread only.
+ */
+public final class LinkStream {
+    private static final int POLL_LIMIT = 64;
+    /** Aeron's limit with the shortest terms. */
+    private static final int LONGEST_FRAME = BufferPlan.CONTROL_TERM / 8;
+
+    private final Aeron client;
+    private final int id;
+    private final long registration;
+    private final Listener listener;
+    private final Long2ObjectHashMap<Connection> connections = new Long2ObjectHashMap<>();
+    /** Null until the driver has made it. */
+    private Subscription subscription;
+    private ClientGrant grant;
+    private boolean isClosed;
+
+    /** Takes what arrives. */
+    public interface Listener {
+        /** Returns whether a message of several parts, of which so many bytes have come, may go on. */
+        boolean onPart(long id, int held, int length);
+
+        void onMessage(LinkStream stream, Endpoint sender, long id, int flags, byte[] message);
+
+        /** Called within the driver's turn when the last connection of a sender has ended. */
+        void onGone(LinkStream stream, Endpoint sender);
+    }
+
+    LinkStream(EmbeddedAeron aeron, String channel, int id, ClientGrant grant, Listener listener) {
+        this.id = id;
+        this.grant = grant;
+        this.listener = listener;
+        client = aeron.client();
+        registration = client.asyncAddSubscription(channel, id, aeron::onImage, this::onGone);
+    }
+
+    public int id() {
+        return id;
+    }
+
+    public ClientGrant grant() {
+        return grant;
+    }
+
+    void grant(ClientGrant changed) {
+        grant = changed;
+    }
+
+    /** Returns the address of the socket, once that is open. */
+    Optional<Endpoint> address() {
+        return isOpen() ? Optional.ofNullable(subscription.resolvedEndpoint()).map(Endpoint::parse) : Optional.empty();
+    }
+
+    int poll() {
+        int work = 0;
+        for (int i = 0; isOpen() && i < subscription.imageCount(); i++) {
+            final Image image = subscription.imageAtIndex(i);
+            Connection connection = connections.get(image.correlationId());
+            if (connection == null) {
+                connection = new Connection(image);
+                connections.put(image.correlationId(), connection);
+            }
+            work += connection.poll();
+        }
+        return work;
+    }
+
+    private boolean isOpen() {
+        if (subscription == null) {
+            subscription = client.getSubscription(registration);
+        }
+        return subscription != null;
+    }
+
+    /** Returns the bytes of all incomplete messages. */
+    long heldBytes() {
+        long bytes = 0;
+        for (final Connection connection : connections.values()) {
+            bytes += connection.assembly == null ? 0 : connection.assembly.heldBytes();
+        }
+        return bytes;
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    void close() {
+        isClosed = true;
+        if (subscription == null) {
+            client.asyncRemoveSubscription(registration);
+        } else {
+            subscription.close();
+        }
+    }
+
+    private void onGone(Image image) {
+        final Connection gone = connections.remove(image.correlationId());
+        if (gone != null && gone.assembly != null && !hears(gone.assembly.sender())) {
+            listener.onGone(this, gone.assembly.sender());
+        }
+    }
+
+    private boolean hears(Endpoint sender) {
+        for (final Connection connection : connections.values()) {
+            if (connection.assembly != null && connection.assembly.sender().equals(sender)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private record Arrived(long id, int flags, byte[] message) {
+    }
+
+    /** Joins the fragments of one image to frames, and those to messages. */
+    private final class Connection implements FragmentHandler {
+        private final Image image;
+        private final String host;
+        private final ImageFragmentAssembler fragments = new ImageFragmentAssembler(this::onFrame);
+        private final List<Arrived> arrived = new ArrayList<>();
+        private long frameBytes;
+        private boolean isRejected;
+        /** Null until the first frame has named the sender's port. */
+        private LinkAssembly assembly;
+
+        /** Aeron's name of a source is no {@link Endpoint}: it has IPv6 without brackets, and its port may be 0. */
+        Connection(Image image) {
+            this.image = image;
+            host = image.sourceIdentity().substring(0, image.sourceIdentity().lastIndexOf(':'));
+        }
+
+        /** Calls the listener after the poll, so that its failures end the link and a sender's do not. */
+        int poll() {
+            int work = 0;
+            try {
+                work = isRejected ? 0 : image.poll(this, POLL_LIMIT);
+            } catch (IndexOutOfBoundsException | IllegalArgumentException e) { // Aeron believes each frame's length
+                reject();
+            }
+            for (int i = 0; i < arrived.size(); i++) {
+                final Arrived next = arrived.get(i);
+                listener.onMessage(LinkStream.this, assembly.sender(), next.id, next.flags, next.message);
+            }
+            arrived.clear();
+            return work;
+        }
+
+        private void reject() {
+            isRejected = true;
+            try {
+                image.reject("a frame has an impossible length");
+            } catch (RegistrationException e) {
+                // the driver has dropped the image already
+            }
+        }
+
+        @Override
+        public void onFragment(DirectBuffer buffer, int offset, int length, Header header) {
+            frameBytes = (header.flags() & FrameDescriptor.BEGIN_FRAG_FLAG) != 0 ? length : frameBytes + length;
+            if (frameBytes <= LONGEST_FRAME) { // Aeron's assembler would grow without limit
+                fragments.onFragment(buffer, offset, length, header);
+            }
+        }
+
+        private void onFrame(DirectBuffer buffer, int offset, int length, Header header) {
+            if (!LinkFrame.isWellFormed(buffer, offset, length)) {
+                return;
+            }
+            if (assembly == null) {
+                assembly = new LinkAssembly(new Endpoint(host, LinkFrame.port(buffer, offset)));
+            }
+            final int flags = LinkFrame.flags(buffer, offset);
+            if ((flags & LinkFrame.END) == 0
+                && !listener.onPart(LinkFrame.id(buffer, offset), assembly.heldBytes(), length)) {
+                assembly.drop();
+                return;
+            }
+            final Optional<byte[]> message =
+                assembly.onPart(flags, buffer, offset + LinkFrame.HEADER, length - LinkFrame.HEADER);
+            if (message.isPresent()) {
+                arrived.add(new Arrived(LinkFrame.id(buffer, offset), flags, message.get()));
+            }
+        }
+    }
+}

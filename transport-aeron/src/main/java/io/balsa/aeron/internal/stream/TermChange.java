@@ -1,0 +1,162 @@
+package io.balsa.aeron.internal.stream;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import io.aeron.Aeron;
+import io.aeron.ExclusivePublication;
+import io.aeron.exceptions.RegistrationException;
+import io.balsa.aeron.internal.Timeouts;
+import io.balsa.aeron.internal.address.OwnAddress;
+import io.balsa.aeron.internal.buffer.Channel;
+import io.balsa.aeron.internal.flow.Flows;
+import io.balsa.aeron.internal.flow.SendFlow;
+import io.balsa.aeron.internal.flow.TermLengths;
+import org.agrona.CloseHelper;
+
+/**
+ * Replaces a publication by one with longer terms when its log limits what is in flight, and by a short one when the
+ * load is over; Aeron cannot resize a log. The successor connects beside the current publication and then takes the
+ * offers. It sends once the peer has read all of its predecessor, so frames keep their order.
+ */
+final class TermChange {
+    /** Long terms are given back after a period of this length without need for them. */
+    static final long UNUSED_NS = TimeUnit.SECONDS.toNanos(30);
+    /** Enough for both ends to make a log. */
+    private static final long ALLOCATION_NS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long NOT_ASKED = Aeron.NULL_VALUE;
+
+    private final Aeron client;
+    private final Flows flows;
+    private final int streamId;
+    private long registrationId = NOT_ASKED;
+    private ExclusivePublication successor;
+    private CompletableFuture<Boolean> allocated;
+    private ExclusivePublication predecessor;
+    private long periodBeganNs;
+    /** Whether an attempt has failed in this period. */
+    private boolean hasFailed;
+    private boolean toldOfMemory;
+
+    TermChange(Aeron client, Flows flows, int streamId, long nowNs) {
+        this.client = client;
+        this.flows = flows;
+        this.streamId = streamId;
+        periodBeganNs = nowNs;
+    }
+
+    /** Returns whether a successor is being connected, and is not late yet. */
+    boolean isImminent(long roundTripNs, long nowNs) {
+        return isPreparing() && nowNs - periodBeganNs < ALLOCATION_NS + 2 * roundTripNs;
+    }
+
+    private boolean isPreparing() {
+        return registrationId != NOT_ASKED || successor != null;
+    }
+
+    /** Returns whether {@link #advance} has something to do. */
+    boolean isUnderWay() {
+        return isPreparing() || predecessor != null;
+    }
+
+    /**
+     * Asks for a successor if the current terms do not suit the load.
+     *
+     * @param expected bytes that are about to be offered
+     */
+    void consider(Channel channel, int term, SendFlow flow, long expected, long nowNs) {
+        if (isUnderWay()) {
+            return;
+        }
+        if (nowNs - periodBeganNs >= UNUSED_NS) {
+            periodBeganNs = nowNs;
+            hasFailed = false;
+            final int enough = Math.max(channel.term(), TermLengths.holding(8 * Math.max(flow.peakSpan(), expected)));
+            if (enough < term) {
+                registrationId = client.asyncAddExclusivePublication(channel.sparseUri(enough), streamId);
+            }
+            flow.resetPeakSpan();
+        } else if (!hasFailed && flow.longestTerm() > 0
+            && (TermLengths.isTight(term, flow.peakSpan()) || expected > term)) {
+            lengthen(channel, term, flow, expected, nowNs);
+        }
+    }
+
+    private void lengthen(Channel channel, int term, SendFlow flow, long expected, long nowNs) {
+        final int wanted = Math.min(Math.max(TermLengths.after(term), TermLengths.holding(expected)),
+            Math.min(flows.longestWanted(), TermLengths.usable(flow.roundTrip().baseNs())));
+        final int length = Math.min(wanted, Math.min(flows.longestTerm(), Integer.highestOneBit(flow.longestTerm())));
+        if (length > term) {
+            periodBeganNs = nowNs;
+            registrationId = client.asyncAddExclusivePublication(channel.sparseUri(length), streamId);
+        } else if (wanted > term && flow.peakSpan() > TermLengths.window(term) - channel.mtu() && !toldOfMemory) {
+            toldOfMemory = true;
+            flows.threads.warn("memory " + (flows.longestTerm() <= term ? "here" : "there") + " limits sending to UDP "
+                + OwnAddress.text(channel.address()) + " to " + (TermLengths.window(term) >> 10) + " KiB a round trip. "
+                + "Give that process more memory and shared memory (docker: --shm-size), and no fixed Profile");
+        }
+    }
+
+    /**
+     * Takes the next step, and returns the publication that takes offers from now on.
+     *
+     * @param maySwitch false between frames that must share a session
+     */
+    ExclusivePublication advance(ExclusivePublication current, boolean maySwitch, long nowNs) {
+        if (predecessor != null) {
+            if (!predecessor.isConnected() || flowOf(predecessor).consumedPosition() >= predecessor.position()) {
+                flowOf(current).hold(false);
+                cancel();
+            }
+        } else if (successor == null) {
+            fetchSuccessor();
+        } else if (!successor.isConnected() || !allocated.getNow(false)) {
+            if (nowNs - periodBeganNs >= Timeouts.IMAGE_NS) {
+                hasFailed = true; // the peer is gone, or the memory of one end is used up
+                cancel();
+            }
+        } else if (maySwitch) {
+            final ExclusivePublication next = successor;
+            flowOf(next).hold(true);
+            successor = null;
+            predecessor = current;
+            return next;
+        }
+        return current;
+    }
+
+    /** Returns what the predecessor has yet to deliver. */
+    long undeliveredBytes() {
+        return predecessor == null || !predecessor.isConnected() ? 0
+            : Math.max(0, predecessor.position() - flowOf(predecessor).deliveredPosition());
+    }
+
+    /** Closes all but the current publication. */
+    void cancel() {
+        if (registrationId != NOT_ASKED) {
+            client.asyncRemovePublication(registrationId);
+            registrationId = NOT_ASKED;
+        }
+        CloseHelper.closeAll(successor, predecessor);
+        successor = null;
+        predecessor = null;
+    }
+
+    private void fetchSuccessor() {
+        try {
+            successor = client.getExclusivePublication(registrationId);
+        } catch (RegistrationException e) {
+            hasFailed = true; // the driver has reported why; the current publication goes on
+        }
+        if (successor != null) {
+            allocated = flows.allocator.publication(registrationId, successor.termBufferLength());
+        }
+        if (successor != null || hasFailed) {
+            registrationId = NOT_ASKED;
+        }
+    }
+
+    private SendFlow flowOf(ExclusivePublication publication) {
+        return flows.sending(publication.sessionId());
+    }
+}
