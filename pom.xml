@@ -491,7 +491,7 @@
           <skip>${javadoc.skip}</skip>
           <!-- "missing" would ask for @param and @return where the first sentence says it all -->
           <doclint>all,-missing</doclint>
-          <failOnWarnings>true</failOnWarnings>
+          <failOnWarnings>${javadoc.strict}</failOnWarnings>
           <quiet>true</quiet>
           <use>false</use>
           <legacyMode>true</legacyMode>
