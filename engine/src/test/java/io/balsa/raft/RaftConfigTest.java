@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class RaftConfigTest {
     private static final List<Integer> MEMBERS = List.of(2, 0, 1);
+    @SuppressWarnings("deprecation") // the older constructor must keep giving the defaults
     private static final RaftConfig DEFAULTS = new RaftConfig(0, new TreeSet<>(MEMBERS), Duration.ofMillis(300),
         Duration.ofMillis(50), true, true, true, RaftLog.MAX_COMMAND_BYTES, 4 << 20, 16 << 20, 1 << 16,
         Duration.ofNanos(500_000), 1024, 256 << 20, 64 << 20, 128 << 20, Duration.ofSeconds(5), "", false, false);
