@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -236,8 +237,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Closes a session and frees its replies; the reply is its id, also when it was gone already. Its commands that
-     * come later in the log end as {@code SESSION_EXPIRED}. While this member knows a level below 8, the call is at
-     * once {@code NOT_UPGRADED}, and the session stays until it expires.
+     * come later in the log end as {@code SESSION_EXPIRED}. It needs level 8: in a group that stays below it,
+     * the call is {@code NOT_UPGRADED}, and the session stays until it expires. With a {@code timeout} of zero, the
+     * level that this member knows decides.
      */
     public SubmitOutcome<Long> closeSession(long session, Duration timeout) {
         runner.refuseToWaitForItself("closeSession", "another thread");
@@ -665,6 +667,22 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      */
     public Leadership leadership() {
         return agent.leadership();
+    }
+
+    /**
+     * Waits until this member knows that a level is committed, or that the group stays below it. Completes as
+     * {@link #proposeAsync} does.
+     *
+     * @param awaitsFounders whether a group at level 1 gets all of {@code timeout} to rise. Otherwise it gets ten
+     *                       election timeouts with a leader, counted once for all such calls
+     * @return empty at the level; {@code NOT_UPGRADED} below it; {@code NO_LEADER} if the answer is still open after
+     *         {@code timeout}, or the member is removed; or {@code STOPPED}
+     * @hidden
+     */
+    public CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevelAsync(int level, Duration timeout,
+                                                                             boolean awaitsFounders) {
+        return runner.cancellable(
+            runner.parts().levels.ask(level, TimeUnit.NANOSECONDS.convert(timeout), awaitsFounders));
     }
 
     /** Returns the settings that this node was started with. */

@@ -122,6 +122,7 @@ public final class DutyCycle {
         } while (sessions != null && sessions.forwarded.expectsMore(FRAMES_PER_CYCLE));
         markSecondFounding();
         keepNaming();
+        work += parts.levels.doWork(nowNs);
         work += parts.proposals.drain(PROPOSALS_PER_CYCLE);
         parts.proposals.publishWait(parts.calls.backlog.entryNs());
         if (sessions != null) {
@@ -254,7 +255,8 @@ public final class DutyCycle {
     /** Returns how long the loop may sleep after an idle cycle. */
     public long restNs() {
         final long nowNs = parts.nowNs;
-        if (parts.proposals.isWaitedFor() || parts.changes.areWaitedFor() || parts.handOvers.areWaitedFor()) {
+        if (parts.proposals.isWaitedFor() || parts.changes.areWaitedFor() || parts.handOvers.areWaitedFor()
+            || parts.levels.areWaitedFor()) {
             return BUSY_NS;
         }
         if (peers.deferred.areWaiting() || (sessions != null && sessions.forwarded.areWaiting())) {
@@ -327,6 +329,7 @@ public final class DutyCycle {
         } finally {
             parts.looks.stop();
             parts.feeds.stop();
+            parts.levels.stop();
             parts.changes.stop();
             parts.handOvers.stop();
             parts.drain.stop();

@@ -4,9 +4,9 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.Reading;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.call.LevelWaits;
 import io.balsa.raft.internal.identity.Credentials;
 import io.balsa.raft.internal.peer.PublishedLeadership;
 import io.balsa.raft.internal.session.ForwardedEntries;
@@ -27,7 +27,8 @@ final class SessionParts<R> {
 
     SessionParts(RaftConfig config, Storage storage, SessionMachine<R> machine, RaftCore core,
                  Configurations configurations, PeerParts peers, StateParts<R> state, CallParts<R> calls,
-                 PublishedLeadership leadership, BooleanSupplier isCaughtUp, RandomGenerator random) {
+                 PublishedLeadership leadership, LevelWaits levels, BooleanSupplier isCaughtUp,
+                 RandomGenerator random) {
         this.machine = machine;
         forwarded = new ForwardedEntries(config, core, storage.log(), configurations, peers.rows, calls.proposals,
             state.stages, peers.credentials, peers.outbox, machine::isInUse, calls.backlog);
@@ -38,9 +39,8 @@ final class SessionParts<R> {
         final Alarm alarm = new Alarm(
             Thread.ofPlatform().daemon().name(storage.groupName() + "-" + config.nodeId() + "-alarm").factory());
         submissions = new Submissions(config, route, machine.limits(), origin, calls.callers.meters(), state.stages,
-            leadership::get, alarm, calls.backlog);
-        streams = new Streams(config, submissions, leadership::get,
-            () -> state.looks.ask(() -> true, Reading.ANYWHERE, calls.proposals), isCaughtUp);
+            leadership::get, levels, alarm, calls.backlog);
+        streams = new Streams(config, submissions, leadership::get, levels);
         state.applier.answerTo(submissions);
         forwarded.tellRefusalsTo(submissions::refused);
     }

@@ -21,6 +21,7 @@ import io.balsa.raft.internal.apply.Feeds;
 import io.balsa.raft.internal.apply.Looks;
 import io.balsa.raft.internal.call.Changes;
 import io.balsa.raft.internal.call.HandOvers;
+import io.balsa.raft.internal.call.LevelWaits;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.call.Reads;
 import io.balsa.raft.internal.peer.Attendance;
@@ -51,6 +52,7 @@ public final class Wiring<R> {
     public final Looks looks;
     public final Feeds feeds;
     public final Changes changes;
+    public final LevelWaits levels;
     public final HandOvers handOvers;
     public final Snapshots snapshots;
     public final Stages stages;
@@ -114,9 +116,11 @@ public final class Wiring<R> {
         calls = new CallParts<>(config, storage, transport, stateMachine, core, configurations, peers, state, identity,
             () -> this.nowNs);
         effects.answerTo(calls.proposals, calls.reads);
+        levels = new LevelWaits(config, core, configurations, identity.upgrades, leadership::get, this::isCaughtUp,
+            this::awaitCommitted);
         sessions = stateMachine instanceof SessionMachine<R> machine
             ? new SessionParts<>(config, storage, machine, core, configurations, peers, state, calls, leadership,
-                this::isCaughtUp, random)
+                levels, this::isCaughtUp, random)
             : null;
         feeds = new Feeds(new FeedOrigin(storage.identity().clusterId(), core, configurations, this::awaitCommitted),
             config.maxPending(), core, log, state.applier, stateMachine);

@@ -40,8 +40,6 @@ public final class Changes {
     private static final ChangeOutcome STOPPING = new ChangeOutcome.Refused("this node is stopping; ask another");
     /** The turn of a change that was asked here: it waits for as long as its caller does. */
     private static final long ANY_TURN = 0;
-    /** For so many election timeouts a change waits for the last founders of a new group. */
-    private static final int FOUNDING_TIMEOUTS = 10;
 
     private final RaftCore core;
     private final Configurations configurations;
@@ -296,7 +294,7 @@ public final class Changes {
 
     /** A new group leaves level 1 by itself once all founders answer, so its first changes are early and not wrong. */
     private boolean awaitsRise(Asked one, int[] founders, long nowNs) {
-        one.foundedNs = Math.min(one.foundedNs, nowNs + FOUNDING_TIMEOUTS * electionTimeout.toNanos());
+        one.foundedNs = Math.min(one.foundedNs, nowNs + upgrades.riseNs());
         return upgrades.levelOfNewGroup(founders, nowNs) > Levels.FIRST
             || (nowNs < one.foundedNs && upgrades.awaitsFounders(founders, nowNs));
     }

@@ -5,6 +5,7 @@ import java.util.List;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
@@ -12,12 +13,13 @@ import io.balsa.raft.spi.Membership.Member;
 import io.balsa.raft.spi.RaftLog;
 
 /**
- * Decides, on the leader, to which level a group may rise. A higher level shuts older programs out, so every member
- * must know it, and an operator must ask for it. Only a new group leaves level 1 by itself.
+ * Decides to which level a group may rise; the leader acts on it. A higher level shuts older programs out, so every
+ * member must know it, and an operator must ask for it. Only a new group leaves level 1 by itself.
  */
 public final class Upgrades {
     /** In place of a member's level while it does not answer. */
     private static final int SILENT = 0;
+    private static final int TIMEOUTS_TO_RISE = 10;
 
     private final RaftCore core;
     private final RaftLog log;
@@ -44,6 +46,11 @@ public final class Upgrades {
     /** Returns the level that an upgrade reaches: the newest that this node knows. */
     public int target() {
         return credentials.ownLevel();
+    }
+
+    /** Returns how long callers give a new group with a leader to leave level 1. */
+    public long riseNs() {
+        return TIMEOUTS_TO_RISE * silenceNs;
     }
 
     /** Returns the level to which these founders, which are at level 1, rise by themselves now; 1 if they stay. */
@@ -112,6 +119,8 @@ public final class Upgrades {
         if (row < 0) {
             return credentials.ownLevel();
         }
-        return links.isKnown(row) && !links.isSilent(row, silenceNs, nowNs) ? credentials.speaks(row) : SILENT;
+        // Followers are silent among each other.
+        final boolean isSilent = core.role() == Role.LEADER && links.isSilent(row, silenceNs, nowNs);
+        return links.isKnown(row) && !isSilent ? credentials.speaks(row) : SILENT;
     }
 }

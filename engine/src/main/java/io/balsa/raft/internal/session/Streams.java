@@ -7,15 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.balsa.raft.CommandId;
 import io.balsa.raft.Leadership;
-import io.balsa.raft.LookOutcome;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.internal.call.LevelWaits;
 import io.balsa.raft.internal.thread.Mailbox;
 import io.balsa.raft.spi.Levels;
 
@@ -26,16 +25,12 @@ public final class Streams {
     private static final String STOPPED = "the stream's node has stopped: read the state, and open a stream elsewhere";
     private static final String REMOVED =
         "the stream's member was removed from its group: read the state, and open a stream at another member";
-    /** A group at level 1 may be new and about to rise, which no read can tell. It gets so many election timeouts. */
-    private static final int TIMEOUTS_TO_RISE = 10;
     /** An orderly stop waits so many election timeouts for ended streams to give their sessions back. */
     private static final int TIMEOUTS_TO_LEAVE = 4;
 
     private final Submissions submissions;
     private final Supplier<Leadership> leadership;
-    private final Supplier<CompletableFuture<LookOutcome<Boolean>>> read;
-    private final BooleanSupplier isCaughtUp;
-    private final long riseNs;
+    private final LevelWaits levels;
     private final long leaveNs;
     private final int maxCommandBytes;
     private final Mailbox<StreamAgent<?>> opened = new Mailbox<>(stream -> stream.stop(STOPPED));
@@ -46,15 +41,8 @@ public final class Streams {
     private long activeNs;
     private int active;
 
-    /**
-     * @param read       completes on the loop, as seen once this member has applied all that was committed before
-     * @param isCaughtUp whether this member has reached the commit index that its leader has told it
-     */
-    public Streams(RaftConfig config, Submissions submissions, Supplier<Leadership> leadership,
-                   Supplier<CompletableFuture<LookOutcome<Boolean>>> read, BooleanSupplier isCaughtUp) {
-        this.read = read;
-        this.isCaughtUp = isCaughtUp;
-        riseNs = TIMEOUTS_TO_RISE * config.electionTimeout().toNanos();
+    public Streams(RaftConfig config, Submissions submissions, Supplier<Leadership> leadership, LevelWaits levels) {
+        this.levels = levels;
         leaveNs = TIMEOUTS_TO_LEAVE * config.electionTimeout().toNanos();
         this.submissions = submissions;
         this.leadership = leadership;
@@ -127,38 +115,20 @@ public final class Streams {
     private final class OwnRoute<R> implements StreamAgent.Route<R> {
         /** The attempts in the order in which they are answered. */
         private final Queue<Submission<R>> attempts = new ArrayDeque<>();
+        private final LevelWaits.Wait level = levels.waitFor(Levels.ORDERED_COMMANDS);
         private int replyBytes;
-        private boolean hasRead;
-        /** When a group that has had a leader at level 1 all the time counts as staying there. */
-        private long risenNs = Long.MAX_VALUE;
 
         @Override
         public CompletableFuture<SubmitOutcome<Long>> openSession() {
-            final Leadership known = leadership.get();
-            if (known.level() >= Levels.ORDERED_COMMANDS) {
-                return submissions.attempt(Submission.ofSession(FOREVER));
-            }
-            if (known.level() > Levels.FIRST && !hasRead) { // a member that catches up knows too low a level
-                return read.get().handle((outcome, thrown) -> {
-                    hasRead = outcome instanceof LookOutcome.Seen;
-                    return new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NO_LEADER); // the stream asks again
-                });
-            }
-            return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(hasRead || staysAtFirstLevel(known)
-                ? SubmitOutcome.Reason.NOT_UPGRADED : SubmitOutcome.Reason.NO_LEADER));
+            return switch (level.poll(cycleNs)) {
+                case REACHED -> submissions.attempt(Submission.ofSession(FOREVER));
+                case OPEN, MAY_RISE -> rejected(SubmitOutcome.Reason.NO_LEADER); // the stream asks again
+                case STAYS -> rejected(SubmitOutcome.Reason.NOT_UPGRADED);
+            };
         }
 
-        /** A member that began with an empty directory knows the first level until it has caught up. */
-        private boolean staysAtFirstLevel(Leadership known) {
-            if (!known.hasLeader()) {
-                risenNs = Long.MAX_VALUE;
-                return false;
-            }
-            if (!isCaughtUp.getAsBoolean()) { // no reset: under load a follower lags again and again
-                return false;
-            }
-            risenNs = Math.min(risenNs, cycleNs + riseNs);
-            return cycleNs >= risenNs;
+        private static CompletableFuture<SubmitOutcome<Long>> rejected(SubmitOutcome.Reason reason) {
+            return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(reason));
         }
 
         @Override
@@ -183,7 +153,9 @@ public final class Streams {
 
         @Override
         public CompletableFuture<SubmitOutcome<Long>> closeSession(long session) {
-            return submissions.attempt(Submission.ofClose(session, FOREVER));
+            // The stream keeps a session that it cannot close, and its next command must not wait for a verdict.
+            return leadership.get().level() < Levels.CLOSED_SESSIONS ? rejected(SubmitOutcome.Reason.NOT_UPGRADED)
+                : submissions.attempt(Submission.ofClose(session, FOREVER));
         }
     }
 }

@@ -1,0 +1,198 @@
+package io.balsa.raft.internal.call;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import io.balsa.raft.Leadership;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.SubmitOutcome.Reason;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.identity.Upgrades;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.internal.thread.Mailbox;
+import io.balsa.raft.spi.Levels;
+
+/**
+ * Decides whether the group has a level, may be about to reach it, or stays below it. Belongs to the loop, except where
+ * it says otherwise.
+ *
+ * <p>A member that lags knows too low a level, so a linearizable read precedes a refusal. At level 1 followers get no
+ * read index, and a new group rises by itself. There the group stays once it has had a leader for
+ * {@link Upgrades#riseNs}.
+ */
+public final class LevelWaits {
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** Says what a poll has found. */
+    public enum Verdict {
+        /** The level is committed. */
+        REACHED,
+        /** This member lacks a leader, lags, awaits its read, or sees a rise under way. */
+        OPEN,
+        /** The group is at level 1 and shows no sign of a rise, but it still has time for one. */
+        MAY_RISE,
+        /** The group needs an upgrade, or at level 1 a founder that is absent. */
+        STAYS
+    }
+
+    private final RaftCore core;
+    private final Configurations configurations;
+    private final Upgrades upgrades;
+    private final Supplier<Leadership> leadership;
+    private final BooleanSupplier isCaughtUp;
+    private final Supplier<CompletableFuture<LookOutcome<Boolean>>> reads;
+    private final long retryNs;
+    /** Counts the time at level 1 for all requests, so that a group that stays there delays only the first ones. */
+    private final Wait firstRise = new Wait(Levels.FIRST + 1);
+    private final Mailbox<Request> asked = new Mailbox<>(request -> request.refuse(Reason.STOPPED));
+    private final List<Request> waiting = new ArrayList<>();
+
+    /**
+     * Makes the waits of one member.
+     *
+     * @param isCaughtUp whether this member has reached the commit index that its leader has told it
+     * @param reads      each completes as seen once this member has applied all that was committed before
+     */
+    public LevelWaits(RaftConfig config, RaftCore core, Configurations configurations, Upgrades upgrades,
+                      Supplier<Leadership> leadership, BooleanSupplier isCaughtUp,
+                      Supplier<CompletableFuture<LookOutcome<Boolean>>> reads) {
+        this.core = core;
+        this.configurations = configurations;
+        this.upgrades = upgrades;
+        this.leadership = leadership;
+        this.isCaughtUp = isCaughtUp;
+        this.reads = reads;
+        retryNs = config.heartbeatInterval().toNanos();
+    }
+
+    /** Returns a wait that its owner polls, with a time at level 1 of its own. Any thread. */
+    public Wait waitFor(int level) {
+        return new Wait(level);
+    }
+
+    /** Asks for a level, as {@link io.balsa.raft.RaftNode#awaitLevelAsync} does; the loop answers. Any thread. */
+    public CompletableFuture<Optional<Reason>> ask(int level, long timeoutNs, boolean awaitsFounders) {
+        final Request request = new Request(new Wait(level), timeoutNs, awaitsFounders);
+        asked.post(request);
+        return request.obstacle;
+    }
+
+    /** Answers the requests that have a verdict or whose time is over. Returns how many those were. */
+    public int doWork(long nowNs) {
+        asked.drainTo(waiting);
+        if (waiting.isEmpty()) {
+            return 0;
+        }
+        final int before = waiting.size();
+        final Verdict shared = leadership.get().level() == Levels.FIRST ? firstRise.poll(nowNs) : null;
+        waiting.removeIf(request -> request.answer(shared, nowNs));
+        return before - waiting.size();
+    }
+
+    /** Returns whether a request waits, so that the loop must poll. */
+    public boolean areWaitedFor() {
+        return !waiting.isEmpty() || !asked.isEmpty();
+    }
+
+    /** Takes nothing more, and answers all callers. */
+    public void stop() {
+        asked.close();
+        waiting.forEach(request -> request.refuse(Reason.STOPPED));
+    }
+
+    /** Applies the rule for one caller. */
+    public final class Wait {
+        private final int needed;
+        /** The latest read, or null. */
+        private CompletableFuture<LookOutcome<Boolean>> read;
+        private long readNs;
+        private long atFirstLevelNs = NEVER;
+        private long aboutToRiseNs = NEVER;
+
+        private Wait(int needed) {
+            this.needed = needed;
+        }
+
+        /** Returns the present verdict, and begins a read where the verdict depends on one. */
+        public Verdict poll(long nowNs) {
+            final Leadership known = leadership.get();
+            if (known.level() >= needed) {
+                return Verdict.REACHED;
+            }
+            return known.level() == Levels.FIRST ? pollFirstLevel(known, nowNs) : pollRead(nowNs);
+        }
+
+        private Verdict pollRead(long nowNs) {
+            if (read != null && read.getNow(null) instanceof LookOutcome.Seen) {
+                return Verdict.STAYS;
+            }
+            if (read == null || (read.isDone() && nowNs - readNs >= retryNs)) {
+                read = reads.get();
+                readNs = nowNs;
+            }
+            return Verdict.OPEN;
+        }
+
+        private Verdict pollFirstLevel(Leadership known, long nowNs) {
+            if (!known.hasLeader()) {
+                atFirstLevelNs = NEVER;
+                aboutToRiseNs = NEVER;
+                return Verdict.OPEN;
+            }
+            if (!isCaughtUp.getAsBoolean()) { // no reset: under load a follower lags again and again
+                return Verdict.OPEN;
+            }
+            atFirstLevelNs = Math.min(atFirstLevelNs, nowNs);
+            final Members newest = (Members) configurations.newest();
+            if (newest.level() > Levels.FIRST) {
+                return Verdict.OPEN; // the rise has yet to commit
+            }
+            final boolean isAboutToRise = upgrades.levelOfNewGroup(newest.voters(), nowNs) > Levels.FIRST;
+            aboutToRiseNs = isAboutToRise ? Math.min(aboutToRiseNs, nowNs) : NEVER;
+            // Bounded, since a follower may count on a founder that the leader does not hear.
+            if (isAboutToRise && nowNs - aboutToRiseNs < upgrades.riseNs()) {
+                return Verdict.OPEN;
+            }
+            return nowNs - atFirstLevelNs < upgrades.riseNs() ? Verdict.MAY_RISE : Verdict.STAYS;
+        }
+    }
+
+    private final class Request {
+        private final CompletableFuture<Optional<Reason>> obstacle = new CompletableFuture<>();
+        private final Wait wait;
+        private final long timeoutNs;
+        private final boolean awaitsFounders;
+        private long takenNs = NEVER;
+
+        Request(Wait wait, long timeoutNs, boolean awaitsFounders) {
+            this.wait = wait;
+            this.timeoutNs = timeoutNs;
+            this.awaitsFounders = awaitsFounders;
+        }
+
+        /** Takes the verdict on level 1, or null above it. Returns whether the request has ended. */
+        boolean answer(Verdict shared, long nowNs) {
+            takenNs = Math.min(takenNs, nowNs);
+            final boolean isShared = shared != null && wait.needed > Levels.FIRST;
+            final Verdict verdict = isShared ? shared : wait.poll(nowNs);
+            if (verdict == Verdict.REACHED) {
+                obstacle.complete(Optional.empty());
+            } else if (verdict == Verdict.STAYS && !(isShared && awaitsFounders)) {
+                refuse(Reason.NOT_UPGRADED);
+            } else if (nowNs - takenNs >= timeoutNs || core.belonging().isOut()) {
+                refuse(verdict == Verdict.OPEN ? Reason.NO_LEADER : Reason.NOT_UPGRADED);
+            }
+            return obstacle.isDone();
+        }
+
+        void refuse(Reason reason) {
+            obstacle.complete(Optional.of(reason));
+        }
+    }
+}
