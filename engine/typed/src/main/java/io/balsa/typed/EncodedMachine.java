@@ -78,11 +78,6 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return Codec.of(this::encodeReply, codecs.replies::decode);
     }
 
-    /** Returns the level as of the last applied entry. To be called between two commands. */
-    int level() {
-        return level;
-    }
-
     @Override
     public void onLevel(int newLevel) {
         level = newLevel;

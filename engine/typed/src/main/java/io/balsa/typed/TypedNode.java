@@ -49,7 +49,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
         this.node = node;
         guarded = node.guardedBy(machine.guard());
         replies = machine.sentReplies();
-        commands = new CommandGate<>(node, machine);
+        commands = new CommandGate<>(node, machine.commands());
         commandCodec = machine.commands();
     }
 
