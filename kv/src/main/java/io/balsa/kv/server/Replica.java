@@ -17,6 +17,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.Reading;
+import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
 import org.agrona.DirectBuffer;
@@ -54,9 +55,10 @@ public interface Replica {
         return false;
     }
 
-    /** As {@link Storage#upgradesByItself}. */
-    default boolean upgradesByItself() {
-        return false;
+    /** As {@link RaftNode#awaitLevelAsync}, without awaiting founders. By default the known level is final. */
+    default CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevel(int level, Duration timeout) {
+        return CompletableFuture.completedFuture(
+            leadership().level() >= level ? Optional.empty() : Optional.of(SubmitOutcome.Reason.NOT_UPGRADED));
     }
 
     CompletableFuture<Long> takeSnapshot();
@@ -152,8 +154,8 @@ public interface Replica {
             }
 
             @Override
-            public boolean upgradesByItself() {
-                return storage.upgradesByItself();
+            public CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevel(int level, Duration timeout) {
+                return node.awaitLevelAsync(level, timeout, false);
             }
 
             @Override

@@ -1,5 +1,6 @@
 package io.balsa.kv.server;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -28,7 +30,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadCompletion;
-import io.balsa.raft.Reading;
+import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Membership;
@@ -67,14 +69,10 @@ public final class FakeCluster implements AutoCloseable {
     public final List<KvStateMachine> machines = new ArrayList<>();
     public final Queue<Fate> fates = new ConcurrentLinkedQueue<>();
     public volatile int level = 1;
-    /** Whether the members were made by a version whose groups leave level 1 by themselves. */
-    volatile boolean isNew;
-    /** A member that the others do not hear. */
-    volatile int absent = NOBODY;
-    /** A member that has lost its data, and does not vote yet. */
-    volatile int rebuilding = NOBODY;
-    /** Runs before a member grants a read of its own state; null: only the leader grants reads. */
-    volatile IntConsumer readsAnywhere;
+    /** Whether the members cannot tell yet if the group stays below a level. */
+    volatile boolean isLevelOpen;
+    /** Runs before a member decides on a level, as the read of a real one does. */
+    volatile IntConsumer beforeVerdict = member -> {};
     /** By member: the level that it knows to be committed, where it lags behind {@link #level}. */
     final Map<Integer, Integer> lagging = new ConcurrentHashMap<>();
     volatile Runnable onStatus = () -> {};
@@ -189,18 +187,13 @@ public final class FakeCluster implements AutoCloseable {
             }
 
             @Override
-            public int offerRead(Reading reading, ReadCompletion completion) {
-                if (readsAnywhere == null || !reading.equals(Reading.ANYWHERE)) {
-                    return offerRead(completion);
+            public CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevel(int needed, Duration timeout) {
+                if (isLevelOpen || leader == NOBODY) {
+                    return new CompletableFuture<Optional<SubmitOutcome.Reason>>().completeOnTimeout(
+                        Optional.of(SubmitOutcome.Reason.NO_LEADER), timeout.toNanos(), TimeUnit.NANOSECONDS);
                 }
-                readsAnywhere.accept(id);
-                completion.onReadable(applied);
-                return RaftNode.ACCEPTED;
-            }
-
-            @Override
-            public boolean upgradesByItself() {
-                return isNew;
+                beforeVerdict.accept(id);
+                return Replica.super.awaitLevel(needed, timeout);
             }
 
             @Override
@@ -296,11 +289,11 @@ public final class FakeCluster implements AutoCloseable {
         final List<RaftStatus.Peer> peers = new ArrayList<>();
         for (int i = 0; i < machines.size(); i++) {
             if (i != id) {
-                peers.add(new RaftStatus.Peer(i, applied, applied + 1, i != absent, i != absent, advertised.get(i)));
+                peers.add(new RaftStatus.Peer(i, applied, applied + 1, true, true, advertised.get(i)));
             }
         }
         return new RaftStatus(id, leader == id ? Role.LEADER : Role.FOLLOWER, 7, leader, applied, applied, applied,
-            applied, id != rebuilding, 0xBA15AL, Durability.FORCED, Optional.empty(), 1,
+            applied, true, 0xBA15AL, Durability.FORCED, Optional.empty(), 1,
             Collections.unmodifiableList(peers), 0, 0,
             RaftStatus.Snapshots.NONE, RaftStatus.StateCheck.NONE, RaftStatus.SlowApplies.NONE, List.of(),
             Optional.empty(), new Membership.Entry(0, new Membership(level, List.of())), false);

@@ -26,7 +26,7 @@ class LevelsTest extends AtLevel2 {
 
     @BeforeEach
     void letMembersCatchUp() {
-        cluster.readsAnywhere = cluster.lagging::remove;
+        cluster.beforeVerdict = cluster.lagging::remove;
     }
 
     @AfterEach
@@ -80,7 +80,7 @@ class LevelsTest extends AtLevel2 {
     @Test
     void aFollowerThatKnowsOfNoCommitPassesCommandsOn() throws IOException {
         cluster.lagging.put(1, Levels.FIRST);
-        cluster.readsAnywhere = member -> {};
+        cluster.beforeVerdict = member -> {};
         assertEquals("+OK", say(follower, "SET k v EX 10"));
     }
 
@@ -88,40 +88,25 @@ class LevelsTest extends AtLevel2 {
     void theLeaderRefusesWhatAFollowerPassesOnUntilItKnowsTheCommit() throws IOException {
         cluster.level = FutureCommand.LEVEL;
         cluster.lagging.put(0, Levels.STORE_TYPES);
-        cluster.readsAnywhere = member -> {};
+        cluster.beforeVerdict = member -> {};
         assertEquals("-ERR this command" + NEEDS, say(follower, "FUTURE k v"));
         assertEquals("1", say(follower, "INCR k"));
     }
 
     @Test
-    void aGroupThatIsAboutToRiseByItselfAsksForNoUpgrade() throws IOException {
-        try (FakeNodes founders = new FakeNodes(2, BRIEFLY); RespSocket client = founders.client(1)) {
-            founders.cluster.isNew = true;
-            assertBegins("-UNAVAILABLE the group is starting", say(client, "SET k v EX 10"));
-
-            founders.cluster.isNew = false;
-            founders.cluster.level = Levels.STORE_TYPES; // appended, and not committed
-            founders.cluster.lagging.put(0, Levels.FIRST);
-            try (RespSocket atLeader = founders.client(0)) {
-                assertBegins("-UNAVAILABLE the group is starting", say(atLeader, "SET k v EX 10"));
-            }
+    void aNodeThatCannotTellTheLevelYetAsksForNoUpgrade() throws IOException {
+        try (FakeNodes founders = new FakeNodes(2, BRIEFLY); RespSocket atLeader = founders.client(0);
+             RespSocket atFollower = founders.client(1)) {
+            founders.cluster.isLevelOpen = true;
+            assertBegins("-UNAVAILABLE the group is starting", say(atLeader, "SET k v EX 10"));
+            assertBegins("-UNAVAILABLE the group is starting", say(atFollower, "SET k v EX 10"));
             assertEquals(0, founders.cluster.offered.get());
         }
     }
 
     @Test
-    void aNodeThatIsBeingRebuiltAsksForNoUpgrade() throws IOException {
-        try (FakeNodes nodes = new FakeNodes(3, BRIEFLY); RespSocket client = nodes.client(1)) {
-            nodes.cluster.rebuilding = 1; // its empty log says level 1, whatever the group's is
-            assertBegins("-UNAVAILABLE", say(client, "SET k v EX 10"));
-        }
-    }
-
-    @Test
-    void aGroupWithAnAbsentFounderNamesBothWaysOut() throws IOException {
+    void aGroupThatStaysAtLevelOneNamesBothWaysOut() throws IOException {
         try (FakeNodes founders = new FakeNodes(3, BRIEFLY); RespSocket client = founders.client(1)) {
-            founders.cluster.isNew = true;
-            founders.cluster.absent = 2;
             assertEquals("-ERR this command needs level 2, and the group is at level 1; not executed. If the group is "
                 + "new, start all its founders; otherwise run 'balsa member upgrade' when all nodes are up and run "
                 + "this program", say(client, "SET k v EX 10"));

@@ -128,7 +128,6 @@ final class StreamsTest extends AtLevel2 {
     @Test
     void noStreamEntersAGroupBelowItsLevel() throws IOException {
         say(leader, "XADD s 1-1 a b");
-        cluster.readsAnywhere = cluster.lagging::remove;
         cluster.level = Levels.PACKED_JOBS;
         for (final RespSocket client : List.of(leader, follower)) {
             assertBegins("-ERR this command needs level 4", say(client, "XADD new * a b"));

@@ -1,17 +1,21 @@
 package io.balsa.kv.server.route;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.Leadership;
-import io.balsa.raft.RaftStatus;
 import io.balsa.raft.Reading;
+import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.spi.Levels;
 
 /**
@@ -21,21 +25,12 @@ import io.balsa.raft.spi.Levels;
 public final class LevelGate {
     private static final KvReply.Failure NOT_YET = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
         "the group is starting or has no leader, and cannot take this command yet; not executed. Try again");
-    /** Any group may rise by itself a moment after its first election. */
-    private static final long FIRST_TERM_NS = TimeUnit.SECONDS.toNanos(2);
-    /** Founders that hear each other and stay at level 1 for so long have an older program among them. */
-    private static final long FOUNDING_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long TIME_POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    /** Longer, since at level 1 each poll takes a turn of the node's loop. */
-    private static final long LEVEL_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
-
-    /** Says since when this node has seen its group at level 1 in the same way. */
-    private record AtFirstLevel(boolean foundersHaveMet, long sinceNs) {
-    }
+    /** The engine ends a wait for a level. A caller adds so much to its deadline, for a loop that hangs. */
+    private static final long SLACK_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Replica replica;
     private final KvStateMachine machine;
-    private final AtomicReference<AtFirstLevel> atFirstLevel = new AtomicReference<>();
 
     public LevelGate(Replica replica, KvStateMachine machine) {
         this.replica = replica;
@@ -98,43 +93,32 @@ public final class LevelGate {
         return refusal(what, needed, awaitLevel(needed, deadlineNs));
     }
 
+    /** Tells {@code then} what {@link #await(String, int, long)} would return. Does not wait. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the wait never fails
+    public void ask(String what, int needed, Duration timeout, Consumer<KvReply.Failure> then) {
+        replica.awaitLevel(needed, timeout)
+            .thenAccept(obstacle -> then.accept(refusal(what, needed, isSettled(obstacle))));
+    }
+
     /** Returns false when time is up and the group may have the level, or be about to reach it. */
     private boolean awaitLevel(int needed, long deadlineNs) {
-        for (Leadership known = replica.leadership(); known.level() < needed; known = replica.leadership()) {
-            final boolean isLate = isLate(deadlineNs);
-            if (known.hasLeader()
-                && (known.level() >= Levels.MEMBERS ? catchUp(deadlineNs) : staysAtFirstLevel(isLate))) {
-                break;
-            } else if (isLate) {
-                return false;
-            }
-            LockSupport.parkNanos(LEVEL_POLL_NS);
+        if (needed <= level()) {
+            return true;
         }
-        return true;
+        final long leftNs = Math.max(0, deadlineNs - System.nanoTime());
+        try {
+            return isSettled(
+                replica.awaitLevel(needed, Duration.ofNanos(leftNs)).get(leftNs + SLACK_NS, TimeUnit.NANOSECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (TimeoutException | ExecutionException e) {
+            return false;
+        }
     }
 
-    /** A node that lags must not deny an upgrade that was acknowledged. */
-    private boolean catchUp(long deadlineNs) {
-        final ReadBarrier barrier = new ReadBarrier(Reading.ANYWHERE);
-        barrier.ask(replica);
-        return barrier.await(deadlineNs) instanceof Route.Result.Answered;
-    }
-
-    /** At level 1 a follower gets no read index, so the log and the time that has passed decide. */
-    private boolean staysAtFirstLevel(boolean isLate) {
-        final RaftStatus status = replica.status();
-        if (status.members().membership().level() > Levels.FIRST) {
-            return false; // a higher one is about to be committed
-        }
-        if (!status.voter() || status.snapshots().receiving() > 0) {
-            return false; // this node lacks the group's log, and with it the level
-        }
-        final boolean haveMet =
-            replica.upgradesByItself() && status.peers().stream().allMatch(RaftStatus.Peer::connected);
-        final long nowNs = System.nanoTime();
-        final long sinceNs = atFirstLevel.updateAndGet(
-            seen -> seen != null && seen.foundersHaveMet == haveMet ? seen : new AtFirstLevel(haveMet, nowNs)).sinceNs;
-        return haveMet ? nowNs - sinceNs >= FOUNDING_NS : isLate || nowNs - sinceNs >= FIRST_TERM_NS;
+    private static boolean isSettled(Optional<Reason> obstacle) {
+        return obstacle.map(reason -> reason == Reason.NOT_UPGRADED).orElse(true);
     }
 
     private KvReply.Failure refusal(String what, int needed, boolean isSettled) {

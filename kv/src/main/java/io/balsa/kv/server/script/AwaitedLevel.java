@@ -1,8 +1,7 @@
 package io.balsa.kv.server.script;
 
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
-import io.balsa.kv.data.KvReply;
 import io.balsa.kv.server.route.LevelGate;
 import io.balsa.kv.server.route.ReplicaCall;
 import io.balsa.kv.server.route.Route;
@@ -10,19 +9,16 @@ import io.balsa.kv.store.ScriptRun;
 
 /** Refuses a script that calls a command above the group's level, once it is clear that no upgrade is under way. */
 final class AwaitedLevel implements Route.Attempt {
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final ReplicaCall verdict = new ReplicaCall() {
     };
 
-    /** Waits on a thread of its own, so that other scripts go on. */
+    /** Returns at once, so that other scripts go on. */
     AwaitedLevel(LevelGate levels, ScriptRun.LevelException missing) {
-        Thread.ofVirtual().name("resp-level").start(() -> {
-            final KvReply.Failure refusal = levels.await("the script's call of " + missing.command, missing.level,
-                System.nanoTime() + PATIENCE_NS);
-            verdict.complete(refusal == null ? QueuedWrite.BUSY // the next attempt has the level
-                : new Route.Result.Refused(refusal, false));
-        });
+        levels.ask("the script's call of " + missing.command, missing.level, TIMEOUT,
+            refusal -> verdict.complete(refusal == null ? QueuedWrite.BUSY // the next attempt has the level
+                : new Route.Result.Refused(refusal, false)));
     }
 
     @Override
