@@ -62,16 +62,11 @@ final class Growth {
         this.repeats = repeats;
     }
 
-    /** Arguments: where the picture goes, and how often to measure each step. */
-    public static void main(String[] args) throws Exception {
-        if (args.length != 2) {
-            System.err.println("growth: needs a file for the picture and how often to measure");
-            System.exit(2);
-        }
-        final Growth growth = new Growth(Integer.parseInt(args[1]));
+    static void run(Path picture, int repeats) throws Exception {
+        final Growth growth = new Growth(repeats);
         growth.measure();
         growth.print();
-        Files.writeString(Path.of(args[0]), growth.picture());
+        Files.writeString(picture, growth.picture());
     }
 
     private void measure() throws Exception {

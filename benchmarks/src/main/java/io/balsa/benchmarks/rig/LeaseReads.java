@@ -50,12 +50,12 @@ final class LeaseReads {
     private LeaseReads() {
     }
 
-    /** Measures; with an id and a directory, runs that member until its input ends. */
+    /** Runs the member with the given id and directory, until its input ends. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        if (args.length == 2) {
-            runMember(Integer.parseInt(args[0]), Path.of(args[1]));
-            return;
-        }
+        runMember(Integer.parseInt(args[0]), Path.of(args[1]));
+    }
+
+    static void run() throws IOException, InterruptedException {
         Hosts.obstacle().ifPresent(obstacle -> {
             System.err.println("rig: " + obstacle);
             System.exit(EX_UNAVAILABLE);

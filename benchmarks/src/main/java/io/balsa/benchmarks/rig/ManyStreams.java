@@ -37,12 +37,11 @@ final class ManyStreams {
     }
 
     /** Prints each round on standard error, and the table on standard output. */
-    public static void main(String[] args) {
-        final OverloadPlan plan = OverloadPlan.orExit(OverloadPlan::ofStreams, args);
+    static void run(OverloadPlan.Streams plan) {
         System.out.println(TABLE.header());
         try {
             for (int streams : plan.streams) {
-                for (boolean hasKeys : plan.keys) {
+                for (boolean hasKeys : plan.keys()) {
                     System.out.println(TABLE.line(measure(plan, streams, hasKeys)));
                 }
             }
@@ -52,9 +51,9 @@ final class ManyStreams {
         }
     }
 
-    private static Row measure(OverloadPlan plan, int streams, boolean hasKeys) {
+    private static Row measure(OverloadPlan.Streams plan, int streams, boolean hasKeys) {
         try (SlowGroup group = new SlowGroup(hasKeys)) {
-            Overload.warmUp(group.entrance(Way.STREAM, 1), plan);
+            Overload.warmUp(group.entrance(Way.STREAM, 1), plan, OverloadPlan.OUTSTANDING);
             final List<BalsaClient> clients = group.openClients(Math.min(plan.clients, streams));
             final List<Figures> rounds = new ArrayList<>();
             while (rounds.size() < plan.rounds) {
@@ -65,7 +64,7 @@ final class ManyStreams {
         }
     }
 
-    private static Figures round(OverloadPlan plan, SlowGroup group, List<BalsaClient> clients, int streams) {
+    private static Figures round(OverloadPlan.Streams plan, SlowGroup group, List<BalsaClient> clients, int streams) {
         final SlowGroup.Counts before = group.counts();
         final long startNs = System.nanoTime();
         final List<CompletableFuture<List<Entrance.Ending>>> callers = IntStream.range(0, streams)
@@ -90,11 +89,11 @@ final class ManyStreams {
     /** After a refusal the stream's further commands count as refused, since each might wait a whole timeout. */
     private static List<Entrance.Ending> send(OverloadPlan plan, BalsaClient client, int commands) {
         final List<Entrance.Ending> endings = new ArrayList<>();
-        try (CommandStream<Long, Long> stream = SlowGroup.openStream(client, plan.timeout)) {
+        try (CommandStream<Long, Long> stream = SlowGroup.openStream(client, plan.timeout())) {
             final List<CompletableFuture<Entrance.Ending>> sent = new ArrayList<>();
             while (sent.size() < commands
                 && (sent.isEmpty() || sent.getLast().getNow(Entrance.Ending.UNKNOWN) != Entrance.Ending.REFUSED)) {
-                sent.add(stream.submitAsync(plan.callNs, plan.timeout).thenApply(Entrance.Ending::of));
+                sent.add(stream.submitAsync(plan.callNs(), plan.timeout()).thenApply(Entrance.Ending::of));
             }
             sent.forEach(ending -> endings.add(ending.join()));
         } catch (RaftException noSession) {

@@ -1,5 +1,7 @@
 package io.balsa.benchmarks.rig;
 
+import static io.balsa.benchmarks.rig.OverloadPlan.duration;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,7 +38,7 @@ final class Overload implements AutoCloseable {
     private static final Duration BEST_WINDOW = Duration.ofSeconds(1);
     private static final long PROBE_PAUSE_NS = 5_000_000;
 
-    private final OverloadPlan plan;
+    private final OverloadPlan.Loads plan;
     private final Way way;
     private final SlowGroup group;
     private final Arrivals arrivals;
@@ -68,7 +70,7 @@ final class Overload implements AutoCloseable {
         }
     }
 
-    private Overload(OverloadPlan plan, Way way, boolean hasKeys) {
+    private Overload(OverloadPlan.Loads plan, Way way, boolean hasKeys) {
         this.plan = plan;
         this.way = way;
         group = new SlowGroup(hasKeys);
@@ -76,12 +78,12 @@ final class Overload implements AutoCloseable {
             final Entrance entrance = group.entrance(way, plan.clients);
             final Entrance apart = group.entrance(way, 1);
             final AtomicLong probes = new AtomicLong();
-            arrivals = new Arrivals(entrance, plan.callNs, plan.timeout);
+            arrivals = new Arrivals(entrance, plan.callNs(), plan.timeout());
             probe = new LightProbe(
-                () -> apart.call(probes.getAndIncrement(), plan.callNs, plan.timeout)
+                () -> apart.call(probes.getAndIncrement(), plan.callNs(), plan.timeout())
                     .join() == Entrance.Ending.ANSWERED,
                 () -> SlowGroup.parkUntil(System.nanoTime() + PROBE_PAUSE_NS), System::nanoTime);
-            warmUp(entrance, plan);
+            warmUp(entrance, plan, plan.outstanding);
             System.err.printf(Locale.ROOT, "%s: the usual latency is %.1f ms%n", way, probe.calibrate() / 1e6);
         } catch (RuntimeException e) {
             group.close();
@@ -90,12 +92,11 @@ final class Overload implements AutoCloseable {
     }
 
     /** Prints each load on standard error, and the table on standard output. */
-    public static void main(String[] args) {
-        final OverloadPlan plan = OverloadPlan.orExit(OverloadPlan::ofOverload, args);
+    static void run(OverloadPlan.Loads plan) {
         System.out.println(TABLE.header());
         try {
             for (Way way : plan.ways) {
-                for (boolean hasKeys : plan.keys) {
+                for (boolean hasKeys : plan.keys()) {
                     measure(plan, way, hasKeys).forEach(row -> System.out.println(TABLE.line(row)));
                 }
             }
@@ -106,13 +107,13 @@ final class Overload implements AutoCloseable {
     }
 
     /** Makes calls that take no time, so that the compiler meets many. */
-    static void warmUp(Entrance entrance, OverloadPlan plan) {
-        final Arrivals quick = new Arrivals(entrance, 0, plan.timeout);
-        quick.closedLoop(plan.outstanding, quick.window(Duration.ZERO, plan.warmUp));
+    static void warmUp(Entrance entrance, OverloadPlan plan, int outstanding) {
+        final Arrivals quick = new Arrivals(entrance, 0, plan.timeout());
+        quick.closedLoop(outstanding, quick.window(Duration.ZERO, duration(plan.warmUpSeconds)));
     }
 
     /** Returns a row for each load. A group that fails to recover is replaced, with its backlog. */
-    private static List<Row> measure(OverloadPlan plan, Way way, boolean hasKeys) {
+    private static List<Row> measure(OverloadPlan.Loads plan, Way way, boolean hasKeys) {
         final List<Double> closedLoops = new ArrayList<>();
         final Map<Double, List<Figures>> found = new LinkedHashMap<>();
         final int loads = plan.rounds * plan.times.size();
@@ -149,14 +150,14 @@ final class Overload implements AutoCloseable {
     /** The window opens after two timeouts: at twice the best rate, a queue without a bound is too long by then. */
     private Figures offer(double times, double best) {
         final SlowGroup.Counts before = group.counts();
-        final Window window = arrivals.window(plan.timeout.multipliedBy(2), plan.window);
+        final Window window = arrivals.window(plan.timeout().multipliedBy(2), duration(plan.windowSeconds));
         final CompletableFuture<Void> ended = arrivals.openLoop(times * best, window);
         SlowGroup.parkUntil(window.fromNs());
         final SlowGroup.Counts first = group.counts();
         SlowGroup.parkUntil(window.toNs());
         final SlowGroup.Counts done = group.counts().since(first);
-        final double recoverySeconds = probe.recovery(window.toNs(), plan.recoveryCap.toNanos());
-        ended.completeOnTimeout(null, 2 * plan.timeout.toNanos(), TimeUnit.NANOSECONDS).join();
+        final double recoverySeconds = probe.recovery(window.toNs(), duration(plan.recoveryCapSeconds).toNanos());
+        ended.completeOnTimeout(null, 2 * plan.timeout().toNanos(), TimeUnit.NANOSECONDS).join();
         return Figures.of(way, best, window, done, group.counts().since(before).term(), recoverySeconds);
     }
 

@@ -1,118 +1,123 @@
 package io.balsa.benchmarks.rig;
 
-import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import static io.balsa.benchmarks.rig.OptionParser.require;
+import static io.balsa.benchmarks.rig.OptionParser.requireWithin;
 
-/** Holds the options of {@link Overload} or {@link ManyStreams}. The package page describes them. */
-final class OverloadPlan {
-    private static final String OF_OVERLOAD = "--ways submit,stream,query --keys no,yes --times 2,10 --rounds 3"
-        + " --call-us 1000 --timeout 1 --seconds 1.5 --warmup 2 --recovery-cap 8 --outstanding 64 --clients 4";
-    private static final String OF_STREAMS =
-        "--streams 8,2560 --keys no,yes --commands 30720 --rounds 3 --call-us 0 --timeout 10 --warmup 2 --clients 40";
+import java.time.Duration;
+import java.util.List;
+
+import picocli.CommandLine.Option;
+
+/** Holds the options that {@link Overload} and {@link ManyStreams} share. */
+abstract sealed class OverloadPlan {
+    /** The calls under way in a closed loop, unless an option says otherwise. */
+    static final int OUTSTANDING = 64;
+
     private static final int MOST = 1_000_000;
     private static final int MOST_CLIENTS = 250;
 
-    final List<Way> ways;
-    final List<Boolean> keys;
-    final List<Double> times;
-    final List<Integer> streams;
-    final int rounds;
-    final int commands;
-    final int outstanding;
-    final int clients;
-    final long callNs;
-    final Duration timeout;
-    final Duration window;
-    final Duration warmUp;
-    final Duration recoveryCap;
+    @Option(names = "--keys", paramLabel = "no|yes", description = "yes: with a cluster key and a client key")
+    List<String> keyWords = List.of("no", "yes");
+    @Option(names = "--rounds", paramLabel = "N", description = "how often each figure is taken")
+    int rounds = 3;
+    @Option(names = "--clients", paramLabel = "N", description = "remote clients")
+    int clients;
+    @Option(names = "--call-us", paramLabel = "US", description = "how long the machine takes for a command or query")
+    int callUs;
+    @Option(names = "--timeout", paramLabel = "S", description = "how long a caller waits")
+    double timeoutSeconds;
+    @Option(names = "--warmup", paramLabel = "S", description = "of calls that take no time, for each group")
+    double warmUpSeconds = 2;
 
-    private final Map<String, String> values = new LinkedHashMap<>();
+    /** Adds the options of {@code rig overload}. */
+    static final class Loads extends OverloadPlan {
+        @Option(names = "--ways", paramLabel = "NAME", description = "submit, at each member in turn; stream, one of "
+            + "each remote client; query, remote ones at the leader")
+        List<Way> ways = List.of(Way.values());
+        @Option(names = "--times", paramLabel = "X", description = "the loads, as multiples of the best rate")
+        List<Double> times = List.of(2.0, 10.0);
+        @Option(names = "--outstanding", paramLabel = "N", description = "calls under way in the closed loop")
+        int outstanding = OUTSTANDING;
+        @Option(names = "--seconds", paramLabel = "S", description = "counted of each load, after two timeouts")
+        double windowSeconds = 1.5;
+        @Option(names = "--recovery-cap", paramLabel = "S", description = "the longest wait for the usual latency")
+        double recoveryCapSeconds = 8;
 
-    private OverloadPlan(String defaults, List<String> args) {
-        final Map<String, String> known = pairs(List.of(defaults.split(" ", -1)));
-        values.putAll(pairs(List.of((OF_OVERLOAD + " " + OF_STREAMS).split(" ", -1))));
-        values.putAll(known);
-        pairs(args).forEach((name, value) -> {
-            if (!known.containsKey(name)) {
-                throw new IllegalArgumentException(name + " is no option; the options and defaults are " + defaults);
-            }
-            values.put(name, value);
-        });
-        ways = list("--ways", word -> oneOf("--ways", word, List.of(Way.values())));
-        keys = list("--keys", word -> oneOf("--keys", word, List.of("no", "yes")).equals("yes"));
-        times = list("--times", word -> number("--times", word, 0.01, 1000));
-        streams = list("--streams", word -> count("--streams", word, 1, MOST));
-        rounds = count("--rounds", values.get("--rounds"), 1, MOST);
-        commands = count("--commands", values.get("--commands"), 1, MOST);
-        outstanding = count("--outstanding", values.get("--outstanding"), 1, MOST);
-        clients = count("--clients", values.get("--clients"), 1, MOST_CLIENTS);
-        callNs = 1000L * count("--call-us", values.get("--call-us"), 0, MOST);
-        timeout = seconds("--timeout");
-        window = seconds("--seconds");
-        warmUp = seconds("--warmup");
-        recoveryCap = seconds("--recovery-cap");
-    }
+        Loads() {
+            super(4, 1000, 1);
+        }
 
-    /** Parses the options of {@code rig overload}, or throws an {@link IllegalArgumentException} of one line. */
-    static OverloadPlan ofOverload(List<String> args) {
-        return new OverloadPlan(OF_OVERLOAD, args);
-    }
-
-    /** Parses those of {@code rig streams} in the same way. */
-    static OverloadPlan ofStreams(List<String> args) {
-        return new OverloadPlan(OF_STREAMS, args);
-    }
-
-    /** Returns the plan of a command line, or ends the program with status 2. */
-    static OverloadPlan orExit(Function<List<String>, OverloadPlan> parser, String[] args) {
-        try {
-            return parser.apply(List.of(args));
-        } catch (IllegalArgumentException e) {
-            System.err.println("rig: " + e.getMessage());
-            System.exit(2);
-            throw e;
+        @Override
+        void check() {
+            super.check();
+            ways = distinct("--ways", ways);
+            times = distinct("--times", times);
+            times.forEach(load -> requireWithin("--times", load, 0.01, 1000));
+            requireWithin("--outstanding", outstanding, 1, MOST);
+            requireTime("--seconds", windowSeconds);
+            requireTime("--recovery-cap", recoveryCapSeconds);
         }
     }
 
-    /** An option at the end gets the empty value, which none accepts. */
-    private static Map<String, String> pairs(List<String> words) {
-        final Map<String, String> pairs = new LinkedHashMap<>();
-        for (int i = 0; i < words.size(); i += 2) {
-            pairs.put(words.get(i), i + 1 < words.size() ? words.get(i + 1) : "");
+    /** Adds the options of {@code rig streams}. */
+    static final class Streams extends OverloadPlan {
+        @Option(names = "--streams", paramLabel = "N", description = "how many are opened at once")
+        List<Integer> streams = List.of(8, 2560);
+        @Option(names = "--commands", paramLabel = "N", description = "of all streams together")
+        int commands = 30_720;
+
+        Streams() {
+            super(40, 0, 10);
         }
-        return pairs;
-    }
 
-    private <T> List<T> list(String name, Function<String, T> item) {
-        return Stream.of(values.get(name).split(",", -1)).map(item).distinct().toList();
-    }
-
-    private Duration seconds(String name) {
-        return Duration.ofNanos(Math.round(1e9 * number(name, values.get(name), 0.01, 3600)));
-    }
-
-    private static <T> T oneOf(String name, String word, List<T> all) {
-        return all.stream().filter(one -> one.toString().equals(word)).findFirst()
-            .orElseThrow(() -> new IllegalArgumentException(name + " takes "
-                + all.stream().map(Object::toString).collect(Collectors.joining(", ")) + ", not '" + word + "'"));
-    }
-
-    private static int count(String name, String word, int least, int most) {
-        if (!word.matches("\\d{1,9}") || Integer.parseInt(word) < least || Integer.parseInt(word) > most) {
-            throw new IllegalArgumentException(name + " takes " + least + " to " + most + ", not '" + word + "'");
+        @Override
+        void check() {
+            super.check();
+            streams = distinct("--streams", streams);
+            streams.forEach(count -> requireWithin("--streams", count, 1, MOST));
+            requireWithin("--commands", commands, 1, MOST);
         }
-        return Integer.parseInt(word);
     }
 
-    private static double number(String name, String word, double least, int most) {
-        if (!word.matches("\\d*\\.?\\d+") || Double.parseDouble(word) < least || Double.parseDouble(word) > most) {
-            throw new IllegalArgumentException(name + " takes " + least + " to " + most + ", not '" + word + "'");
-        }
-        return Double.parseDouble(word);
+    private OverloadPlan(int clients, int callUs, double timeoutSeconds) {
+        this.clients = clients;
+        this.callUs = callUs;
+        this.timeoutSeconds = timeoutSeconds;
+    }
+
+    /** Drops the repeated items of lists, and throws an {@link IllegalArgumentException} for a value out of range. */
+    void check() {
+        keyWords = distinct("--keys", keyWords);
+        keyWords.forEach(word -> require(word.matches("no|yes"), "--keys takes no and yes, not '" + word + "'"));
+        requireWithin("--rounds", rounds, 1, MOST);
+        requireWithin("--clients", clients, 1, MOST_CLIENTS);
+        requireWithin("--call-us", callUs, 0, MOST);
+        requireTime("--timeout", timeoutSeconds);
+        requireTime("--warmup", warmUpSeconds);
+    }
+
+    List<Boolean> keys() {
+        return keyWords.stream().map("yes"::equals).toList();
+    }
+
+    long callNs() {
+        return 1000L * callUs;
+    }
+
+    Duration timeout() {
+        return duration(timeoutSeconds);
+    }
+
+    static Duration duration(double seconds) {
+        return Duration.ofNanos(Math.round(1e9 * seconds));
+    }
+
+    private static <T> List<T> distinct(String option, List<T> items) {
+        require(!items.isEmpty(), option + " needs a value");
+        return items.stream().distinct().toList();
+    }
+
+    private static void requireTime(String option, double seconds) {
+        requireWithin(option, seconds, 0.01, 3600);
     }
 }

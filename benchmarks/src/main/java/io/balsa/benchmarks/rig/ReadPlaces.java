@@ -68,18 +68,12 @@ final class ReadPlaces {
     private ReadPlaces() {
     }
 
-    /** Argument: how often to measure each. */
-    public static void main(String[] args) throws Exception {
-        if (args.length != 1) {
-            System.err.println("reads: needs how often to measure");
-            System.exit(2);
-        }
+    static void run(int repeats) throws Exception {
         final Map<Row, List<Figures>> found = new LinkedHashMap<>();
         try (Group group = new Group(3)) {
             for (final Place place : Place.values()) {
                 load(group, place, CALLERS[1], WARM_NS);
             }
-            final int repeats = Integer.parseInt(args[0]);
             for (int repeat = 1; repeat <= repeats; repeat++) {
                 for (final int callers : CALLERS) {
                     System.err.println("repeat " + repeat + " of " + repeats + ": " + callers + " callers");

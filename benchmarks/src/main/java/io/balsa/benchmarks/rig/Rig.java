@@ -6,7 +6,6 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -24,9 +23,9 @@ import io.balsa.raft.spi.Trees;
 
 /**
  * Measures Balsa beside other engines: each system in a fresh JVM for each repeat, the systems in shuffled order within
- * a repeat, all with the same JVM options. {@code benchmarks/bin/rig} starts it.
+ * a repeat, all with the same JVM options.
  */
-public final class Rig {
+final class Rig {
     /** All systems get these besides Balsa's own flags: the heap, and what the peers need. */
     private static final List<String> JVM_OPTIONS = List.of("-Xms1g", "-Xmx1g",
         "--add-opens=java.base/java.lang=ALL-UNNAMED", "--add-opens=java.base/java.util=ALL-UNNAMED",
@@ -51,20 +50,8 @@ public final class Rig {
         this.args = args;
     }
 
-    /** Says what it is about on standard error, and the result on standard output. */
-    public static void main(String[] args) throws Exception {
-        if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
-            System.out.println(Plan.USAGE);
-            return;
-        }
-        final Plan plan;
-        try {
-            plan = Plan.parse(List.of(args));
-        } catch (IllegalArgumentException e) {
-            System.err.println("rig: " + e.getMessage() + '\n' + Plan.USAGE);
-            System.exit(2);
-            return;
-        }
+    /** Measures and reports the plan. The measuring processes get the {@code args} that it was parsed from. */
+    static void compare(Plan plan, List<String> args) throws IOException, InterruptedException {
         if (plan.layout() == Layout.HOSTS) {
             Hosts.obstacle().ifPresent(obstacle -> {
                 System.err.println("rig: " + obstacle);
@@ -77,7 +64,7 @@ public final class Rig {
         }
         Files.createDirectories(plan.dir());
         final String surroundings = Surroundings.describe(plan);
-        final Rig rig = new Rig(plan, Arrays.asList(args));
+        final Rig rig = new Rig(plan, args);
         Runtime.getRuntime().addShutdownHook(new Thread(rig::endEarly, "end"));
         report(plan, rig.measureAll(), surroundings);
     }

@@ -30,12 +30,12 @@ import org.pcollections.TreePMap;
 
 /**
  * Measures what snapshots of a large state do to the latency of typed {@code submit}, for a persistent map and for one
- * that is copied: {@code rig pause persistent|copied [SECONDS [RATE [ACCOUNTS]]]}.
+ * that is copied.
  *
  * <p>Three members in this JVM take their snapshots by themselves. Commands go to random accounts at a fixed rate, and
  * each is timed from when it was due. It counts as "during" if it was under way while any member froze or wrote.
  */
-public final class SnapshotPause {
+final class SnapshotPause {
     private static final int SECONDS_BETWEEN = 8;
     /** Includes the first snapshot, whose code is cold, and whose turns are a guess. */
     private static final int WARM_SECONDS = SECONDS_BETWEEN * 3 / 2;
@@ -50,7 +50,7 @@ public final class SnapshotPause {
     private final int rate;
     private final int accounts;
 
-    private enum Form { PERSISTENT, COPIED }
+    enum Form { PERSISTENT, COPIED }
 
     private record Row(String commands, Histogram took) {
     }
@@ -61,17 +61,9 @@ public final class SnapshotPause {
     }
 
     /** Prints two rows for the form, and a line about its snapshots. Each form needs a fresh heap, so a JVM. */
-    public static void main(String[] args) {
-        if (args.length == 0 || !args[0].matches("persistent|copied")) {
-            System.err.println("use: rig pause persistent|copied [SECONDS [RATE [ACCOUNTS]]]");
-            System.exit(2);
-        }
-        final int seconds = args.length > 1 ? Integer.parseInt(args[1]) : 48;
-        final int rate = args.length > 2 ? Integer.parseInt(args[2]) : 5_000;
-        final int accounts = args.length > 3 ? Integer.parseInt(args[3]) : 1_000_000;
+    static void run(Form form, int seconds, int rate, int accounts) {
         NodeLogs.warningsOnly();
         System.out.printf(Locale.ROOT, "%,d accounts, %,d commands a second for %d s%n%n", accounts, rate, seconds);
-        final Form form = Form.valueOf(args[0].toUpperCase(Locale.ROOT));
         System.out.println(new SnapshotPause(rate, accounts).measure(form, seconds));
     }
 

@@ -1,7 +1,5 @@
 package io.balsa.benchmarks.rig;
 
-import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 
 /** Names what is measured on a link between hosts. */
@@ -20,11 +18,6 @@ enum Trial {
 
     String title() {
         return title;
-    }
-
-    static Trial named(String name) {
-        return Arrays.stream(values()).filter(trial -> trial.toString().equals(name)).findFirst().orElseThrow(
-            () -> new IllegalArgumentException("no measure \"" + name + "\"; there are " + List.of(values())));
     }
 
     @Override

@@ -26,8 +26,8 @@ import io.balsa.harness.report.Table;
 
 /**
  * Measures three young JVMs: the time to their first write, and their first commands one at a time, at the first leader
- * and at the follower that leads after a {@code kill -9}. {@code rig young [REPEATS [typed|store ...]]} runs the
- * README's machine and {@code balsa cluster}. The store idles first, and its CPU time is taken from the tenth second.
+ * and at the follower that leads after a {@code kill -9}. The store idles first, and its CPU time is taken from
+ * the tenth second.
  */
 final class Young implements AutoCloseable {
     static final int COMMANDS = 10_000;
@@ -54,6 +54,9 @@ final class Young implements AutoCloseable {
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     private final long startNs = System.nanoTime();
 
+    /** Names what runs: the README's machine, or {@code balsa cluster}. */
+    enum Program { TYPED, STORE }
+
     private record Row(String system, String leader, long firstNs, String idle, long[] tookNs) {
         double micros(int from, int to, double quantile) {
             return Arrays.stream(tookNs, from, to).sorted().toArray()[(int) (quantile * (to - from))] / 1e3;
@@ -61,17 +64,14 @@ final class Young implements AutoCloseable {
     }
 
     /** Prints two rows for each system and repeat. */
-    public static void main(String[] args) throws IOException, InterruptedException {
-        final List<String> systems =
-            args.length > 1 ? List.of(args).subList(1, args.length) : List.of("typed", "store");
+    static void run(int repeats, List<Program> systems) throws IOException, InterruptedException {
         System.out.println(TABLE.header());
-        for (int left = args.length > 0 ? Integer.parseInt(args[0]) : 2; left > 0; left--) {
-            for (final String system : systems) {
+        for (int left = repeats; left > 0; left--) {
+            for (final Program system : systems) {
                 try (Young young = new Young()) {
                     switch (system) {
-                        case "typed" -> young.typed();
-                        case "store" -> young.store();
-                        default -> throw new IllegalArgumentException("systems are typed and store, not " + system);
+                        case TYPED -> young.typed();
+                        case STORE -> young.store();
                     }
                 }
             }

@@ -1,43 +1,6 @@
 /**
  * Measures Balsa beside other engines in one run. {@code benchmarks/bin/rig} starts it from the modules' compiled
- * classes; docs/performance.md has the results.
- *
- * <pre>
- * option          meaning                                                         default
- * --systems       files, mapped, udp (the floors), balsa, typed (its submit),     all that are installed
- *                 stream (its typed stream), sealed (with a cluster key),
- *                 jgroups, aeron, sofajraft, ratis, etcd, redis;
- *                 only when named, calls (Balsa with the other log writer),
- *                 as processes client (Balsa's remote stream) and ratisclient,
- *                 and at sockets follower (SET there), counter (INCR of one
- *                 key) and script (the same by EVAL)
- * --layout        jvm; processes; sockets (servers as users start them); hosts    jvm
- * --durability    forced; memory                                                  forced
- * --outstanding   operations under way (closed loop); at sockets, connections     1,16,64,256,1024
- * --rates         operations a second (open loop)                                 none
- * --rate-seconds  for each open loop, which has the first size                    as --seconds
- * --snapshots     seconds between the snapshots of a node in an open loop         none
- * --trim          the same for all writes, with the log dropped behind each;      none
- *                 in one JVM and as processes
- * --size          bytes of a command                                              64,1024
- * --reads         yes: linearizable reads too                                     no
- * --writes-only   no reads, PING or idle time, even at the sockets
- * --kills         how often the leader gets SIGKILL                               0
- * --killed        the systems that --kills applies to                             all
- * --repeats       fresh starts of each system                                     5
- * --rounds        how often each closed loop is measured in one start             1
- * --seconds       for each figure                                                 3
- * --warmup        least seconds of warm-up; three times that for processes        4
- * --warmup-cap    most seconds of warm-up; likewise                               60
- * --dir, --out    the nodes' data; the JSON and SVG files                         in benchmarks/target/rig
- * --from          JSON files of earlier runs: reports them, and measures nothing
- * --jvm           more options for the measured JVMs, which have 1 GiB of heap
- * --quick         outstanding 1,64,1024, 3 repeats, 1.5 seconds, a warm-up of
- *                 2 to 20 seconds, and sealed only where --systems names it
- * --clients       client, aeron and ratisclient as processes; 64 bytes,
- *                 outstanding 1,1024; 2 repeats of 3 rounds of 1 second after a
- *                 warm-up of 30; 9 kills of Balsa's leader
- * </pre>
+ * classes, and {@code rig --help} lists its options and commands. docs/performance.md has the results.
  *
  * <h2>Method</h2>
  * <ul>
@@ -110,24 +73,6 @@
  * </ul>
  *
  * <h2>Overload, and many streams</h2>
- * <pre>
- * option          meaning                                                   rig overload         rig streams
- * --ways          submit at each member in turn; one stream of each remote  submit,stream,query
- *                 client; remote queries at the leader
- * --keys          yes: with a cluster key and a client key                  no,yes               no,yes
- * --times         the loads, as multiples of the best rate                  2,10
- * --streams       how many are opened at once                                                    8,2560
- * --commands      of all streams together                                                        30720
- * --clients       remote clients                                            4                    40
- * --call-us       how long the machine takes for a command or a query       1000                 0
- * --timeout       seconds that a caller waits                               1                    10
- * --rounds        how often each figure is taken                            3                    3
- * --outstanding   calls under way in the closed loop                        64
- * --seconds       that are counted of each load, after two timeouts         1.5
- * --recovery-cap  most seconds to wait for the usual latency                8
- * --warmup        seconds of calls that take no time, for each group        2                    2
- * </pre>
- *
  * <ul>
  * <li>Each call is a virtual thread, so one that waits for room in a stream delays no arrival. Its time runs from when
  * it was due.
@@ -189,22 +134,6 @@
  * link and what the machine needs; where something is missing, the rig names it and exits with status 69.
  *
  * <pre>
- * option       meaning                                                            default
- * --link       lan (1 Gbit/s); zones, regions20, regions80 (the same with a       all six
- *              round trip of 2, 20, 80 ms); narrow (10 Mbit/s, 20 ms); lossy
- *              (zones, 1 % each way); or parts: narrow+1%, 100mbit+20ms+256kib
- * --systems    tcp (the limit), sealed, balsa (without a key), etcd, sofajraft    all but balsa
- * --measures   small, large, pipelined, down, snapshot                            all; down where packets are lost
- * --rmem-max   limits of socket buffers, wmem_max too: machine, or bytes. The     machine
- *              first holds for all; each further one repeats Balsa's two rates
- * --tcp        TCP's congestion control: cubic, bbr                               that of the machine
- * --size       bytes of a small value                                             64
- * --large      bytes of a large value                                             160 ms of the link, at most 1 MB
- * --state      bytes of a snapshot                                                2 s of the link, at most 64 MB
- * --repeats    how often each figure is taken, in one group                       3
- * --seconds    for pipelined; a third for small and large, twice that for down    2
- * --warmup     seconds for each of two small loads, twice that for a large one    4
- *
  * rig --layout hosts --rmem-max machine,212992
  * rig --layout hosts --link narrow+1% --systems tcp,sealed --measures pipelined
  * </pre>

@@ -149,11 +149,12 @@ final class HostsLayoutTest {
 
     @Test
     void helpListsTheOptionsAndMeasuresNothing(@TempDir Path dir) throws Exception {
-        assertEquals(Plan.USAGE + "\n", rig(dir).with("--help").run().expect(0).output());
+        assertHas(rig(dir).with("--help").run().expect(0).output(), "--rmem-max=BYTES");
+        assertFalse(Files.exists(dir.resolve("data")));
     }
 
     private static Launch rig(Path dir) {
-        return Jvm.of(Rig.class, List.of("-Drig.dir=" + dir.resolve("data"), "-Drig.own=" + Jvm.CLASS_PATH))
+        return Jvm.of(RigCommands.class, List.of("-Drig.dir=" + dir.resolve("data"), "-Drig.own=" + Jvm.CLASS_PATH))
             .with("--layout", "hosts", "--link", "zones", "--systems", "tcp", "--repeats", "1", "--seconds", "0.1",
                 "--state", "1024000")
             .environment(variables -> variables.keySet().retainAll(Set.of("PATH")));

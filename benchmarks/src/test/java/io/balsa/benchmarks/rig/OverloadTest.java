@@ -2,7 +2,6 @@ package io.balsa.benchmarks.rig;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -15,8 +14,6 @@ import java.util.stream.IntStream;
 
 import io.balsa.benchmarks.rig.Entrance.Ending;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the arithmetic of the overload benchmark on servers whose behaviour is known. */
 final class OverloadTest {
@@ -138,23 +135,5 @@ final class OverloadTest {
     @Test
     void theStreamsShareAllCommands() {
         assertEquals(List.of(4, 3, 3), IntStream.range(0, 3).mapToObj(i -> ManyStreams.share(10, 3, i)).toList());
-    }
-
-    @Test
-    void optionsReplaceTheDefaultsOfTheirBenchmark() {
-        final OverloadPlan plan = OverloadPlan.ofOverload(List.of("--ways", "query", "--timeout", "0.5"));
-        assertEquals(List.of(Way.QUERY), plan.ways);
-        assertEquals(Duration.ofMillis(500), plan.timeout);
-        assertEquals(MS, plan.callNs);
-        assertEquals(0, OverloadPlan.ofStreams(List.of()).callNs);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"--ways door", "--keys", "--times 0", "--times NaN", "--rounds 1.5", "--streams 8", "-h"})
-    void aMistakeIsRefusedInOneLineThatNamesTheOption(String arguments) {
-        final List<String> words = List.of(arguments.split(" ", -1));
-        final String refusal =
-            assertThrows(IllegalArgumentException.class, () -> OverloadPlan.ofOverload(words)).getMessage();
-        assertTrue(refusal.startsWith(words.getFirst()) && refusal.lines().count() == 1, refusal);
     }
 }

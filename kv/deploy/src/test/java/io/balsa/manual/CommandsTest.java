@@ -55,7 +55,7 @@ final class CommandsTest {
     @ValueSource(strings = {"balsa status --wrong", "balsa cluster", "kv/balsa status", "balsa member remove one",
         "X='--dir d --wrong'\nmr coordinator \\\n $X", "true && runuser -- balsa wrong", "rig --systems wrong",
         "see-raft 1 --wrong", "mvn -Pwrong verify", "mvn -pl wrong verify", "mvn verify -Dtest=WrongTest", "mvn wrong",
-        "jmh --quick -wrong", "drill --faults wrong"})
+        "jmh --quick -wrong", "rig pause wrong", "drill --faults wrong"})
     void aMistakeIsFound(String script) {
         assertThrows(AssertionError.class, () -> check(script, true));
     }
@@ -71,7 +71,7 @@ final class CommandsTest {
         switch (command.program()) {
             case "balsa" -> parseOptions(balsa(arguments), arguments, whole);
             case "mr" -> parseOptions(mr(), arguments, whole);
-            case "rig" -> parseRig(arguments);
+            case "rig" -> method("benchmarks.rig.RigCommands", "parse", List.class).invoke(null, arguments);
             case "drill" -> method("benchmarks.drill.Options", "parse", List.class).invoke(null, arguments);
             case "jmh" -> method("benchmarks.Arguments", "parse", List.class).invoke(null, arguments);
             case "mvn" -> parseMaven(arguments.iterator());
@@ -88,18 +88,6 @@ final class CommandsTest {
         assertEquals(List.of(), parser.parseArgs(arguments.toArray(String[]::new)).asCommandLineList().stream()
             .flatMap(command -> command.getParseResult().errors().stream())
             .filter(error -> whole || !(error instanceof CommandLine.MissingParameterException)).toList());
-    }
-
-    private static void parseRig(List<String> arguments) throws Exception {
-        final String ofTheLauncher =
-            "(growth \\S+|reads) \\d+|pause (persistent|copied)( \\d+){0,3}|young( \\d+)?|lease";
-        final String line = String.join(" ", arguments);
-        if (line.matches("(overload|streams)( .*)?")) {
-            method("benchmarks.rig.OverloadPlan", line.startsWith("overload") ? "ofOverload" : "ofStreams", List.class)
-                .invoke(null, arguments.subList(1, arguments.size()));
-        } else if (!line.matches(ofTheLauncher)) {
-            method("benchmarks.rig.Plan", "parse", List.class).invoke(null, arguments);
-        }
     }
 
     private static void parseMaven(Iterator<String> words) {

@@ -1,0 +1,104 @@
+package io.balsa.benchmarks.rig;
+
+import java.nio.file.Path;
+import java.util.List;
+
+import io.balsa.node.ExitStatus;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+
+/** Turns the command line of {@code benchmarks/bin/rig} into a benchmark, and runs it. */
+@Command(name = "rig", description = "Measures Balsa beside other engines, or runs one of the commands below.")
+public final class RigCommands {
+    @Mixin
+    final PlanOptions options = new PlanOptions();
+
+    @Option(names = {"-h", "--help"}, usageHelp = true, scope = CommandLine.ScopeType.INHERIT,
+        description = "print this text")
+    boolean help;
+
+    /** Prints its progress on standard error, and its result on standard output. */
+    interface Benchmark {
+        void run() throws Exception;
+    }
+
+    /** Ends with status 2 for a wrong command line. */
+    public static void main(String[] args) throws Exception {
+        final Benchmark benchmark;
+        try {
+            benchmark = parse(List.of(args));
+        } catch (IllegalArgumentException e) {
+            System.err.println("rig: " + e.getMessage() + "; see --help");
+            System.exit(ExitStatus.USAGE);
+            return;
+        }
+        benchmark.run();
+    }
+
+    /** Returns what the words ask for, or throws an {@link IllegalArgumentException} of one line. */
+    static Benchmark parse(List<String> words) {
+        final RigCommands rig = new RigCommands();
+        final ParseResult given = OptionParser.parse(rig, words);
+        final CommandLine command = given.asCommandLineList().getLast();
+        if (given.isUsageHelpRequested() || command.isUsageHelpRequested()) {
+            return () -> command.usage(System.out);
+        }
+        if (!given.hasSubcommand()) {
+            final Plan plan = rig.options.plan(given);
+            return () -> Rig.compare(plan, words);
+        }
+        OptionParser.require(given.matchedOptions().isEmpty(), command.getCommandName() + " must be the first word");
+        try {
+            new CommandLine.RunLast().execute(given);
+            return command.getExecutionResult();
+        } catch (CommandLine.ExecutionException e) {
+            throw e.getCause() instanceof IllegalArgumentException refused ? refused : e;
+        }
+    }
+
+    @Command(description = "What a commit costs as members, bytes, waiting threads and the log grow; drawn to FILE.")
+    Benchmark growth(@Parameters(paramLabel = "FILE") Path picture, @Parameters(paramLabel = "REPEATS") int repeats) {
+        return () -> Growth.run(picture, repeats);
+    }
+
+    @Command(description = "What a read costs the leader as reads move to other members.")
+    Benchmark reads(@Parameters(paramLabel = "REPEATS") int repeats) {
+        return () -> ReadPlaces.run(repeats);
+    }
+
+    @Command(description = "A read by lease beside one by a round, with 20 ms between hosts.")
+    Benchmark lease() {
+        return LeaseReads::run;
+    }
+
+    @Command(description = "Latency while a large state is written.", showDefaultValues = true)
+    Benchmark pause(@Parameters(paramLabel = "persistent|copied") SnapshotPause.Form form,
+                    @Parameters(paramLabel = "SECONDS", arity = "0..1", defaultValue = "48") int seconds,
+                    @Parameters(paramLabel = "RATE", arity = "0..1", defaultValue = "5000") int rate,
+                    @Parameters(paramLabel = "ACCOUNTS", arity = "0..1", defaultValue = "1000000") int accounts) {
+        return () -> SnapshotPause.run(form, seconds, rate, accounts);
+    }
+
+    @Command(description = "Start, idle CPU and first commands of three fresh JVMs.", showDefaultValues = true)
+    Benchmark young(@Parameters(index = "0", paramLabel = "REPEATS", arity = "0..1", defaultValue = "2") int repeats,
+                    @Parameters(index = "1..*", paramLabel = "typed|store") Young.Program[] programs) {
+        return () -> Young.run(repeats, List.of(programs == null ? Young.Program.values() : programs));
+    }
+
+    @Command(description = "What a group completes of several times the load that it can serve.",
+        showDefaultValues = true)
+    Benchmark overload(@Mixin OverloadPlan.Loads plan) {
+        plan.check();
+        return () -> Overload.run(plan);
+    }
+
+    @Command(description = "Timeouts and elections with many streams at once.", showDefaultValues = true)
+    Benchmark streams(@Mixin OverloadPlan.Streams plan) {
+        plan.check();
+        return () -> ManyStreams.run(plan);
+    }
+}

@@ -1,0 +1,58 @@
+package io.balsa.benchmarks.rig;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks the rig's command line, and measures nothing. */
+final class RigCommandsTest {
+    private static List<String> words(String line) {
+        return List.of(line.split(" ", -1));
+    }
+
+    @Test
+    void theLastOfOptionsAndPresetsCounts() {
+        assertEquals(List.of(8, 9), Plan.parse(words("--outstanding 7 --quick --outstanding 8,9")).outstanding());
+        assertEquals(List.of(1, 64, 1024), Plan.parse(words("--outstanding 7 --quick")).outstanding());
+        assertEquals(List.of(), Plan.parse(List.of("--full", "--rates", "")).rates());
+        assertEquals(List.of(), Plan.parse(List.of("--layout", "hosts", "--systems", "")).systems());
+    }
+
+    @Test
+    void optionsForTheJvmsArePassedOnAsTheyAre() {
+        assertEquals(List.of("--enable-preview", "-Da=1,2"),
+            Plan.parse(List.of("--jvm", "-Xmx2g", "--jvm", "--enable-preview  -Da=1,2 ")).jvmOptions());
+        assertEquals(List.of("@pom.xml"), Plan.parse(words("--jvm @pom.xml")).jvmOptions());
+    }
+
+    @Test
+    void optionsReplaceTheDefaultsOfTheirBenchmark() {
+        final OverloadPlan.Loads plan = new OverloadPlan.Loads();
+        OptionParser.parse(plan, words("--ways query,query --timeout 0.5"));
+        plan.check();
+        assertEquals(List.of(Way.QUERY), plan.ways);
+        assertEquals(Duration.ofMillis(500), plan.timeout());
+        assertEquals(1_000_000, plan.callNs());
+        assertEquals(0, new OverloadPlan.Streams().callNs());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"overload --ways door,--ways", "overload --keys,--keys", "overload --keys maybe,--keys",
+        "overload --times 0,--times", "overload --times NaN,--times", "overload --rounds 1.5,--rounds",
+        "overload --streams 8,--streams", "streams --outstanding 8,--outstanding", "streams --clients 251,--clients",
+        "growth picture.svg,REPEATS", "reads often,REPEATS", "pause,persistent|copied", "young 1 raw,raw",
+        "--quick lease,lease must be the first word", "--durability none,--durability", "--reads 1,--reads",
+        "--layout hosts --tcp reno,--tcp", "--layout hosts --state 1,--state", "grow,grow"})
+    void aMistakeIsRefusedInOneLineThatNamesIt(String line, String named) {
+        final String refusal =
+            assertThrows(IllegalArgumentException.class, () -> RigCommands.parse(words(line))).getMessage();
+        assertTrue(refusal.contains(named) && refusal.lines().count() == 1, refusal);
+    }
+}
