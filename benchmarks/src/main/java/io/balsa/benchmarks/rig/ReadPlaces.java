@@ -107,10 +107,10 @@ final class ReadPlaces {
             (cpuNs(leader) - cpuBeforeNs) / 1e3 / took.getTotalCount());
     }
 
-    /** Of the threads that carry the node's name. */
+    /** Sums the threads that carry the node's name. */
     private static long cpuNs(RaftNode<Void> node) {
         final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        final String name = "balsa-" + node.status().nodeId() + "-";
+        final String name = node.name() + "-";
         long sum = 0;
         for (final long id : threads.getAllThreadIds()) {
             final ThreadInfo info = threads.getThreadInfo(id);
