@@ -1,62 +1,38 @@
 package io.balsa.mmap;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 
-/** A second process, running one of the mains below with this test's class path. */
+/** Holds the programs that tests run on a directory in a second process. */
 public final class ChildJvm {
-    private static final List<String> FLAGS = List.of("@" + Path.of("../engine/node/bin/jvm.args").toAbsolutePath());
-
     private static final String WRITER = "writer";
 
     private ChildJvm() {
     }
 
-    static Process start(MmapConfig.Writer writer, Class<?> main, Path dir) throws IOException {
-        return start(List.of("-D" + WRITER + "=" + writer), main, dir);
+    /** Describes a JVM that runs a program on the directory. Its stderr stays out of its output. */
+    public static Launch of(Class<?> main, Path dir, String... options) {
+        return Jvm.withFlags(main, Stream.concat(Stream.of("-Xmx256m"), Stream.of(options)).toArray(String[]::new))
+            .with(dir).errorsTo(Redirect.DISCARD);
+    }
+
+    static Launch of(Class<?> main, Path dir, MmapConfig.Writer writer) {
+        return of(main, dir, "-D" + WRITER + "=" + writer);
     }
 
     /** In the child: a small log with the writer that it was started with. */
     private static MmapConfig small() {
         return Directories.SMALL.withWriter(MmapConfig.Writer.valueOf(System.getProperty(WRITER)));
-    }
-
-    static Process start(boolean withFlags, Class<?> main, Path dir) throws IOException {
-        return builder(withFlags ? FLAGS : List.of(), List.of(), main, dir).start();
-    }
-
-    /** @param more options besides those that the log needs */
-    public static Process start(List<String> more, Class<?> main, Path dir) throws IOException {
-        return builder(more, main, dir).start();
-    }
-
-    static ProcessBuilder builder(List<String> more, Class<?> main, Path dir) {
-        return builder(FLAGS, more, main, dir);
-    }
-
-    private static ProcessBuilder builder(List<String> flags, List<String> more, Class<?> main, Path dir) {
-        final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(flags);
-        command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
-        command.addAll(more);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName(), dir.toString()));
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
-    }
-
-    public static BufferedReader output(Process process) {
-        return new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     }
 
     /** Opens the directory and says how that went, in one line. */

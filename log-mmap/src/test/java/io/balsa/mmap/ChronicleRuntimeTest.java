@@ -2,7 +2,6 @@ package io.balsa.mmap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -53,12 +52,7 @@ class ChronicleRuntimeTest {
     private List<String> run(List<String> options, Class<?> main) throws IOException, InterruptedException {
         final Path dir = Directories.formatted(Files.createTempDirectory(temp, "node"));
         final Path working = Files.createDirectories(temp.resolve("work"));
-        final Process child = ChildJvm.builder(options, main, dir).directory(working.toFile()).start();
-        try (BufferedReader output = ChildJvm.output(child)) {
-            final List<String> lines = output.lines().toList();
-            assertEquals(0, child.waitFor());
-            return lines;
-        }
+        return ChildJvm.of(main, dir, options.toArray(String[]::new)).in(working).run().expect(0).lines();
     }
 
     /** Opens the log, and prints what became of the properties. */

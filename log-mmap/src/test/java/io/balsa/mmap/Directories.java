@@ -2,10 +2,10 @@ package io.balsa.mmap;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,6 +23,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Child;
+import io.balsa.harness.Launch;
 import io.balsa.mmap.internal.directory.LogLength;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.segment.Records;
@@ -204,9 +206,8 @@ public final class Directories {
             files.filter(file -> SegmentFiles.segmentOf(file).isPresent()
                 || file.toString().endsWith(SegmentFiles.PREPARED_SUFFIX))
                 .forEach(file -> command.add(file.toString()));
-            final Process du = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-            try (BufferedReader output = ChildJvm.output(du)) {
-                final String total = output.lines().toList().getLast();
+            try (Child du = Launch.of(command).errorsTo(Redirect.DISCARD).start()) {
+                final String total = du.output().lines().toList().getLast();
                 return Long.parseLong(total.substring(0, total.indexOf('\t')));
             }
         } catch (NoSuchFileException | UncheckedIOException changing) {

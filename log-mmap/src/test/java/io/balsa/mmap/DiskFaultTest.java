@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -20,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.balsa.harness.Launch;
 import io.balsa.mmap.internal.directory.LogLength;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
@@ -391,7 +391,7 @@ class DiskFaultTest {
     @Test
     void aRealFullDiskIsRefusedAndPasses() throws Exception {
         final Path mount = Files.createDirectory(temp.resolve("small-disk"));
-        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=3m", "tmpfs", mount.toString()),
+        assumeTrue(Launch.of("mount", "-t", "tmpfs", "-o", "size=3m", "tmpfs", mount).succeeds(),
             "a small file system cannot be mounted here (needs root)");
         try {
             final Path dir = form.formatted(mount.resolve("node"));
@@ -413,7 +413,7 @@ class DiskFaultTest {
                 assertTrue(after.log().lastIndex() > 100, "all is there");
             });
         } finally {
-            assertTrue(run("umount", mount.toString()), "unmounted");
+            assertTrue(Launch.of("umount", mount).succeeds(), "unmounted");
         }
     }
 
@@ -422,16 +422,12 @@ class DiskFaultTest {
     @Tag("slow")
     void aRealFullDiskWithoutAllocationEndsTheLogAndLosesNothingAcknowledged() throws Exception {
         final Path mount = Files.createDirectory(temp.resolve("small-disk"));
-        assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", mount.toString()),
+        assumeTrue(Launch.of("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", mount).succeeds(),
             "a small file system cannot be mounted here (needs root)");
         try {
             final Path dir = form.formatted(mount.resolve("node"));
-            final Process child = ChildJvm.start(form.writer(), ChildJvm.OnUnallocatedSegments.class, dir);
-            final List<String> said;
-            try (BufferedReader output = ChildJvm.output(child)) {
-                said = output.lines().toList();
-            }
-            assertEquals(0, child.waitFor(), () -> "it ends by itself: " + said);
+            final List<String> said =
+                ChildJvm.of(ChildJvm.OnUnallocatedSegments.class, dir, form.writer()).run().expect(0).lines();
             final long acknowledged = said.stream().filter(line -> line.startsWith("durable "))
                 .mapToLong(line -> Long.parseLong(line.substring("durable ".length()))).max().orElse(0);
             assertTrue(acknowledged > 10, () -> "before the disk was full: " + said);
@@ -440,14 +436,14 @@ class DiskFaultTest {
             assertTrue(end.getFirst().contains("check the disk"), end.getFirst());
             assertEquals("closed", end.getLast());
 
-            assertTrue(run("mount", "-o", "remount,size=8m", mount.toString()), "there is space now");
+            assertTrue(Launch.of("mount", "-o", "remount,size=8m", mount).succeeds(), "there is space now");
             Directories.use(dir, after -> {
                 assertTrue(after.log().lastIndex() >= acknowledged, "what was acknowledged is there");
                 Directories.terms(after.log());
                 Directories.appendDurably(after.log(), 2, 1, 100);
             });
         } finally {
-            assertTrue(run("umount", mount.toString()), "unmounted");
+            assertTrue(Launch.of("umount", mount).succeeds(), "unmounted");
         }
     }
 
@@ -554,10 +550,5 @@ class DiskFaultTest {
             assertFalse(System.nanoTime() > deadline, "does not recover although there is space");
             Directories.pause();
         }
-    }
-
-    private static boolean run(String... command) throws IOException, InterruptedException {
-        return new ProcessBuilder(command).redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() == 0;
     }
 }

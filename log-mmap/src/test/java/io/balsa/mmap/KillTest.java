@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
+import io.balsa.harness.Child;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,8 +30,8 @@ class KillTest {
             if (round == FIRST_ROUND_OF_BATCHES) {
                 Form.allowBatches(dir);
             }
-            final Process process = ChildJvm.start(writer, ChildJvm.Appender.class, dir);
-            try (BufferedReader output = ChildJvm.output(process)) {
+            try (Child process = ChildJvm.of(ChildJvm.Appender.class, dir, writer).start()) {
+                final BufferedReader output = process.output();
                 assertEquals("term " + round, output.readLine());
                 final int lines = 1 + random.nextInt(200);
                 String line = null;
@@ -38,9 +39,7 @@ class KillTest {
                     line = output.readLine();
                     durable = Long.parseLong(line.substring("durable ".length()));
                 }
-                // through its handle: Process.destroyForcibly would close the pipe with what it said last
-                process.toHandle().destroyForcibly();
-                process.waitFor();
+                process.kill();
                 // what it said before it died counts too
                 for (line = output.readLine(); line != null; line = output.readLine()) {
                     if (line.matches("durable \\d+")) {

@@ -3,7 +3,6 @@ package io.balsa.mmap;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.io.BufferedReader;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,21 +36,14 @@ class LibrarySettingsTest {
     @Test
     void theLogSetsNone() throws Exception {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        final Process child = ChildJvm.start(List.of("-Dchronicle.table.store.timeoutMS=30000"), Embedder.class, dir);
-        try (BufferedReader output = ChildJvm.output(child)) {
-            assertEquals(List.of("{chronicle.table.store.timeoutMS=30000}"), output.lines().toList());
-        }
-        assertEquals(0, child.waitFor());
+        assertEquals(List.of("{chronicle.table.store.timeoutMS=30000}"),
+            ChildJvm.of(Embedder.class, dir, "-Dchronicle.table.store.timeoutMS=30000").run().expect(0).lines());
     }
 
     @Test
     void theLibraryPrintsNoBanner() throws Exception {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        final Process child = ChildJvm.start(List.of(), Banner.class, dir);
-        try (BufferedReader output = ChildJvm.output(child)) {
-            assertEquals(List.of("silent: true"), output.lines().toList());
-        }
-        assertEquals(0, child.waitFor());
+        assertEquals(List.of("silent: true"), ChildJvm.of(Banner.class, dir).run().expect(0).lines());
     }
 
     /** Opens the log, and prints the library's own switch: these tests have no logger that would show the banner. */

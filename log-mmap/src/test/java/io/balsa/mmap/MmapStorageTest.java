@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
@@ -234,13 +235,10 @@ class MmapStorageTest {
     @EnabledForJreRange(min = JRE.JAVA_23)
     void aJvmThatRefusesUnsafeIsToldInOneLineHowToAllowIt() throws Exception {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        final Process process =
-            ChildJvm.start(List.of("--sun-misc-unsafe-memory-access=deny"), ChildJvm.Opener.class, dir);
-        try (BufferedReader output = ChildJvm.output(process)) {
-            final String said = output.readLine();
-            assertTrue(said.startsWith("RaftException"), said);
-            assertTrue(said.contains("start java with --sun-misc-unsafe-memory-access=allow"), said);
-        }
+        final String said =
+            ChildJvm.of(ChildJvm.Opener.class, dir, "--sun-misc-unsafe-memory-access=deny").run().lines().getFirst();
+        assertTrue(said.startsWith("RaftException"), said);
+        assertTrue(said.contains("start java with --sun-misc-unsafe-memory-access=allow"), said);
     }
 
     @Test
@@ -287,12 +285,9 @@ class MmapStorageTest {
     }
 
     private static String openInAnotherProcess(boolean withFlags, Path dir) throws IOException, InterruptedException {
-        final Process process = ChildJvm.start(withFlags, ChildJvm.Opener.class, dir);
-        try (BufferedReader output = ChildJvm.output(process)) {
-            final String line = output.readLine();
-            process.waitFor();
-            return line;
-        }
+        final Launch opener = withFlags ? ChildJvm.of(ChildJvm.Opener.class, dir)
+            : Jvm.withoutFlags(ChildJvm.Opener.class, "-Xmx256m").with(dir).errorsApart();
+        return opener.run().lines().getFirst();
     }
 
     private static List<Path> list(Path dir) throws IOException {

@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
+import io.balsa.harness.Exit;
+import io.balsa.harness.Launch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -35,11 +35,8 @@ class VolumesTest {
     void theLogRefusesCommandsUntilThereIsSpaceAgain(String type) throws Exception {
         final Path volume = mount(type);
         final Path dir = Directories.formatted(volume.resolve("node"));
-        final Process process = ChildJvm.start(true, ChildJvm.OnAFullVolume.class, dir);
-        try (BufferedReader output = ChildJvm.output(process)) {
-            assertEquals(List.of("ready", "full", "voted", "refused", "room again", "closed"), output.lines().toList());
-        }
-        assertEquals(0, process.waitFor());
+        assertEquals(List.of("ready", "full", "voted", "refused", "room again", "closed"),
+            ChildJvm.of(ChildJvm.OnAFullVolume.class, dir).run().expect(0).lines());
         assertEquals(List.of(), LogVerify.verify(dir));
     }
 
@@ -64,14 +61,10 @@ class VolumesTest {
     }
 
     /** What a command says; empty where it fails or is not there. */
-    private static Optional<String> run(String... command) throws IOException, InterruptedException {
+    private static Optional<String> run(String... command) throws InterruptedException {
         try {
-            final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-            try (BufferedReader output = ChildJvm.output(process)) {
-                final String said = String.join("\n", output.lines().toList());
-                return process.waitFor(1, TimeUnit.MINUTES) && process.exitValue() == 0
-                    ? Optional.of(said) : Optional.empty();
-            }
+            final Exit exit = Launch.of(List.of(command)).run();
+            return exit.status() == 0 ? Optional.of(exit.output().strip()) : Optional.empty();
         } catch (IOException notThere) {
             return Optional.empty();
         }

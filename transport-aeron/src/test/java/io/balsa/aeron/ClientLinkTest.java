@@ -42,6 +42,7 @@ import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.aeron.internal.link.KeyWatch;
 import io.balsa.aeron.internal.link.LinkLimits;
 import io.balsa.aeron.internal.link.LinkRole;
+import io.balsa.harness.Launch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -235,8 +236,7 @@ final class ClientLinkTest {
         links.add(RequestLink.openAsClient(HOST, own, Optional.of(ADA), new Patient()));
         assertEquals(RequestLink.MAX_MESSAGE,
             links.getLast().ask(port.address(), new byte[RequestLink.MAX_MESSAGE], PATIENCE).join().length);
-        final Process du = new ProcessBuilder("du", "-sk", own.toString()).start();
-        final String kibibytes = new String(du.getInputStream().readAllBytes(), UTF_8).split("\\s", 2)[0];
+        final String kibibytes = Launch.of("du", "-sk", own).errorsApart().run().output().split("\\s", 2)[0];
         assertTrue(Integer.parseInt(kibibytes) < 3_500, kibibytes);
     }
 

@@ -10,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -27,6 +26,8 @@ import io.balsa.aeron.internal.address.AddressLookup;
 import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.buffer.ProfileSizes;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.concurrent.EpochClock;
@@ -175,8 +176,7 @@ class LifecycleTest {
         try (Group group = Group.start(2, directory, this::inTempDirectory)) {
             group.connect();
             for (Path node : leftovers()) {
-                final Process usage = new ProcessBuilder("du", "-sk", node.toString()).start();
-                final String kibibytes = new String(usage.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                final String kibibytes = Launch.of("du", "-sk", node).errorsApart().run().output();
                 final long allocated = Long.parseLong(kibibytes.split("\\s", 2)[0]) << 10;
                 assertTrue(allocated >= bytesOf(node), allocated + " of " + bytesOf(node) + " bytes are allocated");
             }
@@ -327,11 +327,8 @@ class LifecycleTest {
 
     @Test
     void aJvmWithoutTheFlagIsToldWhichOne() throws Exception {
-        final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xshare:auto", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"),
-            WithoutFlag.class.getName(), directory.toString()).redirectErrorStream(true).start();
-        final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), output);
+        final String output =
+            Jvm.withoutFlags(WithoutFlag.class, "-Xshare:auto").with(directory).run().expect(0).output();
         assertEquals("Aeron needs access to JVM internals; start java with --add-opens "
             + "java.base/jdk.internal.misc=ALL-UNNAMED", output.strip());
     }

@@ -1,31 +1,27 @@
 package io.balsa.aeron;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.Stream;
+
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
 
 /** A process with a link that answers what it is asked. */
 final class OtherProcess implements AutoCloseable {
     private final Path base;
-    private final Process process;
+    private final Child process;
     private final Endpoint address;
 
     OtherProcess(Path base) throws IOException {
         this.base = base;
-        final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx64m", "-XX:TieredStopAtLevel=1",
-            "@../engine/node/bin/jvm.args",
-            "-cp", System.getProperty("java.class.path"), OtherProcess.class.getName(), base.toString()));
-        process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        address = Endpoint.parse(process.inputReader(StandardCharsets.UTF_8).readLine());
+        process = Jvm.withFlags(OtherProcess.class, "-Xmx64m").with(base).errorsTo(Redirect.INHERIT).start();
+        address = Endpoint.parse(process.output().readLine());
     }
 
     /** The process itself: says where its link is, and ends when nobody reads that any more. */
@@ -50,15 +46,15 @@ final class OtherProcess implements AutoCloseable {
     }
 
     void signal(String name) throws IOException, InterruptedException {
-        assertEquals(0, new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor());
+        process.signal(name);
     }
 
     void awaitEnd() throws InterruptedException {
-        process.waitFor();
+        process.awaitExit();
     }
 
     @Override
     public void close() {
-        process.destroyForcibly();
+        process.close();
     }
 }

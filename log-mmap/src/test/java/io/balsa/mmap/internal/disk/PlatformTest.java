@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
@@ -120,12 +119,9 @@ class PlatformTest {
 
     private String openOn(String system) throws Exception {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        final Process child = ChildJvm.start(List.of("-Dos.name=" + system), ChildJvm.Opener.class, dir);
-        try (BufferedReader output = ChildJvm.output(child)) {
-            final List<String> lines = output.lines().toList();
-            assertEquals(0, child.waitFor());
-            assertFalse(lines.isEmpty());
-            return String.join("\n", lines);
-        }
+        final List<String> lines =
+            ChildJvm.of(ChildJvm.Opener.class, dir, "-Dos.name=" + system).run().expect(0).lines();
+        assertFalse(lines.isEmpty());
+        return String.join("\n", lines);
     }
 }

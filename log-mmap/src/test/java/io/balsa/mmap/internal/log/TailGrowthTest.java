@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.BufferedReader;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -122,11 +121,8 @@ class TailGrowthTest {
     @Tag("slow")
     void withoutMemoryTheLogGoesOnInTheSmallTail() throws Exception {
         final Path dir = Directories.formatted(temp.resolve("node"));
-        final Process child = ChildJvm.start(List.of("-XX:MaxDirectMemorySize=12m"), Cramped.class, dir);
-        try (BufferedReader output = ChildJvm.output(child)) {
-            assertEquals(List.of("40 entries"), output.lines().toList());
-        }
-        assertEquals(0, child.waitFor());
+        assertEquals(List.of("40 entries"),
+            ChildJvm.of(Cramped.class, dir, "-XX:MaxDirectMemorySize=12m").run().expect(0).lines());
         Directories.use(dir, storage -> requireWhole(storage.log(), 1));
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import io.balsa.harness.Launch;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.PowerCutDisk;
@@ -321,7 +322,8 @@ class SnapshotFaultTest {
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(12 << 20);
         }
-        assumeTrue(run("mkfs.ext4", "-q", "-m", "0", image.toString()), "there is no program that makes an ext4 here");
+        assumeTrue(Launch.of("mkfs.ext4", "-q", "-m", "0", image).succeeds(),
+            "there is no program that makes an ext4 here");
         onAFullDisk("mount", "-o", "loop", image.toString());
     }
 
@@ -329,7 +331,8 @@ class SnapshotFaultTest {
         final Path mount = Files.createDirectory(temp.resolve("small-disk"));
         final String[] command = Arrays.copyOf(mountCommand, mountCommand.length + 1);
         command[mountCommand.length] = mount.toString();
-        assumeTrue(run(command), "a small file system cannot be mounted here (needs root)");
+        assumeTrue(Launch.of(List.of(command)).succeeds(),
+            "a small file system cannot be mounted here (needs root)");
         try {
             final Path dir = Directories.formatted(mount.resolve("node"));
             final Path ballast = mount.resolve("ballast");
@@ -353,7 +356,7 @@ class SnapshotFaultTest {
                 Directories.appendDurably(storage.log(), 1, 10, 100);
             }
         } finally {
-            assertTrue(run("umount", mount.toString()), "unmounted");
+            assertTrue(Launch.of("umount", mount).succeeds(), "unmounted");
         }
     }
 
@@ -363,15 +366,6 @@ class SnapshotFaultTest {
             while (Files.getFileStore(file).getUsableSpace() > free) {
                 ballast.write(some);
             }
-        }
-    }
-
-    private static boolean run(String... command) throws InterruptedException {
-        try {
-            return new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor() == 0;
-        } catch (IOException noSuchProgram) {
-            return false;
         }
     }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -292,13 +291,8 @@ class SegmentByMappingTest {
     @Tag("slow")
     void aRealFaultOfTheMappingEndsTheLogAndSparesTheProcess(int compiler, int entries, boolean afterTheCheck)
         throws Exception {
-        final Process child = ChildJvm.start(List.of("-XX:TieredStopAtLevel=" + compiler, "-Dentries=" + entries,
-            "-DafterTheCheck=" + afterTheCheck), Faulting.class, dir);
-        final List<String> said;
-        try (BufferedReader output = ChildJvm.output(child)) {
-            said = output.lines().toList();
-        }
-        assertEquals(0, child.waitFor(), said::toString);
+        final List<String> said = ChildJvm.of(Faulting.class, dir, "-XX:TieredStopAtLevel=" + compiler,
+            "-Dentries=" + entries, "-DafterTheCheck=" + afterTheCheck).run().expect(0).lines();
         assertEquals(1, said.size(), said::toString);
         assertTrue(said.getFirst().contains("check the disk"), said::toString);
         Directories.use(dir, after -> assertEquals(entries, Directories.terms(after.log()).size()));
