@@ -264,12 +264,12 @@ public final class KvNode implements AutoCloseable {
     private final HostPort respAddress;
     private final String raftAddress;
     private final StartNotices notices;
-    private final Duration handOverPatience;
+    private final Duration handOverTimeout;
 
     private KvNode(RaftNode<KvReply> raft, RespServer server, NodeHttp http, HostPort respAddress, String raftAddress,
-                   StartNotices notices, Duration handOverPatience) {
+                   StartNotices notices, Duration handOverTimeout) {
         this.raftAddress = raftAddress;
-        this.handOverPatience = handOverPatience;
+        this.handOverTimeout = handOverTimeout;
         this.raft = raft;
         this.server = server;
         this.http = http;
@@ -374,7 +374,7 @@ public final class KvNode implements AutoCloseable {
         // programs of level 1 do not take over when they are told to
         final boolean handsOver = known.leads() && known.level() >= Levels.MEMBERS;
         if (handsOver) { // while clients are still served, and passed on to the next leader
-            raft.handOver(OptionalInt.empty(), handOverPatience);
+            raft.handOver(OptionalInt.empty(), handOverTimeout);
         }
         server.close();
         raft.close();

@@ -102,10 +102,10 @@ final class NodeOutput implements Consumer<String> {
      * Waits for the file after the node's last line, and shows what it has not taken in time. Points to the file if the
      * stop has hidden warnings.
      */
-    void finish(Duration patience) throws InterruptedException {
+    void finish(Duration timeout) throws InterruptedException {
         final CountDownLatch written = new CountDownLatch(1);
         writer.execute(written::countDown);
-        if (!written.await(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!written.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             final List<Line> rest = new ArrayList<>();
             if (unwritten.drainTo(rest) > 0) {
                 reportStall();

@@ -22,8 +22,8 @@ import io.balsa.kv.store.UsersChange;
 /** Reads and changes the users by way of the leader. For threads that may wait. */
 public final class ReplicatedUsers {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long SHORT_PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SHORT_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final KvStateMachine machine;
     private final Router router;
@@ -51,12 +51,12 @@ public final class ReplicatedUsers {
         refreshing.lock();
         try {
             if (refreshes.compareAndSet(before, before + 1)) {
-                catchUp(System.nanoTime() + (router.usersAreConfirmed() ? SHORT_PATIENCE_NS : PATIENCE_NS));
+                catchUp(System.nanoTime() + (router.usersAreConfirmed() ? SHORT_TIMEOUT_NS : TIMEOUT_NS));
             }
         } finally {
             refreshing.unlock();
         }
-        return router.usersAreConfirmed() && await(missedVersion.get(), System.nanoTime() + PATIENCE_NS);
+        return router.usersAreConfirmed() && await(missedVersion.get(), System.nanoTime() + TIMEOUT_NS);
     }
 
     /** Waits until this node has every change of users that was acknowledged before; false when time is up. */
