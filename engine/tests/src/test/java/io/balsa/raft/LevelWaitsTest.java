@@ -87,7 +87,7 @@ class LevelWaitsTest {
         final long startMs = group.elapsedMs();
         assertEquals(BELOW, await(ask(3, BRIEF, false)), "a caller whose time is over learns what is likely");
         assertEquals(BELOW, await(ask(3, LONG, false)));
-        assertEquals(10 * timeoutMs, group.elapsedMs() - startMs, timeoutMs);
+        assertEquals(10, (group.elapsedMs() - startMs + timeoutMs / 2) / timeoutMs, "election timeouts");
         final CompletableFuture<Optional<Reason>> later = ask(3, LONG, false);
         group.cycle();
         assertEquals(BELOW, later.getNow(null));
