@@ -39,8 +39,8 @@ import io.balsa.raft.spi.StateMachine;
  */
 public final class Backup {
     /** As long as the client's commands wait for an answer that needs no snapshot. */
-    private static final Duration QUESTION = Duration.ofSeconds(5);
-    private static final Duration LOOK = Duration.ofSeconds(2);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration INFO_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * What is in a backup.
@@ -101,10 +101,10 @@ public final class Backup {
     private static Contents fetch(Path unfinished, List<HostPort> nodes, String node, Duration timeout,
                                   Connector connector, Progress progress)
         throws IOException {
-        try (ClientCalls calls = new ClientCalls(nodes, shorter(QUESTION, timeout), connector);
+        try (ClientCalls calls = new ClientCalls(nodes, shorter(CALL_TIMEOUT, timeout), connector);
              SnapshotFetch fetch = SnapshotFetch.open(HostPort.parse(node), timeout, connector)) {
-            final OptionalLong asked = clusterId(nodes, shorter(LOOK, timeout), connector);
-            requireSame(asked, node, clusterId(HostPort.parse(node), shorter(LOOK, timeout), connector));
+            final OptionalLong asked = clusterId(nodes, shorter(INFO_TIMEOUT, timeout), connector);
+            requireSame(asked, node, clusterId(HostPort.parse(node), shorter(INFO_TIMEOUT, timeout), connector));
             final long readIndex = readIndex(calls);
             progress.report(node + " writes a snapshot", 0, 0);
             final SnapshotReply announced = fetch.take(readIndex);
@@ -128,8 +128,8 @@ public final class Backup {
     }
 
     /** The cluster of the first that answers. */
-    private static OptionalLong clusterId(List<HostPort> nodes, Duration patience, Connector connector) {
-        return nodes.stream().map(node -> clusterId(node, patience, connector)).filter(OptionalLong::isPresent)
+    private static OptionalLong clusterId(List<HostPort> nodes, Duration timeout, Connector connector) {
+        return nodes.stream().map(node -> clusterId(node, timeout, connector)).filter(OptionalLong::isPresent)
             .findFirst().orElse(OptionalLong.empty());
     }
 
@@ -141,9 +141,9 @@ public final class Backup {
         }
     }
 
-    private static OptionalLong clusterId(HostPort node, Duration patience, Connector connector) {
+    private static OptionalLong clusterId(HostPort node, Duration timeout, Connector connector) {
         try {
-            return ClientCalls.askOne(node, patience, connector, "INFO") instanceof KvReply.Bulk info
+            return ClientCalls.askOne(node, timeout, connector, "INFO") instanceof KvReply.Bulk info
                 ? StatusText.clusterIdIn(new String(info.value(), StandardCharsets.UTF_8)) : OptionalLong.empty();
         } catch (CallException silent) {
             return OptionalLong.empty();

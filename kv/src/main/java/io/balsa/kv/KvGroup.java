@@ -25,7 +25,7 @@ import io.balsa.raft.Change;
  * goes on and may be asked for again.
  */
 public final class KvGroup {
-    private static final Duration GLANCE = Duration.ofSeconds(2);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
     private final List<HostPort> nodes;
     private final Credentials credentials;
@@ -97,7 +97,7 @@ public final class KvGroup {
             return Optional.empty();
         }
         try {
-            return new KvGroup(nodes, GLANCE, credentials).list().members().stream()
+            return new KvGroup(nodes, SHORT_TIMEOUT, credentials).list().members().stream()
                 .filter(member -> member.role() == GroupMembers.Role.JOINING).findFirst()
                 .map(member -> "it is not complete, and may go on: node " + member.id() + " at " + member.address()
                     + (member.store().isEmpty() ? " does not answer; start it with --join"

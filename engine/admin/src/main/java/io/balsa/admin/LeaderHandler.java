@@ -16,14 +16,14 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Levels;
 
-/** Answers an operator's requests at the node that leads. Calls may wait as long as the patience. */
+/** Answers an operator's requests at the node that leads. Calls may wait as long as the timeout. */
 public final class LeaderHandler {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Supplier<RaftStatus> status;
     private final BiFunction<Change, Duration, ChangeOutcome> changes;
     private final BiFunction<OptionalInt, Duration, Optional<String>> handOvers;
-    private final Duration patience;
+    private final Duration timeout;
 
     /** Says how a request ended. */
     public sealed interface Verdict {
@@ -46,11 +46,11 @@ public final class LeaderHandler {
 
     /** Takes three methods of a {@link io.balsa.raft.RaftNode}, or of what stands for one. */
     public LeaderHandler(Supplier<RaftStatus> status, BiFunction<Change, Duration, ChangeOutcome> changes,
-                         BiFunction<OptionalInt, Duration, Optional<String>> handOvers, Duration patience) {
+                         BiFunction<OptionalInt, Duration, Optional<String>> handOvers, Duration timeout) {
         this.status = status;
         this.changes = changes;
         this.handOvers = handOvers;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     public Verdict list() {
@@ -62,7 +62,7 @@ public final class LeaderHandler {
         if (status.get().role() != Role.LEADER) { // the answer shows each member's progress, which only a leader knows
             return new Verdict.NotLeader();
         }
-        return switch (changes.apply(change, patience)) {
+        return switch (changes.apply(change, timeout)) {
             case ChangeOutcome.Done done -> done(status.get());
             case ChangeOutcome.NotLeader elsewhere -> new Verdict.NotLeader();
             case ChangeOutcome.Refused refused -> new Verdict.Refused(OptionNames.translate(refused.reason()));
@@ -84,8 +84,8 @@ public final class LeaderHandler {
             return new Verdict.Refused("the group is at level " + level
                 + ", which cannot transfer leadership; upgrade it first, when all nodes run the newest program");
         }
-        final long deadlineNs = System.nanoTime() + patience.toNanos();
-        final Optional<String> failure = handOvers.apply(to, patience);
+        final long deadlineNs = System.nanoTime() + timeout.toNanos();
+        final Optional<String> failure = handOvers.apply(to, timeout);
         if (failure.isPresent()) {
             return new Verdict.Refused("node " + before.nodeId() + " still leads: " + failure.get());
         }

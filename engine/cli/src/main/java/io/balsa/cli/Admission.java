@@ -20,7 +20,7 @@ public final class Admission {
     /** How long one request may take: the newcomer receives the whole state meanwhile. */
     public static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final Duration PAUSE = Duration.ofSeconds(2);
-    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private final Applicant applicant;
     private final Supplier<GroupMembers> members;
@@ -82,11 +82,11 @@ public final class Admission {
         });
         asking.start();
         Thread.ofVirtual().name("admission-watch").start(() -> {
-            while (isOpen() && look()) {
+            while (isOpen() && poll()) {
                 if (mark.isSet()) {
                     asking.interrupt(); // a request repeats itself, and would undo a cancellation
                 }
-                LockSupport.parkNanos((mark.isSet() ? PAUSE : LOOK).toNanos());
+                LockSupport.parkNanos((mark.isSet() ? PAUSE : POLL_INTERVAL).toNanos());
             }
             asking.interrupt();
         });
@@ -114,8 +114,8 @@ public final class Admission {
         return false;
     }
 
-    /** Looks at the members once. Returns whether the outcome is still open. */
-    boolean look() {
+    /** Polls the members once. Returns whether the outcome is still open. */
+    boolean poll() {
         final boolean wasListed = mark.isSet(); // read first: an answer may be older than the mark
         final GroupMembers group;
         try {

@@ -12,7 +12,7 @@ import io.balsa.raft.spi.Levels;
 public final class ClusterWait {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     /** A new cluster stays at level 1 until its last founder has started; an old one stays until it is upgraded. */
-    private static final int LOOKS_AT_LEVEL_1 = 30;
+    private static final int POLLS_AT_LEVEL_1 = 30;
 
     private ClusterWait() {
     }
@@ -30,11 +30,11 @@ public final class ClusterWait {
     static GroupMembers await(Supplier<GroupMembers> members, Class<? extends RuntimeException> silence,
                               Consumer<String> out, Runnable pause) {
         String said = "";
-        for (int looks = 0;; pause.run()) {
+        for (int polls = 0;; pause.run()) {
             String why;
             try {
                 final GroupMembers group = members.get();
-                if (group.level() >= Levels.MEMBERS || ++looks >= LOOKS_AT_LEVEL_1) {
+                if (group.level() >= Levels.MEMBERS || ++polls >= POLLS_AT_LEVEL_1) {
                     return group;
                 }
                 why = "it is at level 1, as until all its founders have started";

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 /** Prints the statuses of a group's nodes as a table, as JSON or as a verdict. A mixin for {@code status}. */
 public final class StatusReport {
     /** How far a member may trail, as for {@code /ready}. */
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long CATCH_UP_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long PAUSE_MS = 200;
 
     /** Asks the nodes of a group for their status. */
@@ -75,7 +75,7 @@ public final class StatusReport {
     }
 
     static ClusterHealth judge(List<NodeStatus> first, Poll poll) throws InterruptedException {
-        final long deadlineNs = System.nanoTime() + PATIENCE_NS;
+        final long deadlineNs = System.nanoTime() + CATCH_UP_TIMEOUT_NS;
         ClusterHealth health = ClusterHealth.of(first, first);
         while (health.mayImprove() && System.nanoTime() - deadlineNs < 0) {
             Thread.sleep(PAUSE_MS);

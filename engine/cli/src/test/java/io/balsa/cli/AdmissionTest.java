@@ -49,7 +49,7 @@ class AdmissionTest {
             throw new IllegalStateException("no answer");
         }));
         assertTrue(admission.ask(refused("another change is under way, from voters [0] to [0, 1]")));
-        assertTrue(admission.look());
+        assertTrue(admission.poll());
         assertFalse(admission.ask(refused("node 7 has no vote to pass on")));
         assertEquals("node 3 is refused, and asks again only at its next start: node 7 has no vote to pass on",
             said.getLast());
@@ -67,11 +67,11 @@ class AdmissionTest {
     void aCancellationBetweenTwoRequestsShowsInTheMembers() {
         final Admission admission = start(false);
         members = List.of(new Member(3, Role.JOINING, "a:1", ""));
-        assertTrue(admission.look());
+        assertTrue(admission.poll());
         members = List.of();
         membersIndex++;
         assertFalse(admission.ask(() -> fail("it asks again")));
-        assertFalse(admission.look());
+        assertFalse(admission.poll());
         assertTrue(said.getLast().contains("stays out"), said::toString);
     }
 
@@ -80,11 +80,11 @@ class AdmissionTest {
         final Admission admission = start(true);
         members = List.of(new Member(3, Role.LEARNER, "a:1", ""));
         uncommitted = true;
-        assertTrue(admission.look());
+        assertTrue(admission.poll());
         members = List.of();
         uncommitted = false;
         membersIndex++;
-        assertTrue(admission.look());
+        assertTrue(admission.poll());
         assertTrue(admission.ask(refused("no majority")));
         hasLog = true;
         assertTrue(start(true).ask(refused("no majority")), "it has received the entry, and is restarted");
@@ -93,10 +93,10 @@ class AdmissionTest {
     @Test
     void aDeposedLeaderThatLacksTheListingProvesNothing() {
         members = List.of(new Member(3, Role.JOINING, "a:1", ""));
-        assertTrue(start(false).look());
+        assertTrue(start(false).poll());
         members = List.of();
         membersIndex--;
-        assertTrue(start(false).look());
+        assertTrue(start(false).poll());
         assertEquals(List.of(), said);
     }
 
@@ -105,7 +105,7 @@ class AdmissionTest {
         hasLog = true;
         final Admission admission = start(true);
         assertFalse(admission.ask(() -> fail("it asks again")));
-        assertFalse(admission.look());
+        assertFalse(admission.poll());
         assertTrue(said.getLast().contains("stays out"), said::toString);
     }
 
@@ -116,7 +116,7 @@ class AdmissionTest {
         membersIndex++;
         final Admission restarted = start(true);
         assertFalse(restarted.ask(() -> fail("it asks again")));
-        assertFalse(restarted.look());
+        assertFalse(restarted.poll());
         assertTrue(said.getLast().contains("stays out"), said::toString);
     }
 }

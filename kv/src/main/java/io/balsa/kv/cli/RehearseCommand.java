@@ -31,7 +31,7 @@ import picocli.CommandLine.Command;
 final class RehearseCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int ATTEMPTS = 100;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -50,11 +50,11 @@ final class RehearseCommand implements Callable<Integer> {
                     .http(HttpSettings.onPort(0)).build()));
             }
             final List<String> addresses = nodes.stream().map(KvNode::respAddress).toList();
-            try (KvClient client = KvClient.connect(addresses, PATIENCE)) {
+            try (KvClient client = KvClient.connect(addresses, TIMEOUT)) {
                 client.set(Arguments.key("key"), Arguments.value("value"));
                 client.get(Arguments.key("key"));
             }
-            StatusRequests.ask(addresses, PATIENCE, Credentials.NONE);
+            StatusRequests.ask(addresses, TIMEOUT, Credentials.NONE);
             return ExitStatus.OK;
         } finally {
             nodes.forEach(KvNode::close);

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
     description = "Shows every node as it sees itself. Ends with status 3 when none can be asked.")
 final class StatusCommand implements Callable<Integer> {
     /** Through a tunnel, the members that were not named are out of reach. */
-    private static final Duration GLANCE = Duration.ofSeconds(2);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
     @Mixin
     private ClientOptions options;
@@ -38,7 +38,7 @@ final class StatusCommand implements Callable<Integer> {
             answers.addAll(ask(leadersNotAsked(StatusAnswer.statuses(answers)), options.timeout()));
             try {
                 answers.addAll(ask(followersNotAsked(StatusAnswer.statuses(answers)),
-                    Collections.min(List.of(options.timeout(), GLANCE))));
+                    Collections.min(List.of(options.timeout(), SHORT_TIMEOUT))));
             } catch (KvException.Refused e) {
                 // the leader reports on those that this client cannot ask
             }

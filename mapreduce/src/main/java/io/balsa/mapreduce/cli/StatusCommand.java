@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     description = "Shows the status of one job, or of all that the service remembers and of its coordinators.")
 final class StatusCommand implements Callable<Integer> {
     /** Below the jobs, a coordinator that is silent must not hold the answer up. */
-    private static final Duration GLANCE = Duration.ofSeconds(2);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
     @Parameters(paramLabel = "JOB-ID", arity = "0..1", description = "as 'mr submit' printed it (default: all)")
     private String job;
@@ -83,7 +83,7 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private void printCoordinators(RemoteCoordination coordination) throws InterruptedException {
-        final List<StatusAnswer> answers = coordination.statuses(Collections.min(List.of(timeout, GLANCE)));
+        final List<StatusAnswer> answers = coordination.statuses(Collections.min(List.of(timeout, SHORT_TIMEOUT)));
         if (!StatusAnswer.statuses(answers).isEmpty()) {
             System.out.println();
             StatusTable.lines(answers).forEach(System.out::println);

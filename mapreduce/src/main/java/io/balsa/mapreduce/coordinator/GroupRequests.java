@@ -24,8 +24,8 @@ import io.balsa.raft.RaftStatus;
 /** Answers the questions of {@link GroupMessages}, each on a virtual thread, and passes all other requests on. */
 final class GroupRequests implements RequestHandler {
     /** Shorter than the time after which a client asks the next coordinator. */
-    private static final Duration CHANGE_PATIENCE = Duration.ofMillis(700);
-    private static final Duration HANDOVER_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofMillis(700);
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(5);
 
     private final RaftNode<?> raft;
     private final RaftReplica replica;
@@ -74,7 +74,7 @@ final class GroupRequests implements RequestHandler {
                 return handOver(ChangeWords.id(words.get(2)),
                     words.size() == 3 ? OptionalInt.empty() : OptionalInt.of(ChangeWords.id(words.get(3))));
             }
-            final LeaderHandler handler = handler(CHANGE_PATIENCE);
+            final LeaderHandler handler = handler(CHANGE_TIMEOUT);
             return GroupMessages.CHANGES.read(words).map(handler::apply).orElseGet(handler::list);
         } catch (IllegalArgumentException e) {
             return new Verdict.Refused(e.getMessage());
@@ -82,11 +82,11 @@ final class GroupRequests implements RequestHandler {
     }
 
     private Verdict handOver(int from, OptionalInt to) {
-        final LeaderHandler handler = handler(HANDOVER_PATIENCE);
+        final LeaderHandler handler = handler(HANDOVER_TIMEOUT);
         return to.isEmpty() && from != raft.status().nodeId() ? handler.list() : handler.handOver(to);
     }
 
-    private LeaderHandler handler(Duration patience) {
-        return new LeaderHandler(raft::status, raft::change, raft::handOver, patience);
+    private LeaderHandler handler(Duration timeout) {
+        return new LeaderHandler(raft::status, raft::change, raft::handOver, timeout);
     }
 }

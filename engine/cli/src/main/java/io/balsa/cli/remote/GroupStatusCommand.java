@@ -77,10 +77,10 @@ final class GroupStatusCommand implements Callable<Integer> {
 
     /** A member that the group counts as a voter, and that does not vote, is being rebuilt. */
     private static StatusAnswer answer(RaftStatus status) {
-        final boolean hasSeat =
+        final boolean isVoter =
             status.members().membership().find(status.nodeId()).filter(Membership.Member::votes).isPresent();
         return new StatusAnswer.Answered(Json.write(NodeStatus.of(status,
-            hasSeat ? Storage.Standing.REBUILDING : Storage.Standing.JOINING, SealStatus.NONE, NodeStatus.Store.NONE,
+            isVoter ? Storage.Standing.REBUILDING : Storage.Standing.JOINING, SealStatus.NONE, NodeStatus.Store.NONE,
             List.of())));
     }
 }

@@ -17,9 +17,9 @@ public final class GroupHandler {
     private final LeaderHandler handler;
     private final Router router;
 
-    /** @param patience how long an answer may take; a change that takes longer goes on */
-    public GroupHandler(Replica replica, Router router, Duration patience) {
-        this.handler = new LeaderHandler(replica::status, replica::change, replica::handOver, patience);
+    /** @param timeout how long an answer may take; a change that takes longer goes on */
+    public GroupHandler(Replica replica, Router router, Duration timeout) {
+        this.handler = new LeaderHandler(replica::status, replica::change, replica::handOver, timeout);
         this.router = router;
     }
 

@@ -22,9 +22,9 @@ import io.balsa.raft.spi.RaftException;
 /** Carries out the calls of {@link io.balsa.client.Admin}, each as a sequence of requests. */
 public final class AdminCalls {
     /** After such a silence the leader is looked for anew. */
-    private static final Duration LEADER_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
     /** After such a silence a member, or a whole group, is taken for gone. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
 
     private final AdminLine line;
     private final RandomGenerator random;
@@ -41,18 +41,18 @@ public final class AdminCalls {
 
     /** Returns one member's status. */
     public RaftStatus status(Endpoint member, Duration timeout) {
-        return StatusMessage.decode(Errand.reply(
-            new Errand(line, timeout).ask(Optional.of(member), AdminOperations.STATUS, Fields.NONE, timeout)));
+        return StatusMessage.decode(TimedCall.reply(
+            new TimedCall(line, timeout).ask(Optional.of(member), AdminOperations.STATUS, Fields.NONE, timeout)));
     }
 
     /** Returns the leader's status. */
     public RaftStatus leaderStatus(Duration timeout) {
-        return leader(new Errand(line, timeout), timeout).status();
+        return leader(new TimedCall(line, timeout), timeout).status();
     }
 
-    private static Leader leader(Errand errand, Duration patience) {
-        final Response response = errand.ask(Optional.empty(), AdminOperations.SURVEY, Fields.NONE, patience);
-        final Survey survey = Survey.decode(Errand.reply(response));
+    private static Leader leader(TimedCall call, Duration timeout) {
+        final Response response = call.ask(Optional.empty(), AdminOperations.SURVEY, Fields.NONE, timeout);
+        final Survey survey = Survey.decode(TimedCall.reply(response));
         return new Leader(response.member(), survey.fence(), survey.status());
     }
 
@@ -63,13 +63,13 @@ public final class AdminCalls {
      */
     public ChangeOutcome change(WantedChange change, Duration timeout) {
         final byte[] wanted = change.encode();
-        final Errand errand = new Errand(line, timeout);
-        Leader leader = leader(errand, PATIENCE);
+        final TimedCall call = new TimedCall(line, timeout);
+        Leader leader = leader(call, SILENCE_TIMEOUT);
         ChangeFence fence = leader.fence();
         boolean mayHaveBegun = false;
         try {
             while (true) {
-                final JobAnswer answer = job(errand, leader, AdminOperations.CHANGE, fence, 0, wanted);
+                final JobAnswer answer = job(call, leader, AdminOperations.CHANGE, fence, 0, wanted);
                 if (answer.verdict() == Verdict.DONE) {
                     return answer.change();
                 }
@@ -80,7 +80,7 @@ public final class AdminCalls {
                     return refusal;
                 }
                 mayHaveBegun |= !isRefused;
-                leader = leader(errand, PATIENCE);
+                leader = leader(call, SILENCE_TIMEOUT);
                 mayHaveBegun |= leader.fence().term() != fence.term();
                 final boolean wroteNothing = !mayHaveBegun || leader.status().members().index() == fence.membersIndex();
                 if (isRefused && !wroteNothing) { // it may have been made, and cancelled or undone since
@@ -96,10 +96,10 @@ public final class AdminCalls {
         }
     }
 
-    private JobAnswer job(Errand errand, Leader leader, PortOperation operation, ChangeFence fence, int number,
+    private JobAnswer job(TimedCall call, Leader leader, PortOperation operation, ChangeFence fence, int number,
                           byte[] change) {
-        return errand.job(leader.port(), operation, new JobRequest(random.nextLong(), fence, number, change),
-            LEADER_PATIENCE);
+        return call.job(leader.port(), operation, new JobRequest(random.nextLong(), fence, number, change),
+            LEADER_TIMEOUT);
     }
 
     /** Transfers leadership, and returns why that failed. */
@@ -107,8 +107,8 @@ public final class AdminCalls {
         if (to.orElse(0) < 0) {
             return Optional.of("node " + to.getAsInt() + " is no member");
         }
-        final Errand errand = new Errand(line, timeout);
-        Leader leader = leader(errand, PATIENCE);
+        final TimedCall call = new TimedCall(line, timeout);
+        Leader leader = leader(call, SILENCE_TIMEOUT);
         final int first = leader.status().nodeId();
         boolean wasMade = false;
         while (to.isPresent() ? leader.status().nodeId() != to.getAsInt() : leader.status().nodeId() == first) {
@@ -116,9 +116,9 @@ public final class AdminCalls {
                 return Optional.of("node " + leader.status().nodeId() + " has won the election instead; ask again");
             }
             final JobAnswer answer =
-                job(errand, leader, AdminOperations.HAND_OVER, leader.fence(), to.orElse(-1), Fields.NONE);
+                job(call, leader, AdminOperations.HAND_OVER, leader.fence(), to.orElse(-1), Fields.NONE);
             final Leader asked = leader;
-            leader = leader(errand, PATIENCE);
+            leader = leader(call, SILENCE_TIMEOUT);
             if (answer.verdict() == Verdict.REFUSED && leader.fence().term() == asked.fence().term()) {
                 return Optional.of("node " + asked.status().nodeId() + " still leads: " + answer.why());
             }
@@ -129,20 +129,20 @@ public final class AdminCalls {
 
     /** Has a member take a snapshot, and returns its index. */
     public long takeSnapshot(Endpoint member, Duration timeout) {
-        return new Errand(line, timeout)
-            .complete(member, AdminOperations.SNAPSHOT, JobRequest.of(random.nextLong(), 0), PATIENCE).index();
+        return new TimedCall(line, timeout)
+            .complete(member, AdminOperations.SNAPSHOT, JobRequest.of(random.nextLong(), 0), SILENCE_TIMEOUT).index();
     }
 
     /** Reads at this member or at any, has that member take a snapshot, and opens it. */
     public OpenSnapshot backup(Optional<Endpoint> at, Duration timeout) {
-        final Errand errand = new Errand(line, timeout);
-        final Response read = errand.ask(at, AdminOperations.BACKUP_READ, Fields.NONE, PATIENCE);
-        final long readIndex = JobAnswer.decode(Errand.reply(read)).index();
+        final TimedCall call = new TimedCall(line, timeout);
+        final Response read = call.ask(at, AdminOperations.BACKUP_READ, Fields.NONE, SILENCE_TIMEOUT);
+        final long readIndex = JobAnswer.decode(TimedCall.reply(read)).index();
         final long job = random.nextLong();
         final BackupOffer offer = BackupOffer.decode(
-            errand.complete(read.member(), AdminOperations.BACKUP_OPEN, JobRequest.of(job, 0), PATIENCE).data());
+            call.complete(read.member(), AdminOperations.BACKUP_OPEN, JobRequest.of(job, 0), SILENCE_TIMEOUT).data());
         final OpenSnapshot open = offer.with(new RemoteState(line, read.member(), job, offer.snapshot().length(),
-            Collections.min(List.of(timeout, PATIENCE))));
+            Collections.min(List.of(timeout, SILENCE_TIMEOUT))));
         if (open.snapshot().index() < readIndex) { // the member has restarted in between
             open.close();
             throw new RaftException("the snapshot of " + read.member() + " ends at entry " + open.snapshot().index()

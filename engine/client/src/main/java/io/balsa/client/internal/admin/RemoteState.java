@@ -16,25 +16,25 @@ import io.balsa.raft.spi.RaftException;
  */
 final class RemoteState extends InputStream {
     /** A member that misses the close lets go by itself. */
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final AdminLine line;
     private final Endpoint member;
     private final long job;
     private final long mostBytes;
-    private final Duration patience;
+    private final Duration timeout;
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private long place;
     private boolean ended;
     private boolean closed;
 
-    /** Waits as long as {@code patience} for each chunk. */
-    RemoteState(AdminLine line, Endpoint member, long job, long mostBytes, Duration patience) {
+    /** Waits as long as {@code timeout} for each chunk. */
+    RemoteState(AdminLine line, Endpoint member, long job, long mostBytes, Duration timeout) {
         this.line = line;
         this.member = member;
         this.job = job;
         this.mostBytes = mostBytes;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     @Override
@@ -55,8 +55,8 @@ final class RemoteState extends InputStream {
 
     private boolean hasBytes() {
         if (!chunk.hasRemaining() && !ended) {
-            chunk = ByteBuffer.wrap(new Errand(line, patience)
-                .complete(member, AdminOperations.BACKUP_CHUNK, JobRequest.of(job, place), patience).data());
+            chunk = ByteBuffer.wrap(new TimedCall(line, timeout)
+                .complete(member, AdminOperations.BACKUP_CHUNK, JobRequest.of(job, place), timeout).data());
             place += chunk.remaining();
             ended = !chunk.hasRemaining();
             MessageReader.require(place <= mostBytes, "length of a backup");
@@ -68,8 +68,8 @@ final class RemoteState extends InputStream {
     public void close() {
         if (!closed && !Thread.currentThread().isInterrupted()) {
             closed = true;
-            new Errand(line, patience)
-                .ask(Optional.of(member), AdminOperations.BACKUP_CLOSE, JobRequest.of(job, 0).encode(), CLOSE_PATIENCE);
+            new TimedCall(line, timeout)
+                .ask(Optional.of(member), AdminOperations.BACKUP_CLOSE, JobRequest.of(job, 0).encode(), CLOSE_TIMEOUT);
         }
     }
 }

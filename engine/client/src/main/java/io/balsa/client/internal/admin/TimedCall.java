@@ -13,12 +13,12 @@ import io.balsa.client.internal.admin.JobAnswer.Verdict;
 import io.balsa.raft.spi.RaftException;
 
 /** Makes the requests of one call of administration, within the time of that call. */
-final class Errand {
+final class TimedCall {
     private final AdminLine line;
     private final long startNs;
     private final long timeoutNs;
 
-    Errand(AdminLine line, Duration timeout) {
+    TimedCall(AdminLine line, Duration timeout) {
         this.line = line;
         startNs = line.nowNs();
         timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
@@ -32,9 +32,9 @@ final class Errand {
         return timeoutNs - (line.nowNs() - startNs);
     }
 
-    /** Asks this member, or else any, for no longer than {@code patience}. */
-    Response ask(Optional<Endpoint> member, PortOperation operation, byte[] body, Duration patience) {
-        final long waitNs = Math.min(leftNs(), TimeUnit.NANOSECONDS.convert(patience));
+    /** Asks this member, or else any, for no longer than {@code requestTimeout}. */
+    Response ask(Optional<Endpoint> member, PortOperation operation, byte[] body, Duration requestTimeout) {
+        final long waitNs = Math.min(leftNs(), TimeUnit.NANOSECONDS.convert(requestTimeout));
         return line.await(requester -> member.isPresent() ? requester.askOnly(member.get(), operation, body, waitNs)
             : requester.ask(operation, body, waitNs));
     }
@@ -48,13 +48,13 @@ final class Errand {
     }
 
     /**
-     * Waits for a job. It is undecided once the time is over, or the member is silent for {@code patience}.
+     * Waits for a job. It is undecided once the time is over, or the member is silent for {@code requestTimeout}.
      *
      * @throws RaftException when the port refuses the request, or the job fails
      */
-    JobAnswer job(Endpoint member, PortOperation operation, JobRequest request, Duration patience) {
+    JobAnswer job(Endpoint member, PortOperation operation, JobRequest request, Duration requestTimeout) {
         for (boolean heard = false;; heard = true) {
-            final Response response = ask(Optional.of(member), operation, request.encode(), patience);
+            final Response response = ask(Optional.of(member), operation, request.encode(), requestTimeout);
             if (response.result().status() == Result.Status.ELSEWHERE) {
                 return JobAnswer.because(Verdict.UNDECIDED, !heard || hasTime() ? response.result().why()
                     : member + " is still at work after " + timeoutNs / 1_000_000 + " ms; allow more time");
@@ -70,8 +70,8 @@ final class Errand {
     }
 
     /** As {@link #job}, and throws unless it is done. */
-    JobAnswer complete(Endpoint member, PortOperation operation, JobRequest request, Duration patience) {
-        final JobAnswer answer = job(member, operation, request, patience);
+    JobAnswer complete(Endpoint member, PortOperation operation, JobRequest request, Duration requestTimeout) {
+        final JobAnswer answer = job(member, operation, request, requestTimeout);
         if (answer.verdict() != Verdict.DONE) {
             throw new AdminException(answer.why(), answer.verdict() == Verdict.REFUSED);
         }
