@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
+import io.balsa.client.shared.Downloads;
 import io.balsa.client.internal.MessageReader;
 import io.balsa.client.internal.PortRequest;
 import io.balsa.client.internal.Result;

@@ -19,6 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.balsa.client.shared.Downloads;
 import io.balsa.client.AdminException;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;

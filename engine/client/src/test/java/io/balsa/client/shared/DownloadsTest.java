@@ -1,4 +1,4 @@
-package io.balsa.client.internal.admin;
+package io.balsa.client.shared;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -12,6 +12,7 @@ import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
+import io.balsa.client.internal.admin.AdministeredMember;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.spi.RaftException;
 import org.junit.jupiter.api.Test;

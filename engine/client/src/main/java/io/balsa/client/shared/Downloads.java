@@ -1,4 +1,4 @@
-package io.balsa.client.internal.admin;
+package io.balsa.client.shared;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -10,18 +10,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
+import io.balsa.client.internal.admin.AdministeredMember;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the snapshots that clients fetch from one member, each as one open stream. Any thread. */
-final class Downloads {
+public final class Downloads {
     /** Each holds a file, which keeps its room on the disk after newer snapshots have replaced it. */
-    static final int MOST = 4;
-    static final int CHUNK_BYTES = 256 << 10;
+    public static final int MOST = 4;
+    public static final int CHUNK_BYTES = 256 << 10;
     /** A snapshot is closed after one such span, or two, in which its client asked for nothing. */
-    static final Duration IDLE = Duration.ofMinutes(1);
+    public static final Duration IDLE = Duration.ofMinutes(1);
 
     private final AdministeredMember member;
     private final Map<Long, Download> open = new HashMap<>();
@@ -32,7 +33,7 @@ final class Downloads {
     private static final class Download {
         private final OpenSnapshot snapshot;
         /** The last chunk is kept, since its answer may be lost. */
-        private CompletableFuture<byte[]> chunk = CompletableFuture.completedFuture(Fields.NONE);
+        private CompletableFuture<byte[]> chunk = CompletableFuture.completedFuture(new byte[0]);
         private long chunkPlace;
         private boolean asked = true;
 
@@ -49,12 +50,12 @@ final class Downloads {
         }
     }
 
-    Downloads(AdministeredMember member) {
+    public Downloads(AdministeredMember member) {
         this.member = member;
     }
 
     /** Has a snapshot taken and opened, unless there is no place for it. */
-    CompletableFuture<OpenSnapshot> begin(long job, Supplier<CompletableFuture<OpenSnapshot>> take) {
+    public CompletableFuture<OpenSnapshot> begin(long job, Supplier<CompletableFuture<OpenSnapshot>> take) {
         if (!reserve(job)) {
             return CompletableFuture.failedFuture(
                 new RaftException(MOST + " clients fetch a backup of it already; ask again when one is done"));
@@ -94,7 +95,7 @@ final class Downloads {
     }
 
     /** Returns the chunk that begins here: the last one again, or the one after it. */
-    synchronized CompletableFuture<byte[]> chunk(long job, long place) {
+    public synchronized CompletableFuture<byte[]> chunk(long job, long place) {
         final Download download = open.get(job);
         if (download == null) {
             return CompletableFuture.failedFuture(new RaftException("it holds that snapshot open no more, after a"
@@ -112,7 +113,7 @@ final class Downloads {
 
     /** Closes a snapshot, once the chunk under way is read. */
     @SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail
-    synchronized void close(long job) {
+    public synchronized void close(long job) {
         final Download download = open.remove(job);
         if (download != null) {
             download.chunk.whenComplete((bytes, thrown) -> closeAside(download.snapshot));
@@ -120,7 +121,7 @@ final class Downloads {
     }
 
     /** Closes all snapshots, also those that are still being taken. */
-    synchronized void closeAll() {
+    public synchronized void closeAll() {
         isClosed = true;
         member.dropDelayed();
         List.copyOf(open.keySet()).forEach(this::close);
