@@ -324,6 +324,24 @@ class BackupTest {
         }
     }
 
+    @Test
+    void aFifthClientFetchesOnceAnotherHasReachedTheEnd() throws IOException {
+        try (KvNode node = KvNode.start(old); RespSocket first = socket(node); RespSocket second = socket(node);
+             RespSocket third = socket(node); RespSocket fourth = socket(node); RespSocket fifth = socket(node)) {
+            assertEquals("+OK", first.ask("SET", "k", "v"));
+            final String index = Long.toString(save(node).index());
+            for (final RespSocket client : List.of(first, second, third, fourth)) {
+                assertFalse(client.ask("BALSA.FETCH", index, "0").toString().startsWith("-"));
+            }
+            assertEquals("-ERR too many clients fetch a snapshot of this node; try again when one is done",
+                fifth.ask("BALSA.FETCH", index, "0"));
+            try (InputStream state = SnapshotCopy.of(file).open()) {
+                assertEquals("", first.ask("BALSA.FETCH", index, Integer.toString(state.readAllBytes().length)));
+            }
+            assertFalse(fifth.ask("BALSA.FETCH", index, "0").toString().startsWith("-"));
+        }
+    }
+
     private Backup.Contents save(KvNode node) {
         return Backup.save(file, List.of(node.respAddress()), node.respAddress(), TIMEOUT);
     }

@@ -65,7 +65,7 @@
  * plain text. One that has a {@code ,} or {@code *}, or is the name of a right, is refused as a likely slip.
  *
  * <h2>Backups</h2>
- * A member sends up to four backups at once, and closes one whose client has been silent for one to two minutes.
+ * A member sends up to four backups at once, and closes one whose client has been silent for a minute.
  *
  * <h2>Bounds on what is under way</h2>
  * Ports and clients bound their work:

@@ -68,7 +68,7 @@ public final class RespServer implements AutoCloseable {
     private static final int MOST_LOOPS = 4;
     private static final int MAX_CURSORS = 4_096;
     private static final long CURSOR_BYTES = 8 << 20;
-    private static final long IDLE_LOOK_NS = ClientSnapshots.IDLE_NS / 12;
+    private static final long IDLE_LOOK_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long FOLLOWERS_LOOK_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long FIRST_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long LEADER_AWAITED_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -283,7 +283,6 @@ public final class RespServer implements AutoCloseable {
             shared.access().protection().tls().ifPresent(TlsContext::lookAtDates);
             LockSupport.parkNanos(Math.min(IDLE_LOOK_NS, loginTimeNs / 2));
             open.closeStrangers(System.nanoTime(), loginTimeNs);
-            shared.snapshots().closeIdle();
         }
     }
 

@@ -1,6 +1,10 @@
 package io.balsa.client.shared;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,134 +12,170 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
-import io.balsa.client.internal.admin.AdministeredMember;
-import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the snapshots that clients fetch from one member, each as one open stream. Any thread. */
-public final class Downloads {
-    /** Each holds a file, which keeps its room on the disk after newer snapshots have replaced it. */
+/**
+ * Holds the snapshots that clients fetch from one member, at a client port or over RESP. Each stays readable to its
+ * end, however many newer ones are taken. Any thread may call it, and no call waits for the disk.
+ *
+ * @param <K> identifies a download
+ */
+@NullMarked
+public final class Downloads<K> {
+    /** Each holds a chunk, and a file that keeps its room on the disk after newer snapshots have replaced it. */
     public static final int MOST = 4;
-    public static final int CHUNK_BYTES = 256 << 10;
-    /** A snapshot is closed after one such span, or two, in which its client asked for nothing. */
+    /** A snapshot is closed once its client has asked for nothing for so long. */
     public static final Duration IDLE = Duration.ofMinutes(1);
+    private static final int IDLE_POLLS = 12;
 
-    private final AdministeredMember member;
-    private final Map<Long, Download> open = new HashMap<>();
-    /** The jobs whose snapshots are being taken. */
-    private final Set<Long> reserved = new HashSet<>();
+    private final Scheduler scheduler;
+    private final Protocol protocol;
+    private final Map<K, Download> open = new HashMap<>();
+    /** The downloads whose snapshots are being taken. */
+    private final Set<K> reserved = new HashSet<>();
+    private boolean isPolling;
     private boolean isClosed;
 
-    private static final class Download {
-        private final OpenSnapshot snapshot;
-        /** The last chunk is kept, since its answer may be lost. */
-        private CompletableFuture<byte[]> chunk = CompletableFuture.completedFuture(new byte[0]);
-        private long chunkPlace;
-        private boolean asked = true;
+    /** Runs work off the caller's thread. */
+    public interface Scheduler {
+        /** Runs work that may wait, or throws {@link RaftException} when too much waits already. */
+        <T> CompletableFuture<T> aside(Supplier<T> work);
 
-        Download(OpenSnapshot snapshot) {
-            this.snapshot = snapshot;
+        /** Runs a short task later. */
+        void after(Duration delay, Runnable task);
+    }
+
+    /**
+     * Holds what differs between the protocols: the size of a chunk, and the messages of failures.
+     *
+     * @param noPlace    when {@link #MOST} are under way
+     * @param closed     when the snapshot is open no more
+     * @param unreadable makes a message of the disk's error
+     */
+    public record Protocol(int chunkBytes, String noPlace, String closed, UnaryOperator<String> unreadable) {
+    }
+
+    private static final class Download {
+        private final InputStream state;
+        /** The last chunk is kept, since its answer may be lost. */
+        private CompletableFuture<byte[]> chunk = completedFuture(new byte[0]);
+        private long chunkPlace;
+        private int idlePolls;
+
+        Download(InputStream state) {
+            this.state = state;
         }
 
-        byte[] read() {
+        boolean close() {
             try {
-                return snapshot.state().readNBytes(CHUNK_BYTES);
+                state.close();
+                return true;
             } catch (IOException e) {
-                throw new RaftException("its snapshot cannot be read: " + Causes.of(e) + "; check the disk", e);
+                return false; // it was only read
             }
         }
     }
 
-    public Downloads(AdministeredMember member) {
-        this.member = member;
+    public Downloads(Scheduler scheduler, Protocol protocol) {
+        this.scheduler = scheduler;
+        this.protocol = protocol;
     }
 
     /** Has a snapshot taken and opened, unless there is no place for it. */
-    public CompletableFuture<OpenSnapshot> begin(long job, Supplier<CompletableFuture<OpenSnapshot>> take) {
-        if (!reserve(job)) {
-            return CompletableFuture.failedFuture(
-                new RaftException(MOST + " clients fetch a backup of it already; ask again when one is done"));
+    public <S> CompletableFuture<S> begin(K key, Supplier<CompletableFuture<S>> take, Function<S, InputStream> state) {
+        if (!reserve(key)) {
+            return failedFuture(new RaftException(protocol.noPlace()));
         }
-        return CompletableFuture.completedFuture(take).thenCompose(Supplier::get)
-            .whenComplete((snapshot, thrown) -> onTaken(job, thrown == null ? snapshot : null));
+        return completedFuture(take).thenCompose(Supplier::get)
+            .whenComplete((taken, thrown) -> onTaken(key, thrown == null ? new Download(state.apply(taken)) : null));
     }
 
-    private synchronized boolean reserve(long job) {
-        return open.size() + reserved.size() < MOST && !open.containsKey(job) && reserved.add(job);
+    private synchronized boolean reserve(K key) {
+        return open.size() + reserved.size() < MOST && !open.containsKey(key) && reserved.add(key);
     }
 
-    private synchronized void onTaken(long job, @Nullable OpenSnapshot snapshot) {
-        reserved.remove(job);
-        if (snapshot == null) {
+    private synchronized void onTaken(K key, @Nullable Download download) {
+        reserved.remove(key);
+        if (download == null) {
             return;
         }
         if (isClosed) {
-            snapshot.close();
+            download.close();
             return;
         }
-        final Download download = new Download(snapshot);
-        open.put(job, download);
-        closeWhenIdle(job, download);
+        open.put(key, download);
+        pollLater();
     }
 
-    private synchronized void closeWhenIdle(long job, Download download) {
-        if (!download.equals(open.get(job))) {
-            return;
-        }
-        if (download.asked || !download.chunk.isDone()) {
-            download.asked = false;
-            member.after(IDLE, () -> closeWhenIdle(job, download));
-        } else {
-            close(job);
+    private synchronized void pollLater() {
+        if (!isPolling && !open.isEmpty()) {
+            scheduler.after(IDLE.dividedBy(IDLE_POLLS), this::closeIdle);
+            isPolling = true;
         }
     }
 
-    /** Returns the chunk that begins here: the last one again, or the one after it. */
-    public synchronized CompletableFuture<byte[]> chunk(long job, long place) {
-        final Download download = open.get(job);
+    private synchronized void closeIdle() {
+        isPolling = false;
+        Map.copyOf(open).forEach((key, download) -> {
+            if (download.chunk.isDone() && ++download.idlePolls > IDLE_POLLS) { // a slow disk is no silent client
+                close(key);
+            }
+        });
+        pollLater();
+    }
+
+    /** Returns the chunk that begins here: the last one again, or the one after it. An empty chunk is the end. */
+    public synchronized CompletableFuture<byte[]> chunk(K key, long place) {
+        final Download download = open.get(key);
         if (download == null) {
-            return CompletableFuture.failedFuture(new RaftException("it holds that snapshot open no more, after a"
-                + " restart or a minute of silence; begin again"));
+            return failedFuture(new RaftException(protocol.closed()));
         }
-        download.asked = true;
+        download.idlePolls = 0;
         if (download.chunk.state() == CompletableFuture.State.SUCCESS
             && place == download.chunkPlace + download.chunk.resultNow().length) {
-            download.chunk = member.aside(download::read); // first, since it throws when too much work waits
+            download.chunk = scheduler.aside(() -> read(download.state)); // first, since it may throw
             download.chunkPlace = place;
         }
         return place == download.chunkPlace ? download.chunk
-            : CompletableFuture.failedFuture(new RaftException("byte " + place + " is out of turn; begin again"));
+            : failedFuture(new RaftException("byte " + place + " is out of turn; begin again"));
     }
 
-    /** Closes a snapshot, once the chunk under way is read. */
+    private byte[] read(InputStream state) {
+        try {
+            return state.readNBytes(protocol.chunkBytes());
+        } catch (IOException e) {
+            throw new RaftException(protocol.unreadable().apply(Causes.of(e)), e);
+        }
+    }
+
+    /** Frees a place at once, and closes its snapshot when the chunk under way is read. */
     @SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail
-    public synchronized void close(long job) {
-        final Download download = open.remove(job);
+    public synchronized void close(K key) {
+        final Download download = open.remove(key);
         if (download != null) {
-            download.chunk.whenComplete((bytes, thrown) -> closeAside(download.snapshot));
+            download.chunk.whenComplete((bytes, thrown) -> closeAside(download));
         }
     }
 
     /** Closes all snapshots, also those that are still being taken. */
     public synchronized void closeAll() {
         isClosed = true;
-        member.dropDelayed();
         List.copyOf(open.keySet()).forEach(this::close);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail
-    private void closeAside(OpenSnapshot snapshot) {
+    private void closeAside(Download download) {
         try {
-            member.aside(() -> {
-                snapshot.close(); // the last close of a deleted file frees its blocks, which takes time
-                return true;
-            });
+            scheduler.aside(download::close); // the last close of a deleted file frees its blocks, which takes time
         } catch (RaftException tooMuchWaits) {
-            snapshot.close();
+            download.close();
         }
     }
 }

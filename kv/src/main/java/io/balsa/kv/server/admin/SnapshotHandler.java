@@ -1,6 +1,7 @@
 package io.balsa.kv.server.admin;
 
-import java.io.IOException;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -16,7 +17,6 @@ import io.balsa.kv.resp.Request;
 import io.balsa.kv.resp.SnapshotReply;
 import io.balsa.kv.server.Replica;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 
@@ -24,7 +24,6 @@ import io.balsa.raft.spi.SnapshotStore.Snapshot;
  * Answers one connection's requests about the snapshots of the node beside it. Not for several threads.
  */
 public final class SnapshotHandler implements AutoCloseable {
-    private static final int PIECE_BYTES = 1 << 20;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Replica replica;
@@ -32,8 +31,7 @@ public final class SnapshotHandler implements AutoCloseable {
     private final long requestDeadlineNs;
     /** The last one this connection asked for. */
     private Optional<Snapshot> taken = Optional.empty();
-    /** Being fetched; null when nothing is. */
-    private ClientSnapshots.Fetch fetch;
+    private boolean isFetching;
     private long fetchIndex;
     private long position;
 
@@ -62,9 +60,6 @@ public final class SnapshotHandler implements AutoCloseable {
         } catch (RaftException e) {
             close();
             return KvReply.Failure.error(OptionNames.translate(String.valueOf(e.getMessage())));
-        } catch (IOException e) {
-            close();
-            return KvReply.Failure.error("the snapshot cannot be read: " + Causes.of(e) + "; check this node's disk");
         }
     }
 
@@ -121,15 +116,15 @@ public final class SnapshotHandler implements AutoCloseable {
             replica.snapshots().membersOf(snapshot)).words();
     }
 
-    private KvReply piece(long index, long offset) throws IOException {
+    private KvReply piece(long index, long offset) {
         if (offset == 0) {
             open(index);
         }
-        if (fetch == null || index != fetchIndex || offset != position) {
+        if (!isFetching || index != fetchIndex || offset != position) {
             return KvReply.Failure.error("a snapshot is fetched in order, from offset 0 and on one connection; begin "
                 + "again");
         }
-        final byte[] piece = fetch.next(PIECE_BYTES);
+        final byte[] piece = await(shared.downloads().chunk(this, offset));
         position += piece.length;
         if (piece.length == 0) {
             close();
@@ -142,16 +137,29 @@ public final class SnapshotHandler implements AutoCloseable {
         final Snapshot snapshot = taken.or(() -> replica.snapshots().newest()).filter(one -> one.index() == index)
             .orElseThrow(() -> new RaftException("there is no snapshot of entry " + index
                 + " here; ask for one with BALSA.SNAPSHOT first"));
-        fetch = shared.fetch(() -> replica.snapshots().open(snapshot));
+        await(shared.downloads().begin(this, () -> completedFuture(replica.snapshots().open(snapshot)), in -> in));
+        isFetching = true;
         fetchIndex = index;
         position = 0;
     }
 
+    /** Throws a failure as it was thrown, so that a full heap does not pass for a reply. */
+    private static <T> T await(CompletableFuture<T> step) {
+        try {
+            return step.join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
     @Override
     public void close() {
-        if (fetch != null) {
-            fetch.close();
-            fetch = null;
+        if (isFetching) {
+            shared.downloads().close(this);
+            isFetching = false;
         }
     }
 }

@@ -14,6 +14,7 @@ import io.balsa.client.internal.ServedGroup;
 import io.balsa.client.internal.admin.JobAnswer.Verdict;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
+import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.RaftException;
@@ -21,16 +22,20 @@ import io.balsa.raft.spi.RaftException;
 /** Answers the {@link AdminOperations} at one member. It has no thread and no clock. */
 public final class AdminHandler {
     private static final JobAnswer NOT_LEADING = JobAnswer.because(Verdict.UNDECIDED, "it has lost the lead");
+    private static final Downloads.Protocol DOWNLOADS = new Downloads.Protocol(256 << 10,
+        Downloads.MOST + " clients fetch a backup of it already; ask again when one is done",
+        "it holds that snapshot open no more, after a restart or a minute of silence; begin again",
+        cause -> "its snapshot cannot be read: " + cause + "; check the disk");
 
     private final AdministeredMember member;
     private final Jobs jobs = new Jobs();
     /** Apart, so that a key which may only take backups reaches no change. */
     private final Jobs backups = new Jobs();
-    private final Downloads downloads;
+    private final Downloads<Long> downloads;
 
     private AdminHandler(AdministeredMember member) {
         this.member = member;
-        downloads = new Downloads(member);
+        downloads = new Downloads<>(member, DOWNLOADS);
     }
 
     /** Adds administration to what a port offers for this member's group. */
@@ -51,6 +56,7 @@ public final class AdminHandler {
 
     /** Closes the snapshots that clients are fetching. */
     public void closeBackups() {
+        member.dropDelayed();
         downloads.closeAll();
     }
 
@@ -119,9 +125,13 @@ public final class AdminHandler {
     }
 
     private CompletableFuture<JobAnswer> openBackup(JobRequest request) {
-        return downloads.begin(request.job(), () -> member.takeSnapshot().thenCompose(index -> member.aside(
-            () -> member.openSnapshot().orElseThrow(() -> new RaftException("its snapshot is gone; ask again")))))
+        return downloads.begin(request.job(), this::takeAndOpen, OpenSnapshot::state)
             .thenApply(open -> JobAnswer.done(open.snapshot().index(), BackupOffer.of(open).encode()));
+    }
+
+    private CompletableFuture<OpenSnapshot> takeAndOpen() {
+        return member.takeSnapshot().thenCompose(index -> member.aside(
+            () -> member.openSnapshot().orElseThrow(() -> new RaftException("its snapshot is gone; ask again"))));
     }
 
     private CompletableFuture<Result> chunk(PortRequest request) {

@@ -1,10 +1,9 @@
 package io.balsa.client.internal.admin;
 
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
+import io.balsa.client.shared.Downloads;
 import io.balsa.raft.ChangeFence;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
@@ -18,7 +17,7 @@ import io.balsa.raft.Reading;
  * Makes the calls of administration at a member, which is a {@link RaftNode} or a simulated one. Each is as the node's
  * method of that name. Those that wait are called within {@link #aside} only.
  */
-public interface AdministeredMember {
+public interface AdministeredMember extends Downloads.Scheduler {
     /** Returns the calls of a node. */
     static AdministeredMember of(RaftNode<?> node) {
         return new RunningMember(node);
@@ -43,12 +42,6 @@ public interface AdministeredMember {
 
     /** Waits for the disk. */
     Optional<OpenSnapshot> openSnapshot();
-
-    /** Runs work that may wait, off the port's thread. */
-    <T> CompletableFuture<T> aside(Supplier<T> work);
-
-    /** Runs a short task later. */
-    void after(Duration delay, Runnable task);
 
     /** Drops the tasks of {@link #after}, now and from now on. */
     default void dropDelayed() {
