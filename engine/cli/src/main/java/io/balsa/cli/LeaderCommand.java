@@ -6,23 +6,12 @@ import io.balsa.admin.Json;
 import io.balsa.node.GroupMembers;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Changes the leader of a running group. */
 @Command(name = "leader", description = "Changes the leader of a cluster.", subcommands = LeaderCommand.Move.class)
-public final class LeaderCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "move is missing");
-    }
-
+public final class LeaderCommand extends ParentCommand {
     @Command(name = "move",
         description = "Transfers leadership without the pause of an election, and prints the new leader.")
     static final class Move implements Runnable {

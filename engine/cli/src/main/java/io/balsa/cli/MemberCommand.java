@@ -10,11 +10,8 @@ import io.balsa.raft.Change;
 import io.balsa.raft.spi.Levels;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Shows or changes the members of a running group. Each command prints the members as they are when it ends. */
 @Command(name = "member",
@@ -22,18 +19,9 @@ import picocli.CommandLine.Spec;
         + "is safe to repeat.",
     subcommands = {MemberCommand.ListAll.class, MemberCommand.Add.class, MemberCommand.Replace.class,
         MemberCommand.Remove.class, MemberCommand.Move.class, MemberCommand.Cancel.class, MemberCommand.Upgrade.class})
-public final class MemberCommand implements Runnable {
+public final class MemberCommand extends ParentCommand {
     private static final String ADDRESS = "HOST:PORT";
     private static final String ADDRESS_HELP = "where its peers reach it";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(),
-            "one of list, add, replace, remove, move, cancel and upgrade is missing");
-    }
 
     /** Returns a line for each member, and one for the whole where there is something to say. */
     static List<String> lines(GroupMembers group, boolean showsLevel) {

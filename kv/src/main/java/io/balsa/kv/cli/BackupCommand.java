@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import io.balsa.admin.StatusAnswer;
 import io.balsa.cli.BackupPipes;
 import io.balsa.cli.Hexadecimal;
+import io.balsa.cli.ParentCommand;
 import io.balsa.cli.UsageException;
 import io.balsa.kv.Backup;
 import io.balsa.kv.RestoredCluster;
@@ -22,25 +23,14 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.LogCorruptException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The whole store in a file, and a new cluster from it. */
 @Command(name = "backup", description = "Saves the whole store to a file, or makes a new cluster from one.",
     subcommands = {BackupCommand.Save.class, BackupCommand.Verify.class, BackupCommand.Restore.class,
         BackupCommand.Survivor.class})
-final class BackupCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "one of save, verify, restore and rescue is missing");
-    }
-
+final class BackupCommand extends ParentCommand {
     @Command(name = "save", modelTransformer = ClientOptions.ForSnapshots.class,
         description = "Takes a snapshot at a node of a running cluster and saves it, verified and durable, to FILE, "
             + "which must not exist. All that was acknowledged before the command began is in it. Prints a summary. A "

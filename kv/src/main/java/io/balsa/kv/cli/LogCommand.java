@@ -5,29 +5,19 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.balsa.admin.OptionNames;
+import io.balsa.cli.ParentCommand;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.LogVerify;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Looks at a node's data without the node. Changes nothing. */
 @Command(name = "log", description = "Inspects a node's directory; changes nothing.",
     subcommands = {LogCommand.Dump.class, LogCommand.Verify.class, LogCommand.Stats.class})
-final class LogCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "one of dump, verify and stats is missing");
-    }
-
+final class LogCommand extends ParentCommand {
     @Command(name = "dump", description = "Prints the vote, every entry and every other record, one a line.")
     static final class Dump implements Callable<Integer> {
         @Parameters(paramLabel = "DIR", description = "a node's directory")

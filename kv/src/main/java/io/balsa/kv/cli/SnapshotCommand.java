@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 import io.balsa.admin.OptionNames;
+import io.balsa.cli.ParentCommand;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
 import io.balsa.mmap.MembershipText;
@@ -16,24 +17,13 @@ import io.balsa.node.ExitStatus;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The snapshots of nodes. */
 @Command(name = "snapshot", description = "Takes snapshots, or inspects those in a node's directory.",
     subcommands = {SnapshotCommand.Take.class, SnapshotCommand.ListAll.class, SnapshotCommand.Verify.class})
-final class SnapshotCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "one of take, list and verify is missing");
-    }
-
+final class SnapshotCommand extends ParentCommand {
     @Command(name = "take", modelTransformer = ClientOptions.ForSnapshots.class,
         description = "Takes a snapshot at each node in turn, so that its log can be compacted. "
             + "Prints a line for each: its address, the index of the last entry in the snapshot, and how long it took.")

@@ -5,28 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.balsa.cli.ParentCommand;
 import io.balsa.cli.UsageException;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Shows and changes the users of a cluster. */
 @Command(name = "user", description = "Shows and changes who may read, write and administer.",
     subcommands = {UserCommand.ListAll.class, UserCommand.SetOne.class, UserCommand.Delete.class})
-final class UserCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "one of list, set and delete is missing");
-    }
-
+final class UserCommand extends ParentCommand {
     @Command(name = "list", description = "Prints the users, one a line, as rules of ACL SETUSER.")
     static final class ListAll implements Runnable {
         @Mixin

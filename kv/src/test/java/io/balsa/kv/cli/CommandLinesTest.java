@@ -3,6 +3,7 @@ package io.balsa.kv.cli;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
@@ -13,9 +14,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 
 /** Keeps the command lines working that scripts of users hold: add a line with each new option, and remove none. */
 final class CommandLinesTest {
@@ -123,6 +126,23 @@ final class CommandLinesTest {
         for (final String line : Files.readAllLines(Path.of("src/test/resources", commit, "settings.txt"))) {
             assertTrue(now.contains(line), line);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "leader       | move",
+        "member       | one of list, add, replace, remove, move, cancel and upgrade",
+        "user         | one of list, set and delete",
+        "snapshot     | one of take, list and verify",
+        "backup       | one of save, verify, restore and rescue",
+        "log          | one of dump, verify and stats",
+        "group        | one of status, member, leader, priority, lease, snapshot, backup and keygen",
+        "group backup | one of save, verify and restore",
+    })
+    void aMissingSubcommandIsNamed(String line, String missing) {
+        final String[] words = line.split(" ");
+        final Runnable command = Main.commandLine(words).parseArgs(words).asCommandLineList().getLast().getCommand();
+        assertEquals(missing + " is missing", assertThrows(ParameterException.class, command::run).getMessage());
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import io.balsa.cli.BackupPipes;
 import io.balsa.cli.ConstantName;
 import io.balsa.cli.Hexadecimal;
+import io.balsa.cli.ParentCommand;
 import io.balsa.cli.UsageException;
 import io.balsa.node.BackupFile;
 import io.balsa.node.ExitStatus;
@@ -16,24 +17,13 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.LogCorruptException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Saves the state of an embedded group to a file, and founds a new group from one. */
 @Command(name = "backup", description = "Saves the group's state to a file, or makes a new group from one.",
     subcommands = {GroupBackupCommand.Save.class, GroupBackupCommand.Verify.class, GroupBackupCommand.Found.class})
-final class GroupBackupCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "one of save, verify and restore is missing");
-    }
-
+final class GroupBackupCommand extends ParentCommand {
     private static String summary(BackupFile backup) {
         return "index " + backup.index() + " term " + backup.term() + " bytes " + backup.bytes() + " cluster "
             + Long.toHexString(backup.clusterId()) + " " + backup.file();

@@ -3,28 +3,17 @@ package io.balsa.cli.remote;
 import io.balsa.cli.GroupOptions;
 import io.balsa.cli.LeaderCommand;
 import io.balsa.cli.MemberCommand;
+import io.balsa.cli.ParentCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Administers a group that a program embeds. */
 @Command(name = "group", description = "Administers a group that your own program embeds, through its client ports.",
     subcommands = {GroupStatusCommand.class, MemberCommand.class, LeaderCommand.class, PolicyCommands.Priority.class,
         PolicyCommands.Lease.class, GroupSnapshotCommand.class, GroupBackupCommand.class, ClientKeygenCommand.class})
-public final class GroupCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
+public final class GroupCommand extends ParentCommand {
     /** Returns the command, whose shared subcommands find their group by its client ports. */
     public static CommandLine commandLine() {
         return new CommandLine(GroupCommand.class, GroupOptions.factory(PortOptions::new));
-    }
-
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(),
-            "one of status, member, leader, priority, lease, snapshot, backup and keygen is missing");
     }
 }
