@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 import io.balsa.mmap.SnapshotCopy;
+import io.balsa.node.ExitStatus;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
@@ -68,9 +69,20 @@ public final class BackupPipes {
         System.err.println(summary);
     }
 
-    /** Returns the summary that {@code reader} makes of a backup in a file or a pipe. */
-    public static String describe(Path source, Function<Path, String> reader) {
-        return read(source, file -> reader.apply(file).replace(file.toString(), nameOf(source)));
+    /**
+     * Verifies a backup in a file or a pipe, prints its summary or its damage, and returns the exit status.
+     *
+     * @param verifier returns the summary, or throws {@link LogCorruptException}
+     */
+    public static int verify(Path source, Function<Path, String> verifier) {
+        try {
+            System.out.println(
+                "ok " + read(source, file -> verifier.apply(file).replace(file.toString(), nameOf(source))));
+            return ExitStatus.OK;
+        } catch (LogCorruptException damage) {
+            System.out.println(damage.getMessage());
+            return ExitStatus.NEGATIVE;
+        }
     }
 
     /** Returns what {@code reader} makes of a backup in a file or a pipe. */

@@ -27,15 +27,18 @@ public interface GroupOptions {
         };
     }
 
+    /** Gives a command's {@code --timeout} a default of ten minutes, and this help. */
+    static CommandSpec withLongTimeout(CommandSpec command, String help) {
+        final OptionSpec timeout = command.findOption("--timeout");
+        return command.remove(timeout).addOption(
+            timeout.toBuilder().defaultValue("10m").description(help + " (default: ${DEFAULT-VALUE})").build());
+    }
+
     /** Gives a command that changes the members more time, and says so in its help. */
     final class ForChanges implements IModelTransformer {
         @Override
         public CommandSpec transform(CommandSpec command) {
-            final OptionSpec timeout = command.findOption("--timeout");
-            return command.remove(timeout).addOption(timeout.toBuilder().defaultValue("10m")
-                .description("how long to wait until the change is complete, such as 30s or 10m (default: "
-                    + "${DEFAULT-VALUE})")
-                .build());
+            return withLongTimeout(command, "how long to wait until the change is complete, such as 30s or 10m");
         }
     }
 }

@@ -20,7 +20,6 @@ import io.balsa.kv.RestoredCluster;
 import io.balsa.node.ExitStatus;
 import io.balsa.node.Rescue;
 import io.balsa.raft.core.Role;
-import io.balsa.raft.spi.LogCorruptException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -80,14 +79,8 @@ final class BackupCommand extends ParentCommand {
 
         @Override
         public Integer call() {
-            try {
-                Results.line(BackupPipes.describe(file,
-                    source -> "ok " + ProgressLines.during(progress -> Backup.verify(source, progress))));
-                return ExitStatus.OK;
-            } catch (LogCorruptException damage) {
-                Results.line(damage.getMessage());
-                return ExitStatus.NEGATIVE;
-            }
+            return BackupPipes.verify(file,
+                source -> ProgressLines.during(progress -> Backup.verify(source, progress)).toString());
         }
     }
 

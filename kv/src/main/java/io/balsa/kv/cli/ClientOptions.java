@@ -47,14 +47,10 @@ final class ClientOptions implements GroupOptions {
         @Override
         public CommandSpec transform(CommandSpec command) {
             final OptionSpec cluster = command.findOption(CLUSTER);
-            final OptionSpec timeout = command.findOption(TIMEOUT);
-            return command.remove(cluster).remove(timeout)
-                .addOption(cluster.toBuilder()
-                    .description("where clients reach the nodes" + DEFAULT).build())
-                .addOption(timeout.toBuilder().defaultValue("10m")
-                    .description("how long a node may take to write a snapshot, such as 30s or 10m (default: "
-                        + "${DEFAULT-VALUE})")
-                    .build());
+            command.remove(cluster)
+                .addOption(cluster.toBuilder().description("where clients reach the nodes" + DEFAULT).build());
+            return GroupOptions.withLongTimeout(command,
+                "how long a node may take to write a snapshot, such as 30s or 10m");
         }
     }
 

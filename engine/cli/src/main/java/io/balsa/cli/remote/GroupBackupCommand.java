@@ -11,10 +11,8 @@ import io.balsa.cli.Hexadecimal;
 import io.balsa.cli.ParentCommand;
 import io.balsa.cli.UsageException;
 import io.balsa.node.BackupFile;
-import io.balsa.node.ExitStatus;
 import io.balsa.node.Restore;
 import io.balsa.raft.spi.Durability;
-import io.balsa.raft.spi.LogCorruptException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,13 +58,7 @@ final class GroupBackupCommand extends ParentCommand {
 
         @Override
         public Integer call() {
-            try {
-                System.out.println(BackupPipes.describe(file, source -> "ok " + summary(BackupFile.verify(source))));
-                return ExitStatus.OK;
-            } catch (LogCorruptException damage) {
-                System.out.println(damage.getMessage());
-                return ExitStatus.NEGATIVE;
-            }
+            return BackupPipes.verify(file, source -> summary(BackupFile.verify(source)));
         }
     }
 

@@ -3,13 +3,12 @@ package io.balsa.cli.remote;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 import io.balsa.admin.Json;
 import io.balsa.admin.NodeStatus;
 import io.balsa.admin.StatusAnswer;
 import io.balsa.aeron.SealStatus;
+import io.balsa.cli.StatusPoller;
 import io.balsa.cli.StatusReport;
 import io.balsa.client.Admin;
 import io.balsa.client.AdminException;
@@ -38,27 +37,11 @@ final class GroupStatusCommand implements Callable<Integer> {
         }
     }
 
-    /** Asks all at once, so that silent members cost one timeout together. */
-    private List<StatusAnswer> poll(Admin admin) {
-        final List<CompletableFuture<RaftStatus>> asked = options.ports().stream().map(port -> CompletableFuture
-            .supplyAsync(() -> admin.status(port, options.timeout()), Thread::startVirtualThread)).toList();
-        final List<StatusAnswer> answers = new ArrayList<>();
-        AdminException refusal = null;
-        for (final CompletableFuture<RaftStatus> status : asked) {
-            try {
-                answers.add(answer(status.join()));
-            } catch (CompletionException e) {
-                if (!(e.getCause() instanceof AdminException failure)) {
-                    throw e.getCause() instanceof RuntimeException cause ? cause : e;
-                }
-                refusal = failure.isRefusal() ? failure : refusal;
-                answers.add(new StatusAnswer.Unreachable(failure.getMessage()));
-            }
-        }
+    private List<StatusAnswer> poll(Admin admin) throws InterruptedException {
+        final List<StatusAnswer> answers =
+            new ArrayList<>(new StatusPoller<>(port -> json(admin.status(port, options.timeout())),
+                AdminException.class, AdminException::isRefusal).ask(options.ports()));
         final List<NodeStatus> nodes = StatusAnswer.statuses(answers);
-        if (refusal != null && nodes.isEmpty()) {
-            throw refusal;
-        }
         if (report.isCheck() && nodes.stream().noneMatch(NodeStatus::leads)
             && nodes.stream().anyMatch(node -> node.leader() >= 0)) {
             answers.add(leader(admin));
@@ -69,18 +52,17 @@ final class GroupStatusCommand implements Callable<Integer> {
     /** Asks a leader that was not named, which reports on the other members. */
     private StatusAnswer leader(Admin admin) {
         try {
-            return answer(admin.leaderStatus(options.timeout()));
+            return new StatusAnswer.Answered(json(admin.leaderStatus(options.timeout())));
         } catch (AdminException e) {
             return new StatusAnswer.Unreachable(e.getMessage());
         }
     }
 
     /** A member that the group counts as a voter, and that does not vote, is being rebuilt. */
-    private static StatusAnswer answer(RaftStatus status) {
+    private static String json(RaftStatus status) {
         final boolean isVoter =
             status.members().membership().find(status.nodeId()).filter(Membership.Member::votes).isPresent();
-        return new StatusAnswer.Answered(Json.write(NodeStatus.of(status,
-            isVoter ? Storage.Standing.REBUILDING : Storage.Standing.JOINING, SealStatus.NONE, NodeStatus.Store.NONE,
-            List.of())));
+        return Json.write(NodeStatus.of(status, isVoter ? Storage.Standing.REBUILDING : Storage.Standing.JOINING,
+            SealStatus.NONE, NodeStatus.Store.NONE, List.of()));
     }
 }

@@ -15,7 +15,6 @@ import io.balsa.node.GroupMembers;
 import io.balsa.raft.spi.Storage;
 import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** Says where a command finds the client ports of a group, and how long it may take. */
@@ -40,9 +39,7 @@ final class PortOptions implements GroupOptions {
     static final class ForSnapshots implements IModelTransformer {
         @Override
         public CommandSpec transform(CommandSpec command) {
-            final OptionSpec timeout = command.findOption("--timeout");
-            return command.remove(timeout).addOption(timeout.toBuilder().defaultValue("10m")
-                .description("how long a member may take to write a snapshot (default: ${DEFAULT-VALUE})").build());
+            return GroupOptions.withLongTimeout(command, "how long a member may take to write a snapshot");
         }
     }
 
