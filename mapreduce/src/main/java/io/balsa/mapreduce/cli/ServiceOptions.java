@@ -17,7 +17,7 @@ final class ServiceOptions {
     @Mixin
     private ClusterKeyOptions key;
 
-    RemoteCoordination connect(Duration patience) {
-        return RemoteCoordination.open(coordinators, patience, key.load());
+    RemoteCoordination connect(Duration timeout) {
+        return RemoteCoordination.open(coordinators, timeout, key.load());
     }
 }

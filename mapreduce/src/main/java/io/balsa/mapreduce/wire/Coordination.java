@@ -15,7 +15,7 @@ public interface Coordination {
     CompletableFuture<Answer> ask(Request request);
 
     /** Returns how long the caller waits for a service; zero for a coordinator that ends with this process. */
-    default Duration patience() {
+    default Duration timeout() {
         return Duration.ZERO;
     }
 }

@@ -46,11 +46,11 @@ public final class JobClient {
             if (spec.reduces() == 0) {
                 Publication.requireNoneBeyond(OutputFolder.of(Path.of(spec.outDir())), plan.maps().size());
             }
-            if (!coordination.patience().isZero()) {
+            if (!coordination.timeout().isZero()) {
                 ask(new Request.Look(id)); // any answer will do: nothing is written for a service that is not there
             }
             sent = true;
-            new Submission(id, plan, folder, this::ask).send(coordination.patience());
+            new Submission(id, plan, folder, this::ask).send(coordination.timeout());
             refused = false;
         } catch (CoordinatorUnavailable e) {
             if (!sent) {

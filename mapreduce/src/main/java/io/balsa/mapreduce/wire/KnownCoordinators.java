@@ -14,7 +14,7 @@ import io.balsa.aeron.RequestLink;
  */
 final class KnownCoordinators {
     private static final Duration REFRESH = Duration.ofSeconds(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final byte[] LINKS = GroupMessages.encode(List.of(GroupMessages.GROUP, GroupMessages.LINKS));
 
     private final List<Endpoint> given;
@@ -40,7 +40,7 @@ final class KnownCoordinators {
         final long nowNs = System.nanoTime();
         final long wasDueNs = dueNs.get();
         if (nowNs - wasDueNs >= 0 && dueNs.compareAndSet(wasDueNs, nowNs + REFRESH.toNanos())) {
-            link.ask(serving, LINKS, PATIENCE).thenApply(GroupMessages::decode).thenAccept(this::learn);
+            link.ask(serving, LINKS, TIMEOUT).thenApply(GroupMessages::decode).thenAccept(this::learn);
         }
     }
 

@@ -25,19 +25,19 @@ import io.balsa.raft.spi.TransportException;
  * there is none on the thread with which the JDK keeps time.
  */
 public final class RemoteCoordination implements Coordination, AutoCloseable {
-    /** Longer than a coordinator lets a claim wait, shorter than anybody's patience with a dead one. */
+    /** The timeout of one attempt. It exceeds a coordinator's long poll for a task. */
     private static final long ATTEMPT_NS = TimeUnit.SECONDS.toNanos(1);
     /** What is answered later than this is news to nobody: it has been asked thirty times since. */
     private static final Duration LATEST = Duration.ofSeconds(30);
 
     private final KnownCoordinators known;
-    private final Duration patience;
+    private final Duration timeout;
     private final RequestLink link;
     private volatile Endpoint leader;
 
-    private RemoteCoordination(List<Endpoint> addresses, Duration patience, RequestLink link) {
+    private RemoteCoordination(List<Endpoint> addresses, Duration timeout, RequestLink link) {
         this.known = new KnownCoordinators(addresses);
-        this.patience = patience;
+        this.timeout = timeout;
         this.link = link;
         leader = addresses.get(0);
     }
@@ -46,28 +46,28 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
      * Opens a link to ask over; says nothing to anybody yet.
      *
      * @param addresses {@code host:port} of all coordinators, or of some: the leader names the others
-     * @param patience  how long to look for one that answers
+     * @param timeout  how long to look for one that answers
      * @throws IllegalArgumentException when an address is none
      * @throws TransportException       when this machine cannot
      */
-    public static RemoteCoordination open(List<String> addresses, Duration patience) {
-        return open(addresses, patience, Optional.empty());
+    public static RemoteCoordination open(List<String> addresses, Duration timeout) {
+        return open(addresses, timeout, Optional.empty());
     }
 
     /** Opens a link as {@link #open(List, Duration)} does, with the service's cluster key if it has one. */
-    public static RemoteCoordination open(List<String> addresses, Duration patience, Optional<ClusterKey> key) {
+    public static RemoteCoordination open(List<String> addresses, Duration timeout, Optional<ClusterKey> key) {
         final List<Endpoint> endpoints = addresses.stream().map(Endpoint::parse).toList();
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("name at least one coordinator, host:port");
         }
         final RequestLink link = RequestLink.open(bindFor(endpoints.get(0)), RequestLink.ANY_PORT,
             AeronConfig.defaultDirectoryBase(), key, RequestHandler.NONE);
-        return new RemoteCoordination(endpoints, patience, link);
+        return new RemoteCoordination(endpoints, timeout, link);
     }
 
     @Override
     public CompletableFuture<Answer> ask(Request request) {
-        return askLeader(RequestCodec.encode(request), patience, AnswerCodec::decode,
+        return askLeader(RequestCodec.encode(request), timeout, AnswerCodec::decode,
             answer -> answer instanceof Answer.NotLeader(String hint) ? Optional.of(hint) : Optional.empty());
     }
 
@@ -83,14 +83,14 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         return asking.answer;
     }
 
-    /** Returns the coordinators' group, to show or change its members. Each call takes the patience at most. */
+    /** Returns the coordinators' group, to show or change its members. Each call takes the timeout at most. */
     public Group group() {
-        return new RemoteGroup(this, patience);
+        return new RemoteGroup(this, timeout);
     }
 
     /** Asks the known coordinators, and all that they name, for their status. */
-    public List<StatusAnswer> statuses(Duration timeout) throws InterruptedException {
-        return new StatusPoll(link, timeout).of(known.all());
+    public List<StatusAnswer> statuses(Duration limit) throws InterruptedException {
+        return new StatusPoll(link, limit).of(known.all());
     }
 
     /** Returns where the leader is looked for now. */
@@ -99,14 +99,14 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     }
 
     @Override
-    public Duration patience() {
-        return patience;
+    public Duration timeout() {
+        return timeout;
     }
 
     /** Asks all named coordinators at once for their {@link KeyReport}; empty for one that does not answer in time. */
     public Map<Endpoint, Optional<String>> keyReports() {
         final Map<Endpoint, CompletableFuture<String>> asked = new LinkedHashMap<>();
-        known.given().forEach(address -> asked.put(address, KeyReport.ask(link, address, patience)));
+        known.given().forEach(address -> asked.put(address, KeyReport.ask(link, address, timeout)));
         final Map<Endpoint, Optional<String>> reports = new LinkedHashMap<>();
         asked.forEach((address, report) -> reports.put(address,
             report.handle((line, failure) -> Optional.ofNullable(line)).join()));
@@ -156,7 +156,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             final Optional<Failover.Attempt<Endpoint>> attempt;
             final long dueNs;
             synchronized (this) {
-                // A long message that is still on its way gets half the patience to arrive.
+                // A long message that is still on its way gets half the timeout to arrive.
                 if (link.isTransferring() && deadlineNs - nowNs > limit.toNanos() / 2) {
                     failover.prolong(Failover.PAUSE_NS, nowNs);
                 }

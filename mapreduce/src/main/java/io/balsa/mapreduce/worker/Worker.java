@@ -332,7 +332,7 @@ public final class Worker implements AutoCloseable {
 
     /** Tells whether its requests travel as messages. */
     boolean isRemote() {
-        return !coordination.patience().isZero();
+        return !coordination.timeout().isZero();
     }
 
     TaskRunner tasks() {

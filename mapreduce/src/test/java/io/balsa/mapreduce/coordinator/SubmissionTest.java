@@ -85,7 +85,7 @@ final class SubmissionTest {
             .output(dir.resolve("out"));
     }
 
-    private JobClient client(Function<Request, Answer> service, Duration patience) {
+    private JobClient client(Function<Request, Answer> service, Duration timeout) {
         return new JobClient(new Coordination() {
             @Override
             public CompletableFuture<Answer> ask(Request request) {
@@ -94,8 +94,8 @@ final class SubmissionTest {
             }
 
             @Override
-            public Duration patience() {
-                return patience;
+            public Duration timeout() {
+                return timeout;
             }
         });
     }

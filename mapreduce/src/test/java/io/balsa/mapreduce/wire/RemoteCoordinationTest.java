@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RemoteCoordinationTest {
     private static final Request QUESTION = new Request.Look(0);
     private static final Answer ANSWER = new Answer.Nothing(7, false);
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @TempDir
     private Path dir;
@@ -32,7 +32,7 @@ final class RemoteCoordinationTest {
     @Test
     void anAnswerThatTakesLongerThanAnAttemptIsHeard() {
         try (RequestLink slow = coordinator(answersAfter(1_600, ANSWER));
-             RemoteCoordination remote = connect(PATIENCE, slow)) {
+             RemoteCoordination remote = connect(TIMEOUT, slow)) {
             assertEquals(ANSWER, remote.ask(QUESTION).join());
             assertTrue(asked.get() >= 2, "it was asked again meanwhile, or this has shown nothing");
         }
@@ -43,7 +43,7 @@ final class RemoteCoordinationTest {
         final AtomicInteger silentAsked = new AtomicInteger();
         try (RequestLink silent = coordinator((request, reply) -> silentAsked.incrementAndGet());
              RequestLink leader = coordinator(answersAfter(0, ANSWER));
-             RemoteCoordination remote = connect(PATIENCE, silent, leader)) {
+             RemoteCoordination remote = connect(TIMEOUT, silent, leader)) {
             assertEquals(ANSWER, remote.ask(QUESTION).join());
             assertEquals(1, silentAsked.get());
             assertEquals(ANSWER, remote.ask(QUESTION).join());
@@ -55,7 +55,7 @@ final class RemoteCoordinationTest {
     void whoDoesNotLeadSaysWhoDoes() {
         try (RequestLink leader = coordinator(answersAfter(0, ANSWER));
              RequestLink follower = coordinator(answersAfter(0, new Answer.NotLeader(leader.address().toString())));
-             RemoteCoordination remote = connect(PATIENCE, follower)) {
+             RemoteCoordination remote = connect(TIMEOUT, follower)) {
             assertEquals(ANSWER, remote.ask(QUESTION).join());
         }
     }
@@ -76,7 +76,7 @@ final class RemoteCoordinationTest {
             asked.incrementAndGet();
             isAsked.countDown();
         });
-             RemoteCoordination remote = connect(PATIENCE, silent)) {
+             RemoteCoordination remote = connect(TIMEOUT, silent)) {
             final CompletableFuture<Answer> answer = remote.ask(QUESTION);
             isAsked.await();
             answer.cancel(false);
@@ -131,8 +131,8 @@ final class RemoteCoordinationTest {
         };
     }
 
-    private static RemoteCoordination connect(Duration patience, RequestLink... coordinators) {
+    private static RemoteCoordination connect(Duration timeout, RequestLink... coordinators) {
         return RemoteCoordination.open(
-            List.of(coordinators).stream().map(each -> each.address().toString()).toList(), patience);
+            List.of(coordinators).stream().map(each -> each.address().toString()).toList(), timeout);
     }
 }
