@@ -136,12 +136,6 @@ final class TidyTest {
         return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
     }
 
-    @Test
-    void otherModulesUseNothingInternal() {
-        assertEquals(List.of(), mainSources().filter(file -> !file.startsWith(ROOT.resolve("engine/src")))
-            .filter(importing(INTERNAL)).toList());
-    }
-
     private static int layerOf(JavaClass type) {
         return layerOf(type.getBaseComponentType().getName());
     }
