@@ -3,6 +3,7 @@ package io.balsa.benchmarks.drill;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-import io.balsa.kv.resp.HostPort;
+import io.balsa.aeron.Endpoint;
 import org.agrona.CloseHelper;
 
 /** Sends commands to one node of the store as a Redis client does, without sessions or retries. */
@@ -59,7 +60,7 @@ final class StoreConnection implements AutoCloseable {
                 socket = new Socket();
                 socket.setTcpNoDelay(true);
                 socket.setSoTimeout(TIMEOUT_MS);
-                socket.connect(HostPort.parse(address.get()).resolved(), TIMEOUT_MS);
+                socket.connect(resolve(address.get()), TIMEOUT_MS);
                 in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
                 final List<String> mode = List.of(readsHere ? "READONLY" : "READWRITE");
                 final List<String> answer = exchange(List.of(mode));
@@ -142,5 +143,11 @@ final class StoreConnection implements AutoCloseable {
     public void close() {
         CloseHelper.quietClose(socket);
         socket = null;
+    }
+
+    /** Resolves {@code host:port}. */
+    static InetSocketAddress resolve(String address) {
+        final Endpoint endpoint = Endpoint.parse(address);
+        return new InetSocketAddress(endpoint.host(), endpoint.port());
     }
 }

@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-import io.balsa.kv.resp.HostPort;
 import org.agrona.CloseHelper;
 
 /**
@@ -76,7 +75,7 @@ final class StoreFlood {
             final Socket socket = new Socket();
             sockets.add(socket);
             try (socket) {
-                socket.connect(HostPort.parse(node.place().clientAddress()).resolved(), CONNECT_MS);
+                socket.connect(StoreConnection.resolve(node.place().clientAddress()), CONNECT_MS);
                 converse(socket, request, pipeline);
             } catch (IOException e) {
                 if (!isOver) {
