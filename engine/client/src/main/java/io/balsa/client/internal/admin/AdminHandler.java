@@ -6,12 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
-import io.balsa.client.shared.Downloads;
 import io.balsa.client.internal.MessageReader;
 import io.balsa.client.internal.PortRequest;
 import io.balsa.client.internal.Result;
 import io.balsa.client.internal.ServedGroup;
 import io.balsa.client.internal.admin.JobAnswer.Verdict;
+import io.balsa.client.shared.Downloads;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.OpenSnapshot;

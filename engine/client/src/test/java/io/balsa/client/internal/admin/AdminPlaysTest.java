@@ -19,8 +19,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.balsa.client.shared.Downloads;
 import io.balsa.client.AdminException;
+import io.balsa.client.shared.Downloads;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.OpenSnapshot;
