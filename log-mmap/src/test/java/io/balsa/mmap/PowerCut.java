@@ -14,6 +14,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -70,6 +72,11 @@ public final class PowerCut extends PlainDisk {
             }
         }
 
+        /** Returns the forced bytes, with zeros up to the file's present length. */
+        private byte[] padded(byte[] current) {
+            return Arrays.copyOf(forced, Math.max(forced.length, current.length));
+        }
+
         private static byte[] pageOf(byte[] bytes, int page) {
             return page * PAGE < bytes.length ? Arrays.copyOfRange(bytes, page * PAGE, (page + 1) * PAGE)
                 : new byte[PAGE];
@@ -111,7 +118,12 @@ public final class PowerCut extends PlainDisk {
 
     /** Makes {@code target} the directory as it would be found if the power failed now. */
     public synchronized void look(Path target) throws IOException {
-        leave(dir, target);
+        leave(dir, target, random::nextBoolean, this::torn);
+    }
+
+    /** As {@link #look}, in an extreme case: only forced bytes are left, and either all changes of names or none. */
+    public synchronized void lookAtForced(Path target, boolean keepsNewNames) throws IOException {
+        leave(dir, target, () -> keepsNewNames, Content::padded);
     }
 
     /** The cache, short of memory, drops what passes for written. */
@@ -197,7 +209,8 @@ public final class PowerCut extends PlainDisk {
         return byInode.computeIfAbsent(Files.getAttribute(file, "unix:ino"), inode -> new Content());
     }
 
-    private void leave(Path from, Path to) throws IOException {
+    private void leave(Path from, Path to, BooleanSupplier keepsNewName, BiFunction<Content, byte[], byte[]> bytesLeft)
+        throws IOException {
         Files.createDirectories(to);
         final Map<Path, Content> durable = durableNames.getOrDefault(from, Map.of());
         final Map<Path, Content> current = names(from);
@@ -206,13 +219,13 @@ public final class PowerCut extends PlainDisk {
         for (final Path path : all) {
             final boolean isNow = current.containsKey(path);
             final boolean same = isNow && durable.containsKey(path) && durable.get(path) == current.get(path);
-            final boolean takesNew = same || random.nextBoolean();
+            final boolean takesNew = same || keepsNewName.getAsBoolean();
             final Path target = to.resolve(path.getFileName());
             if (takesNew && isNow) {
                 if (Files.isDirectory(path)) {
-                    leave(path, target);
+                    leave(path, target, keepsNewName, bytesLeft);
                 } else {
-                    Files.write(target, torn(current.get(path), Files.readAllBytes(path)));
+                    Files.write(target, bytesLeft.apply(current.get(path), Files.readAllBytes(path)));
                 }
             } else if (!takesNew && durable.get(path) != null) {
                 Files.write(target, durable.get(path).forced);
@@ -221,7 +234,7 @@ public final class PowerCut extends PlainDisk {
     }
 
     private byte[] torn(Content content, byte[] current) {
-        final byte[] left = Arrays.copyOf(content.forced, Math.max(content.forced.length, current.length));
+        final byte[] left = content.padded(current);
         for (int page = 0; page * PAGE < current.length; page++) {
             if (random.nextBoolean() && !content.isLeftOut(page, current)) {
                 final boolean isWhole = random.nextInt(4) > 0;

@@ -16,12 +16,13 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 import io.balsa.harness.Launch;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.MmapStorage;
-import io.balsa.mmap.PowerCutDisk;
+import io.balsa.mmap.PowerCut;
 import io.balsa.mmap.SnapshotVerify;
 import io.balsa.mmap.Snapshots;
 import io.balsa.mmap.StepDisk;
@@ -42,7 +43,7 @@ class SnapshotFaultTest {
     private static final long OLDER = 3;
     private static final long FORMER = 5;
     private static final long NEXT = 9;
-    private static final int SEEDS = 3;
+    private static final int RANDOM_CUTS = 2;
 
     @TempDir(factory = MemoryDir.class)
     private Path temp;
@@ -243,36 +244,49 @@ class SnapshotFaultTest {
     }
 
     @Test
-    void aPowerCutWhileItIsSavedLeavesTheFormerSnapshotOrTheNextOne() {
+    void aPowerCutWhileItIsSavedLeavesTheFormerSnapshotOrTheNextOne() throws IOException {
         cutThePowerBeforeEveryCall(SnapshotFaultTest::save);
     }
 
     @Test
-    void aPowerCutWhileItIsReceivedLeavesTheFormerSnapshotOrTheNextOne() {
+    void aPowerCutWhileItIsReceivedLeavesTheFormerSnapshotOrTheNextOne() throws IOException {
         cutThePowerBeforeEveryCall(this::receive);
     }
 
     /** A rename may be forgotten, also where the file it named was forced, until its directory is. */
-    private void cutThePowerBeforeEveryCall(Consumer<SnapshotStore> work) {
-        final PowerCutDisk disk = new PowerCutDisk(SnapshotDirectory.of(former));
+    private void cutThePowerBeforeEveryCall(Consumer<SnapshotStore> work) throws IOException {
+        final PowerCut power = new PowerCut(former, new SplittableRandom(1));
+        final StepDisk disk = new StepDisk(power);
         try (SnapshotFiles store = Snapshots.open(former, disk)) {
-            disk.look(call -> cutThePower(disk, "the power cut before " + call, FORMER, NEXT));
+            disk.look(call -> cutThePower(power, "the power cut before " + call, FORMER, NEXT));
             work.accept(store);
             disk.look(call -> {});
-            cutThePower(disk, "the power cut after all", NEXT);
+            cutThePower(power, "the power cut after all", NEXT);
         }
     }
 
-    private void cutThePower(PowerCutDisk disk, String when, Long... oneOf) {
-        for (int seed = 0; seed < SEEDS; seed++) {
-            final Path dir = temp.resolve("cut");
-            disk.cut(SnapshotDirectory.of(dir), seed);
-            try (SnapshotFiles store = Snapshots.open(dir, RealDisk.REAL)) {
-                Snapshots.assertNewest(when, store, oneOf);
-                Snapshots.assertNoLeftovers(when, dir);
+    private void cutThePower(PowerCut power, String when, Long... oneOf) {
+        final Path dir = temp.resolve("cut");
+        try {
+            for (final boolean keepsNewNames : List.of(false, true)) {
+                power.lookAtForced(dir, keepsNewNames);
+                assertLeft(dir, when, oneOf);
             }
-            Directories.delete(dir);
+            for (int cut = 0; cut < RANDOM_CUTS; cut++) {
+                power.look(dir);
+                assertLeft(dir, when, oneOf);
+            }
+        } catch (IOException e) {
+            throw new AssertionError(e);
         }
+    }
+
+    private static void assertLeft(Path dir, String when, Long... oneOf) {
+        try (SnapshotFiles store = Snapshots.open(dir, RealDisk.REAL)) {
+            Snapshots.assertNewest(when, store, oneOf);
+            Snapshots.assertNoLeftovers(when, dir);
+        }
+        Directories.delete(dir);
     }
 
     @Test
