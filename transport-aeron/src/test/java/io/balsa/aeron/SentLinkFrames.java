@@ -11,11 +11,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * well, so it uses what both have.
  */
 public final class SentLinkFrames {
-    public static final byte[] MESSAGE = {1, 2, 3, 4, 5, 6, 7};
     public static final long ID = 0x0102_0304_0506_0708L;
     public static final int PORT = 40_123;
 
     private SentLinkFrames() {
+    }
+
+    public static byte[] message() {
+        return new byte[] {1, 2, 3, 4, 5, 6, 7};
     }
 
     /** A question in one frame, and an answer in three. */
@@ -28,7 +31,7 @@ public final class SentLinkFrames {
     }
 
     private static String frame(String name, int kind, int from, int length) {
-        final UnsafeBuffer frame = LinkFrame.part(ID, kind, PORT, MESSAGE, from, length);
+        final UnsafeBuffer frame = LinkFrame.part(ID, kind, PORT, message(), from, length);
         return name + " " + HexFormat.of().formatHex(frame.byteArray());
     }
 }

@@ -75,7 +75,7 @@ final class LogFront {
         return due;
     }
 
-    /** @return the place from which on files are needed from now on */
+    /** Moves the front to where it was announced, and returns the place from which files are still needed. */
     long move() {
         due = false;
         moveTo(announcedFirstIndex - 1, announcedBaseTerm);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.MmapConfig;
@@ -68,7 +69,7 @@ class ZeroedAheadTest {
     private final Watched disk = new Watched();
     private final Progress progress = new Progress();
     private long secondNs = 1_000_000_000;
-    private volatile long nowNs;
+    private final AtomicLong nowNs = new AtomicLong();
     private final ZeroedAhead zeros = new ZeroedAhead(disk, progress, SEGMENT, true, this::later);
 
     @AfterEach
@@ -78,8 +79,7 @@ class ZeroedAheadTest {
 
     /** Each look at the clock finds it a second later, so that no log is fast, until a test stops it. */
     private long later() {
-        nowNs += secondNs;
-        return nowNs;
+        return nowNs.addAndGet(secondNs);
     }
 
     private Path segment(String name) throws IOException {

@@ -34,8 +34,8 @@ class SentLinkFramesTest {
 
     @Test
     void recordedFramesAreReadAsBefore() {
-        assertArrayEquals(SentLinkFrames.MESSAGE, message(recorded.subList(0, 1), 0));
-        assertArrayEquals(SentLinkFrames.MESSAGE, message(recorded.subList(1, 4), LinkFrame.ANSWER));
+        assertArrayEquals(SentLinkFrames.message(), message(recorded.subList(0, 1), 0));
+        assertArrayEquals(SentLinkFrames.message(), message(recorded.subList(1, 4), LinkFrame.ANSWER));
     }
 
     private static byte[] message(List<String> frames, int kind) {
