@@ -103,9 +103,8 @@ final class CommandsTest {
                 final String name = word.split("=", 2)[1].replace("*", ".*") + ".java";
                 assertTrue(CLASSES.stream().anyMatch(file -> file.getFileName().toString().matches(name)), word);
             } else {
-                assertTrue(
-                    word.matches("-D.+|-q|-am|-T1|validate|test-compile|test|package|verify|install|dependency:.+|javadoc:jar"),
-                    word);
+                assertTrue(word.matches(
+                    "-D.+|-q|-am|-T1|validate|test-compile|test|package|verify|install|dependency:.+|javadoc:jar"), word);
             }
         }
     }
