@@ -104,7 +104,8 @@ final class CommandsTest {
                 assertTrue(CLASSES.stream().anyMatch(file -> file.getFileName().toString().matches(name)), word);
             } else {
                 assertTrue(word.matches(
-                    "-D.+|-q|-am|-T1|validate|test-compile|test|package|verify|install|dependency:.+|javadoc:jar"), word);
+                    "-D.+|-q|-am|-T1|validate|test-compile|test|package|verify|install|dependency:.+|javadoc:jar"),
+                    word);
             }
         }
     }
