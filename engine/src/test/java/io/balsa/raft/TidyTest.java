@@ -163,9 +163,9 @@ final class TidyTest {
     }
 
     @Test
-    void onlyTheJournalKnowsChronicle() {
-        assertEquals(List.of(), mainSources().filter(importing("net.openhft"))
-            .filter(file -> !file.endsWith(Path.of("io", "balsa", "mmap", "Journal.java"))).toList());
+    void onlyTheJournalAndItsSetUpKnowChronicle() {
+        assertEquals(List.of("ChronicleLibrary.java", "ChronicleStart.java", "Journal.java"), mainSources()
+            .filter(importing("net.openhft")).map(file -> file.getFileName().toString()).sorted().toList());
     }
 
     @Test
