@@ -237,9 +237,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Closes a session and frees its replies; the reply is its id, also when it was gone already. Its commands that
-     * come later in the log end as {@code SESSION_EXPIRED}. It needs level 8: in a group that stays below it,
-     * the call is {@code NOT_UPGRADED}, and the session stays until it expires. With a {@code timeout} of zero, the
-     * level that this member knows decides.
+     * come later in the log end as {@code SESSION_EXPIRED}. While this member knows a level below 8, the call is at
+     * once {@code NOT_UPGRADED}, and the session stays until it expires.
      */
     public SubmitOutcome<Long> closeSession(long session, Duration timeout) {
         runner.refuseToWaitForItself("closeSession", "another thread");

@@ -39,7 +39,7 @@ final class SessionParts<R> {
         final Alarm alarm = new Alarm(
             Thread.ofPlatform().daemon().name(storage.groupName() + "-" + config.nodeId() + "-alarm").factory());
         submissions = new Submissions(config, route, machine.limits(), origin, calls.callers.meters(), state.stages,
-            leadership::get, levels, alarm, calls.backlog);
+            leadership::get, alarm, calls.backlog);
         streams = new Streams(config, submissions, leadership::get, levels);
         state.applier.answerTo(submissions);
         forwarded.tellRefusalsTo(submissions::refused);

@@ -102,30 +102,7 @@ class CloseSessionTest {
     }
 
     @Test
-    void theFirstCallOfANewGroupWaitsForTheLevel() {
-        for (int id = 1; id <= 3; id++) {
-            group.restarts(id, machine(id), MemoryStorage::foundedToday);
-        }
-        assertEquals(7, await(group.agent(2).closeSession(7, LONG)).orElseThrow());
-    }
-
-    @Test
-    void aCloseWithZeroTimeIsJudgedByTheKnownLevel() {
-        final CompletableFuture<SubmitOutcome<Long>> closing = group.agent(2).closeSession(7, Duration.ZERO);
-        group.cycle();
-        assertEquals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED), closing.getNow(null));
-    }
-
-    @Test
-    void aCloseThatWaitsForTheLevelEndsWithItsMember() {
-        final CompletableFuture<SubmitOutcome<Long>> closing = group.agent(2).closeSession(7, LONG);
-        group.cycle();
-        group.agent(2).close();
-        assertEquals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.STOPPED), closing.getNow(null));
-    }
-
-    @Test
-    void belowItsLevelClosingIsRejectedAfterOneRead() {
+    void belowItsLevelClosingIsRejectedAtOnce() {
         foundAt(Levels.CLOSED_SESSIONS - 1);
         final long session = open();
         final long lastIndex = group.log(1).lastIndex();

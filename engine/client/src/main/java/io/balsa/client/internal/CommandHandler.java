@@ -95,10 +95,8 @@ public final class CommandHandler<R extends @Nullable Object> {
     private CompletableFuture<Result> close(PortRequest request) {
         final long session = StreamMessages.readOpened(request.body()).session();
         sizes.forget(session);
-        // The stream's next command waits for this answer, so the port does not wait for the level.
-        final Duration limit = member.leadership().level() < Levels.CLOSED_SESSIONS ? Duration.ZERO : FOR_A_SESSION;
         return underWay.left() <= 0 ? completedFuture(Result.overloaded(BUSY))
-            : underWay.hold(1, () -> member.closeSession(session, limit)).thenApply(CommandHandler::closed);
+            : underWay.hold(1, () -> member.closeSession(session, FOR_A_SESSION)).thenApply(CommandHandler::closed);
     }
 
     private static Result closed(SubmitOutcome<Long> outcome) {

@@ -153,9 +153,7 @@ public final class Streams {
 
         @Override
         public CompletableFuture<SubmitOutcome<Long>> closeSession(long session) {
-            // The stream keeps a session that it cannot close, and its next command must not wait for a verdict.
-            return leadership.get().level() < Levels.CLOSED_SESSIONS ? rejected(SubmitOutcome.Reason.NOT_UPGRADED)
-                : submissions.attempt(Submission.ofClose(session, FOREVER));
+            return submissions.attempt(Submission.ofClose(session, FOREVER));
         }
     }
 }

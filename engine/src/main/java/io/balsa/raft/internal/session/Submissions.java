@@ -14,7 +14,6 @@ import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.internal.call.Backlog;
 import io.balsa.raft.internal.call.CallMeters;
-import io.balsa.raft.internal.call.LevelWaits;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.internal.thread.Alarm;
 import io.balsa.raft.spi.Levels;
@@ -41,7 +40,6 @@ public final class Submissions {
     private final Stages stages;
     private final Alarm alarm;
     private final Supplier<Leadership> leadership;
-    private final LevelWaits levels;
     private final int nodeId;
     private final long origin;
     private final long resendNs;
@@ -78,9 +76,7 @@ public final class Submissions {
 
     /** Makes the submissions of one incarnation, whose {@code origin} differs from that of all others. */
     public Submissions(RaftConfig config, LeaderRoute route, SessionLimits limits, long origin, CallMeters meters,
-                       Stages stages, Supplier<Leadership> leadership, LevelWaits levels, Alarm alarm,
-                       Backlog backlog) {
-        this.levels = levels;
+                       Stages stages, Supplier<Leadership> leadership, Alarm alarm, Backlog backlog) {
         this.backlog = backlog;
         this.alarm = alarm;
         this.leadership = leadership;
@@ -222,23 +218,12 @@ public final class Submissions {
         } else if (submission.usesOwnSession()) {
             held.add(submission);
         } else if (submission.operation == SessionEntry.CLOSE && submission.level() > leadership.get().level()) {
-            beginAtItsLevel(submission);
+            finish(submission, new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED));
         } else if (submission.level() > leadership.get().level()) {
             early.add(submission);
         } else {
             begin(submission);
         }
-    }
-
-    /** Refuses a close once the group is known to stay below its level; with zero time, by the level known here. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the wait never fails
-    private void beginAtItsLevel(Submission<?> close) {
-        if (close.timeoutNs == 0) {
-            finish(close, new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED));
-            return;
-        }
-        levels.ask(close.level(), close.timeoutNs, true).thenAccept(obstacle -> obstacle.ifPresentOrElse(
-            reason -> finish(close, new SubmitOutcome.Rejected<>(reason)), () -> begin(close)));
     }
 
     /** A close frees memory. A copy of a command that is under way here adds no work, and may have an effect. */
