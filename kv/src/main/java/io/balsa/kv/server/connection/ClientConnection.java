@@ -39,7 +39,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     private static final int FAREWELL_BYTES = 1 << 20;
     private static final long FAREWELL_NS = TimeUnit.SECONDS.toNanos(1);
     /** An answer that takes longer is waited for on a virtual thread, which has the time of the request in view. */
-    private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long LEAVE_LOOP_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** Libraries look for another node only after a lost connection, so a node without a leader closes it at last. */
     private static final int TIMEOUTS_WITHOUT_LEADER = 3;
 
@@ -190,7 +190,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
 
     @Override
     public boolean look(long nowNs) {
-        if (pending && !ended && nowNs - activeNs > TIMEOUT_NS) {
+        if (pending && !ended && nowNs - activeNs > LEAVE_LOOP_NS) {
             leave();
         }
         return pending;

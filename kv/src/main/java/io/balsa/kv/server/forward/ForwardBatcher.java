@@ -94,7 +94,7 @@ final class ForwardBatcher {
         });
     }
 
-    /** Takes waiting rounds, with their reads last: the leader logs a read that precedes a write. */
+    /** Takes waiting rounds, with their reads last: a read before a write would go through the leader's log. */
     private static List<ForwardedCall> takeBatch(RoundQueue queue) {
         final List<ForwardedCall> batch = new ArrayList<>();
         final List<ForwardedCall> looks = new ArrayList<>();

@@ -38,7 +38,7 @@ public final class Router {
     private final GrowthGate gate;
     private final LevelGate levels;
     private final ScriptCalls scripts = new ScriptCalls();
-    private final ScriptRunner dryRuns;
+    private final ScriptRunner runner;
     private final Forwarder forwarder;
     private final KeyWaiters waiters = new KeyWaiters();
     private volatile boolean usersAreConfirmed = true;
@@ -48,7 +48,7 @@ public final class Router {
         this.machine = machine;
         this.gate = new GrowthGate(machine);
         this.levels = new LevelGate(replica, machine);
-        this.dryRuns = new ScriptRunner(machine, new LocalRoute(replica, machine, gate), gate, levels, scripts::execute,
+        this.runner = new ScriptRunner(machine, new LocalRoute(replica, machine, gate), gate, levels, scripts::execute,
             new ScriptThread());
         this.forwarder = forwarder;
         machine.listen(waiters);
@@ -92,7 +92,7 @@ public final class Router {
 
     /** Returns a local route for a thread that must not wait. */
     Route local(ConnectionReads reads, SharedReads shared) {
-        return new ScriptRoute(new LocalRoute(replica, machine, gate, shared, reads, this::usersAreConfirmed), dryRuns);
+        return new ScriptRoute(new LocalRoute(replica, machine, gate, shared, reads, this::usersAreConfirmed), runner);
     }
 
     /** Tells whether entries bound their own memory. Until they do, a write on large values is tried before the log. */
