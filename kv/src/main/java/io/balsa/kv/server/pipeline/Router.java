@@ -48,7 +48,7 @@ public final class Router {
         this.machine = machine;
         this.gate = new GrowthGate(machine);
         this.levels = new LevelGate(replica, machine);
-        this.runner = new ScriptRunner(machine, new LocalRoute(replica, machine, gate), gate, levels, scripts::execute,
+        runner = new ScriptRunner(machine, new LocalRoute(replica, machine, gate), gate, levels, scripts::execute,
             new ScriptThread());
         this.forwarder = forwarder;
         machine.listen(waiters);
