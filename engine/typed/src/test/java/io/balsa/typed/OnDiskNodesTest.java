@@ -205,9 +205,11 @@ class OnDiskNodesTest {
             await(() -> { // the leader may hold some bytes of its log for the member that has just left
                 group.member(0).submit(new Add(1), PATIENCE); // a member that is sent a snapshot may miss a reply
                 return added.incrementAndGet() >= 30 && Stream.of(0, 1)
-                    .allMatch(id -> group.member(id).raft().status().snapshots().firstIndex() > behind);
+                    .map(id -> group.member(id).raft().status().snapshots())
+                    .allMatch(files -> files.firstIndex() > behind && files.index() == 0 && !files.writing());
             });
             group.restart(2);
+            await(() -> databases.get(2).get().sum() == added.get());
             await(() -> group.member(2).raft().status().snapshots().installed() > 0);
             assertEquals(added.get() + 1, group.member(2).submit(new Add(1), PATIENCE).orElseThrow());
             await(() -> group.member(2).raft().status().snapshots().index() == 0
