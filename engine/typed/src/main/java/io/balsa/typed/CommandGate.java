@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.raft.CommandId;
@@ -37,7 +36,7 @@ final class CommandGate<C, R> {
             return send(id, encode(command), timeout);
         } catch (RecordCodec.NeedsExactForm refusal) {
             final long startNs = System.nanoTime();
-            final Optional<Reason> obstacle = await(exactLevel(timeout), timeout);
+            final Optional<Reason> obstacle = await(exactLevel(timeout));
             return obstacle.isPresent() ? rejected(obstacle.get(), refusal)
                 : send(id, codec.encodeExact(command), timeout.minusNanos(System.nanoTime() - startNs));
         }
@@ -84,8 +83,12 @@ final class CommandGate<C, R> {
         return id == null ? node.submitAsync(bytes, timeout) : node.submitAsync(id, bytes, timeout);
     }
 
+    /** The loop ends the wait at the timeout. If the loop hangs, the wait ends one election timeout later. */
     private CompletableFuture<Optional<Reason>> exactLevel(Duration timeout) {
-        return node.awaitLevelAsync(Levels.EXACT_RECORDS, timeout, true);
+        final long limitNs = Math.clamp(TimeUnit.NANOSECONDS.convert(timeout), 0, Long.MAX_VALUE / 2)
+            + node.config().electionTimeout().toNanos();
+        return node.awaitLevelAsync(Levels.EXACT_RECORDS, timeout, true)
+            .completeOnTimeout(Optional.of(Reason.NO_LEADER), limitNs, TimeUnit.NANOSECONDS);
     }
 
     /** Blames the command where the group would take others. At level 1 it takes no submission at all. */
@@ -97,14 +100,13 @@ final class CommandGate<C, R> {
         return new SubmitOutcome.Rejected<>(obstacle);
     }
 
-    private static Optional<Reason> await(CompletableFuture<Optional<Reason>> answer, Duration timeout) {
+    private static Optional<Reason> await(CompletableFuture<Optional<Reason>> answer) {
         try {
-            // The loop ends the wait. The caller's own limit is for a loop that hangs.
-            return answer.get(Math.clamp(timeout.toSeconds(), 0, Integer.MAX_VALUE) + 2L, TimeUnit.SECONDS);
+            return answer.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of(Reason.INTERRUPTED);
-        } catch (TimeoutException | ExecutionException e) {
+        } catch (ExecutionException e) {
             return Optional.of(Reason.NO_LEADER);
         } finally {
             answer.cancel(false);
