@@ -12,7 +12,6 @@
     <module.name>io.balsa.benchmarks</module.name>
     <test.quick>ArgumentsTest,ReportTest</test.quick>
     <!-- a program that runs from a checkout, with the unpublished harness -->
-    <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <main.class>io.balsa.benchmarks.Main</main.class>
     <!-- what to run, see io.balsa.benchmarks.Main -->

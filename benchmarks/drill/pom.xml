@@ -14,7 +14,6 @@
     <module.name>io.balsa.benchmarks.drill</module.name>
     <test.quick>TenuresTest</test.quick>
     <!-- a program that runs from a checkout, with the unpublished harness -->
-    <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

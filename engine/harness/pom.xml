@@ -12,7 +12,6 @@
   <description>Tools for this repository's tests and benchmarks. It is not published, so it may change freely.</description>
   <properties>
     <module.name>io.balsa.harness</module.name>
-    <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 </project>
