@@ -12,7 +12,7 @@
   <description>The simulator, the checkers and the contract suites that Balsa and its users test with.</description>
   <properties>
     <module.name>io.balsa.raft.testkit</module.name>
-    <javadoc.sources>**/testkit/*.java,**/contract/*.java,**/linearizability/*.java,**/page/*.java</javadoc.sources>
+    <javadoc.sources>**/testkit/*.java,**/contract/*.java,**/linearizability/*.java,**/page/*.java,**/checks/Violation.java</javadoc.sources>
   </properties>
 
   <dependencies>

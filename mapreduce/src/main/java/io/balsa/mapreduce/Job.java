@@ -174,7 +174,7 @@ public final class Job {
     /**
      * Adds input: a file, a folder with all files below it, a glob like {@code texts/*.txt}, or {@code -} for standard
      * input. All files are taken in the order of their paths, each once. A pipe is read when the job begins.
-     * A {@linkplain Locations URI} may stand for a path.
+     * A URI may stand for a path.
      */
     public Job input(String fileOrGlob) {
         inputs.add(fileOrGlob.equals("-") ? "/dev/stdin" : Locations.ofGlob(fileOrGlob));
