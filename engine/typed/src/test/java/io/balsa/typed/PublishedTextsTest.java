@@ -60,7 +60,7 @@ class PublishedTextsTest {
             "<agrona.version>(.*?)<", "<balsa.repository>(.*?)<")) {
             assertEquals(all(regex, root), all(regex, bom));
         }
-        all("io.balsa</groupId>(<artifactId>.*?<)", root)
+        all("<dependency><groupId>io.balsa</groupId>(<artifactId>.*?<)", root)
             .forEach(name -> assertEquals(!name.contains(">harness<"), bom.contains(name), name)); // it is unpublished
     }
 }
