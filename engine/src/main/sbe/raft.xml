@@ -249,4 +249,9 @@
     <field name="position" id="5" type="int64" description="the next byte wanted"/>
     <field name="written" id="6" type="int64" description="all before this one are on its disk"/>
   </sbe:message>
+
+  <sbe:message name="LeaderCount" id="19" description="From host to host, outside any group: the envelope has only from and to">
+    <field name="envelope" id="1" type="Envelope"/>
+    <field name="groups" id="2" type="int32" description="how many the sender leads; negative while it closes"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.balsa.raft.internal.DutyCycle;
+import io.balsa.raft.internal.Resources;
 import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.peer.ChangeFields;
@@ -52,7 +53,7 @@ public final class RaftAgent<R> {
     public RaftAgent(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine,
                      Executor offLoop, RandomGenerator random, long nowNs) {
         this(new Wiring<>(config, storage, storage.votes(), transport, stateMachine, offLoop, random, nowNs,
-            offLoop instanceof VirtualStandby standby ? standby::nowNs : null, Long.MAX_VALUE));
+            offLoop instanceof VirtualStandby standby ? standby::nowNs : null, Resources.ofOwn(Long.MAX_VALUE)));
     }
 
     RaftAgent(Wiring<R> parts) {

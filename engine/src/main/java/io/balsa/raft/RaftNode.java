@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 
 import io.balsa.raft.internal.NodeRunner;
 import io.balsa.raft.internal.RetriedRead;
+import io.balsa.raft.internal.SingleRunner;
 import io.balsa.raft.internal.call.Freshness;
 import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.call.Promise;
@@ -70,7 +71,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     private final RaftAgent<R> agent;
     private final @Nullable CommandGuard guard;
 
-    private RaftNode(NodeRunner<R> runner) {
+    RaftNode(NodeRunner<R> runner) {
         this(runner, null);
     }
 
@@ -99,7 +100,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      */
     public static <R> RaftNode<R> start(RaftConfig config, Storage storage, Transport transport,
                                         StateMachine<R> stateMachine, ThreadOptions loop) {
-        return NodeRunner.start(config, storage, transport, stateMachine, loop, GuardedLogger.of(RaftNode.class),
+        return SingleRunner.start(config, storage, transport, stateMachine, loop, GuardedLogger.of(RaftNode.class),
             RaftNode::new);
     }
 
@@ -692,6 +693,15 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /** Returns the group's name and this member's id, such as {@code orders-0}, as threads and log lines show them. */
     public String name() {
         return runner.name();
+    }
+
+    /**
+     * Returns the group's name if this member runs on a host.
+     *
+     * @hidden
+     */
+    public Optional<String> hostedGroup() {
+        return runner.hostedGroup();
     }
 
     /**

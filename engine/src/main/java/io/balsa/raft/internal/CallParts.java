@@ -44,7 +44,7 @@ final class CallParts<R> {
     /** Takes as {@code cycleNs} the time at which the present cycle began. */
     CallParts(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine, RaftCore core,
               Configurations configurations, PeerParts peers, StateParts<R> state, IdentityParts identity,
-              LongSupplier cycleNs) {
+              LongSupplier cycleNs, int firstRingBytes) {
         final RaftLog log = storage.log();
         final long heartbeatNs = config.heartbeatInterval().toNanos();
         final long electionTimeoutNs = config.electionTimeout().toNanos();
@@ -60,8 +60,9 @@ final class CallParts<R> {
         final BufferGrowth growth =
             new BufferGrowth(storage.groupName() + "-" + config.nodeId(), "the ring of proposals", cycleNs);
         proposals = time.isPresent()
-            ? new TimedProposals<>(config, core, log, reads, slots, callers, state.stages, growth, time.get())
-            : new Proposals<>(config, core, log, reads, slots, callers, state.stages, growth);
+            ? new TimedProposals<>(config, core, log, reads, slots, callers, state.stages, growth, firstRingBytes,
+                time.get())
+            : new Proposals<>(config, core, log, reads, slots, callers, state.stages, growth, firstRingBytes);
         state.applier.answerTo(proposals);
         handOvers = new HandOvers(core);
         passedOn = new ForwardedChanges(core, peers.links, peers.credentials, peers.outbox, heartbeatNs);

@@ -8,6 +8,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.thread.LoopOwner;
+import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
@@ -176,6 +177,7 @@ public final class DutyCycle {
     private void markSecondFounding() {
         if (!isSecondFoundingMarked && core.belonging().isSecondFounding()) {
             isSecondFoundingMarked = true;
+            NodeThread.leaveSharedLoop();
             if (!parts.storage.isSecondFounding()) {
                 parts.storage.markSecondFounding();
             }
@@ -190,6 +192,7 @@ public final class DutyCycle {
         final boolean isToBeKept = core.belonging().isNamingToBeKept();
         if (isToBeKept != isNamingKept) {
             isNamingKept = isToBeKept;
+            NodeThread.leaveSharedLoop();
             parts.storage.keepNaming(isToBeKept);
         }
         core.belonging().onNamingKept(isNamingKept);

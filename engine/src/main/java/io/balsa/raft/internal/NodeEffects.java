@@ -25,6 +25,7 @@ import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Transport;
@@ -89,12 +90,14 @@ final class NodeEffects implements Effects, Rows.Table {
 
     @Override
     public void persistVote(long currentTerm, int votedFor) {
+        NodeThread.leaveSharedLoop();
         votes.persist(currentTerm, votedFor);
         leadership.onTerm(currentTerm);
     }
 
     @Override
     public void promote(long currentTerm, int votedFor) {
+        NodeThread.leaveSharedLoop();
         votes.promote(currentTerm, votedFor);
         outbox.votes(true);
         links.repeatHandshake(); // withdraws the request to join or to be named

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal;
 
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
@@ -28,7 +29,7 @@ final class SessionParts<R> {
     SessionParts(RaftConfig config, Storage storage, SessionMachine<R> machine, RaftCore core,
                  Configurations configurations, PeerParts peers, StateParts<R> state, CallParts<R> calls,
                  PublishedLeadership leadership, LevelWaits levels, BooleanSupplier isCaughtUp,
-                 RandomGenerator random) {
+                 RandomGenerator random, Optional<Alarm> sharedAlarm) {
         this.machine = machine;
         forwarded = new ForwardedEntries(config, core, storage.log(), configurations, peers.rows, calls.proposals,
             state.stages, peers.credentials, peers.outbox, machine::isInUse, calls.backlog);
@@ -36,8 +37,8 @@ final class SessionParts<R> {
         final LeaderRoute route =
             new LeaderRoute(core, peers.links, peers.credentials, peers.outbox, forwarded, isCaughtUp);
         final long origin = StateHash.of(storage.identity().storeId(), storage.boot()) ^ random.nextLong();
-        final Alarm alarm = new Alarm(
-            Thread.ofPlatform().daemon().name(storage.groupName() + "-" + config.nodeId() + "-alarm").factory());
+        final Alarm alarm = sharedAlarm.map(Alarm::share).orElseGet(() -> new Alarm(
+            Thread.ofPlatform().daemon().name(storage.groupName() + "-" + config.nodeId() + "-alarm").factory()));
         submissions = new Submissions(config, route, machine.limits(), origin, calls.callers.meters(), state.stages,
             leadership::get, alarm, calls.backlog);
         streams = new Streams(config, submissions, leadership::get, levels);

@@ -87,11 +87,10 @@ public final class Wiring<R> {
      *
      * @param votes      the storage's own, or a store in front of them
      * @param applyClock read around each call of the state machine, to keep to the budget; null: no budget
-     * @param heapBytes  bounds what a follower buffers while its disk stalls
      */
     public Wiring(RaftConfig config, Storage storage, VoteStore votes, Transport transport,
                   StateMachine<R> stateMachine, Executor offLoopExecutor, RandomGenerator random, long nowNs,
-                  LongSupplier applyClock, long heapBytes) {
+                  LongSupplier applyClock, Resources resources) {
         this.config = config;
         this.storage = storage;
         this.transport = transport;
@@ -99,7 +98,7 @@ public final class Wiring<R> {
         final Startup startup = new Startup(config, storage, votes, stateMachine);
         log = storage.log();
         configurations = startup.configurations;
-        peers = new PeerParts(config, storage, transport, startup, this::core, events, heapBytes, nowNs);
+        peers = new PeerParts(config, storage, transport, startup, this::core, events, resources.heapBytes(), nowNs);
         state = new StateParts<>(config, storage, stateMachine, startup, peers, events, loopOwner, offLoopExecutor,
             applyClock, nowNs);
 
@@ -114,13 +113,13 @@ public final class Wiring<R> {
 
         identity = new IdentityParts(config, storage, transport, startup, core, peers, nowNs);
         calls = new CallParts<>(config, storage, transport, stateMachine, core, configurations, peers, state, identity,
-            () -> this.nowNs);
+            () -> this.nowNs, resources.firstRingBytes());
         effects.answerTo(calls.proposals, calls.reads);
         levels = new LevelWaits(config, core, configurations, identity.upgrades, leadership::get, this::isCaughtUp,
             this::awaitCommitted);
         sessions = stateMachine instanceof SessionMachine<R> machine
             ? new SessionParts<>(config, storage, machine, core, configurations, peers, state, calls, leadership,
-                levels, this::isCaughtUp, random)
+                levels, this::isCaughtUp, random, resources.alarm())
             : null;
         feeds = new Feeds(new FeedOrigin(storage.identity().clusterId(), core, configurations, this::awaitCommitted),
             config.maxPending(), core, log, state.applier, stateMachine);

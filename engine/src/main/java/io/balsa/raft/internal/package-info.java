@@ -2,8 +2,9 @@
  * Assembles and runs a member. This package and those below it are no API: their types are public only for each other.
  *
  * <p>{@code Wiring} builds the parts in steps: {@code Startup} recovers the storage, and each {@code *Parts} class
- * builds one subject. {@code NodeRunner} gives them threads. Begin with {@code DutyCycle}, which is one cycle of the
- * loop. {@link io.balsa.raft.core.RaftCore} decides at every step and does no IO. {@code Inbox} hands it the peers'
+ * builds one subject. {@code SingleRunner} gives them threads, or {@code HostedRunner} those of a {@code HostRunner}.
+ * Begin with {@code DutyCycle}, which is one cycle of the loop.
+ * {@link io.balsa.raft.core.RaftCore} decides at every step and does no IO. {@code Inbox} hands it the peers'
  * messages, and {@code NodeEffects} carries out each decision at once.
  *
  * <p>The parts lie in layers, each of which uses only earlier ones: {@code thread}, {@code status}, {@code peer},
@@ -22,8 +23,9 @@
  * <tr><th>package <th>job
  * <tr><td>{@code RaftNode}, {@code RaftAgent}, {@code ExactlyOnce} in {@code io.balsa.raft} <td>document the calls and
  * delegate them
- * <tr><td>{@code internal} <td>{@code Wiring} builds the parts, {@code DutyCycle} runs them in turn, {@code NodeRunner}
- * owns the threads
+ * <tr><td>{@code internal} <td>{@code Wiring} builds the parts, {@code DutyCycle} runs them in turn, the runners
+ * own the threads
+ * <tr><td>{@code internal.host} <td>shares one transport and one loop among many groups
  * <tr><td>{@code internal.apply} <td>calls the state machine; the group's time; the feed
  * <tr><td>{@code internal.snapshot} <td>takes, sends and receives snapshots
  * <tr><td>{@code internal.session} <td>sessions, streams, and forwarding to the leader

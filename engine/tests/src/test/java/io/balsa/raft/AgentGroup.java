@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 
 import io.balsa.raft.core.Role;
 import io.balsa.raft.core.Rows;
+import io.balsa.raft.internal.Resources;
 import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
@@ -95,7 +96,8 @@ final class AgentGroup {
         final MemoryStorage storage = storages.get(id - 1);
         parts.put(id, new Wiring<>(change.apply(config).build(), storage, storage.votes(), network.port(id),
             stateMachine, offLoop(id), new SplittableRandom(id), nowNs[id - 1],
-            () -> applyNs[id - 1] += applyTakesNs[id - 1], Long.MAX_VALUE));
+            () -> applyNs[id - 1] += applyTakesNs[id - 1],
+            Resources.ofOwn(Long.MAX_VALUE)));
         return new RaftAgent<>(parts(id));
     }
 

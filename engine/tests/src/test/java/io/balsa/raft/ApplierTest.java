@@ -51,7 +51,7 @@ class ApplierTest {
             return index;
         }, AgentGroup.noChecks(1), new LoopOwner(), () -> nowNs, budgetNs, Long.MAX_VALUE);
         applier.answerTo(new Proposals<>(RaftConfig.of(1, List.of(1)), null, log, null, new Slots(1), null,
-            new Stages(() -> 0), null));
+            new Stages(() -> 0), null, Proposals.FIRST_RING_BYTES));
         return applier;
     }
 
@@ -117,7 +117,7 @@ class ApplierTest {
                 return index;
             }, AgentGroup.noChecks(1), new LoopOwner(), () -> 0, 1_000, Long.MAX_VALUE);
         broken.answerTo(new Proposals<>(RaftConfig.of(1, List.of(1)), null, log, null, new Slots(1), null,
-            new Stages(() -> 0), null));
+            new Stages(() -> 0), null, Proposals.FIRST_RING_BYTES));
         broken.commitTo(3);
         assertThrows(RaftException.class, broken::doWork);
         assertThrows(RaftException.class, broken::doWork);
@@ -139,7 +139,7 @@ class ApplierTest {
                 return index;
             }, AgentGroup.noChecks(1), loopOwner, () -> nowNs, 1, 100);
         watched.answerTo(new Proposals<>(RaftConfig.of(1, List.of(1)), null, log, null, new Slots(1), null,
-            new Stages(() -> 0), null));
+            new Stages(() -> 0), null, Proposals.FIRST_RING_BYTES));
         watched.commitTo(2);
 
         assertEquals(1, watched.doWork());
@@ -163,7 +163,7 @@ class ApplierTest {
             return nowNs;
         }, MILLI_NS, 25 * MILLI_NS);
         applier.answerTo(new Proposals<>(RaftConfig.of(1, List.of(1)), null, log, null, new Slots(1), null,
-            new Stages(() -> 0), null));
+            new Stages(() -> 0), null, Proposals.FIRST_RING_BYTES));
         applier.commitTo(commands);
         return applier;
     }

@@ -27,7 +27,8 @@ class ListenersTest {
     private final BlockingQueue<RaftEvent> events = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> release = new CompletableFuture<>();
     private final Listeners listeners =
-        new Listeners("test", new NodeLog(GuardedLogger.of(ListenersTest.class), "test"), InstantSource.system());
+        new Listeners("test", new NodeLog(GuardedLogger.of(ListenersTest.class), "test"), InstantSource.system(),
+            Optional.empty());
 
     private static NodeGroup oneLeader() {
         final NodeGroup group = new NodeGroup(1, Duration.ofMillis(150), Duration.ofMillis(30));

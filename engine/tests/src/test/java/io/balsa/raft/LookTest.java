@@ -133,7 +133,8 @@ class LookTest {
             new OffLoop(Runnable::run).new Lane(), new NodeEvents()), looks, bank, AgentGroup.noChecks(1), loopOwner,
             () -> 0, 1,
             Long.MAX_VALUE);
-        applier.answerTo(new Proposals<>(config, null, log, null, new Slots(1), null, new Stages(() -> 0), null));
+        applier.answerTo(new Proposals<>(config, null, log, null, new Slots(1), null, new Stages(() -> 0), null,
+            Proposals.FIRST_RING_BYTES));
         applier.commitTo(1);
 
         final Thread formerOwner = Thread.ofPlatform().start(applier::doWork);

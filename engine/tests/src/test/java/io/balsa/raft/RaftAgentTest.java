@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.internal.Resources;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -279,7 +280,8 @@ class RaftAgentTest {
                 nowNs[0] += 1_000_000_000; // slower than any budget: one entry in a cycle
                 applied[0] = index;
                 return index;
-            }, Runnable::run, new SplittableRandom(1), 0, () -> nowNs[0], Long.MAX_VALUE);
+            }, Runnable::run, new SplittableRandom(1), 0, () -> nowNs[0],
+            Resources.ofOwn(Long.MAX_VALUE));
         final RaftAgent<Long> alone = new RaftAgent<>(parts);
         while (alone.status().appliedIndex() == 0) {
             alone.doWork(++nowNs[0]);

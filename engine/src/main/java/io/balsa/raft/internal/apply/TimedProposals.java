@@ -17,8 +17,8 @@ public final class TimedProposals<R> extends Proposals<R> {
     private boolean cycleHasTime;
 
     public TimedProposals(RaftConfig config, RaftCore core, RaftLog log, Reads reads, Slots slots, Callers callers,
-                          Stages stages, BufferGrowth growth, ClusterTime time) {
-        super(config, core, log, reads, slots, callers, stages, growth);
+                          Stages stages, BufferGrowth growth, int firstRingBytes, ClusterTime time) {
+        super(config, core, log, reads, slots, callers, stages, growth, firstRingBytes);
         this.time = time;
     }
 

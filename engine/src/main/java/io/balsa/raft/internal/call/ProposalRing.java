@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * reads a ring to its end before it goes on to the next, so records keep their order.
  */
 final class ProposalRing {
-    private static final int FIRST_BYTES = 1 << 20;
     private static final int FACTOR = 4;
     /** Lies between the first positions of two rings: more bytes than ever pass through one. */
     private static final long SPAN = 1L << 59;
@@ -50,12 +49,12 @@ final class ProposalRing {
     private volatile Link newest;
     private volatile Link oldest;
 
-    ProposalRing(int mostBytes, BufferGrowth growth, IntFunction<ByteBuffer> allocator) {
+    ProposalRing(int firstBytes, int mostBytes, BufferGrowth growth, IntFunction<ByteBuffer> allocator) {
         this.mostBytes = mostBytes;
         this.growth = growth;
         this.allocator = allocator;
         final Link first =
-            new Link(allocator.apply(Math.min(mostBytes, FIRST_BYTES) + RingBufferDescriptor.TRAILER_LENGTH), 0);
+            new Link(allocator.apply(Math.min(mostBytes, firstBytes) + RingBufferDescriptor.TRAILER_LENGTH), 0);
         newest = first;
         oldest = first;
     }
@@ -67,7 +66,7 @@ final class ProposalRing {
 
     /**
      * Returns the ring that follows one which refused a claim; null at the limit or without memory. Any thread. That
-     * of a node's loop, on which completions run, waits for no allocation: it gets null until the ring is ready.
+     * of a node's own loop, on which completions run, waits for no allocation: it gets null until the ring is ready.
      */
     @Nullable
     Link after(Link full) {
@@ -75,7 +74,7 @@ final class ProposalRing {
             return null;
         }
         Link next = grow(full);
-        while (next == null && !NodeThread.isAny() && growth.await()) {
+        while (next == null && (!NodeThread.isAny() || NodeThread.leaveSharedLoop()) && growth.await()) {
             next = grow(full);
         }
         return next;

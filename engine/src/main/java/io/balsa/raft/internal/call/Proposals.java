@@ -39,6 +39,9 @@ public class Proposals<R> {
     public static final int TOO_LARGE = -2;
     public static final int STOPPED = -3;
 
+    /** The first ring of a member that has its process to itself. */
+    public static final int FIRST_RING_BYTES = 1 << 20;
+
     private static final int COMMAND = 1;
     private static final int READ = 2;
     private static final int OFFERED = 8;
@@ -72,7 +75,7 @@ public class Proposals<R> {
     private volatile long waitNs;
 
     public Proposals(RaftConfig config, RaftCore core, RaftLog log, Reads reads, Slots slots, Callers callers,
-                     Stages stages, BufferGrowth growth) {
+                     Stages stages, BufferGrowth growth, int firstRingBytes) {
         this.core = core;
         this.log = log;
         this.reads = reads;
@@ -80,7 +83,7 @@ public class Proposals<R> {
         this.callers = callers;
         this.stages = stages;
         maxCommandBytes = config.maxCommandBytes();
-        rings = new ProposalRing(config.proposalBytes(), growth, ByteBuffer::allocateDirect);
+        rings = new ProposalRing(firstRingBytes, config.proposalBytes(), growth, ByteBuffer::allocateDirect);
         firstSlots = Math.min(config.maxPending(), Slots.FIRST_COUNT);
     }
 

@@ -3,11 +3,13 @@ package io.balsa.raft.internal.status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 
 import io.balsa.raft.LeaderListener;
+import io.balsa.raft.internal.thread.ListenerThread;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.Stop;
-import io.balsa.raft.spi.Threads;
 
 /**
  * Tells the {@link LeaderListener}s of one node in which term it is a ready leader. Each has a thread that follows the
@@ -17,76 +19,78 @@ public final class LeaderListeners {
     /** Stands for the term while the node is no ready leader. No leader has this term. */
     public static final long NONE = 0;
 
-    private static final long OVER = -1;
+    private static final long NO_NEWS = -1;
 
     private final String nodeName;
     private final NodeLog log;
+    private final Optional<Executor> pool;
     private final List<Subscription> subscriptions = new ArrayList<>();
     private long readyTerm = NONE;
     private boolean ended;
 
-    public LeaderListeners(String nodeName, NodeLog log) {
+    public LeaderListeners(String nodeName, NodeLog log, Optional<Executor> pool) {
         this.nodeName = nodeName;
         this.log = log;
+        this.pool = pool;
     }
 
     public synchronized void add(LeaderListener listener) {
         final Subscription subscription = new Subscription(Objects.requireNonNull(listener, "listener"));
+        subscription.thread.signal();
         subscriptions.add(subscription);
-        subscription.thread.start();
+        if (ended) {
+            subscription.thread.end();
+        }
     }
 
     public synchronized void remove(LeaderListener listener) {
+        subscriptions.stream().filter(subscription -> subscription.listener == listener)
+            .forEach(subscription -> subscription.thread.end());
         subscriptions.removeIf(subscription -> subscription.listener == listener);
-        notifyAll();
     }
 
     public synchronized void publish(long term) {
         readyTerm = term;
-        notifyAll();
+        for (final Subscription subscription : subscriptions) {
+            subscription.thread.signal();
+        }
     }
 
     /** Lets each thread end once its listener knows that the node leads no more. */
     public synchronized void end() {
         ended = true;
         publish(NONE);
+        for (final Subscription subscription : subscriptions) {
+            subscription.thread.end();
+        }
     }
 
     /** Waits until the listeners know that, and no longer than this. */
     public void awaitEnd(long timeoutNs) {
         final long deadlineNs = System.nanoTime() + timeoutNs;
-        threads().stream().filter(thread -> thread != Thread.currentThread())
-            .forEach(thread -> Threads.join(thread, deadlineNs - System.nanoTime()));
+        threads().forEach(thread -> thread.awaitEnd(deadlineNs));
     }
 
-    private synchronized List<Thread> threads() {
+    private synchronized List<ListenerThread> threads() {
         return subscriptions.stream().map(subscription -> subscription.thread).toList();
     }
 
-    /** Waits until the term differs from the one that was told, and returns it; or {@link #OVER}. */
+    /** Returns the term if it differs from the one that was told; or {@link #NO_NEWS}. */
     private synchronized long next(Subscription subscription, long toldTerm) {
-        while (subscriptions.contains(subscription) && readyTerm == toldTerm && !ended) {
-            try {
-                wait();
-            } catch (InterruptedException e) {
-                // the listener's own interrupt, which must not end its subscription
-            }
-        }
-        return subscriptions.contains(subscription) && readyTerm != toldTerm ? readyTerm : OVER;
+        return subscriptions.contains(subscription) && readyTerm != toldTerm ? readyTerm : NO_NEWS;
     }
 
     private final class Subscription {
         private final LeaderListener listener;
-        private final Thread thread =
-            Thread.ofPlatform().name(nodeName + "-leader-listener").daemon().unstarted(this::deliver);
+        private final ListenerThread thread = new ListenerThread(nodeName + "-leader-listener", pool, this::deliver);
+        private long toldTerm = NONE;
 
         Subscription(LeaderListener listener) {
             this.listener = listener;
         }
 
         private void deliver() {
-            long toldTerm = NONE;
-            for (long term = next(this, toldTerm); term != OVER; term = next(this, toldTerm)) {
+            for (long term = next(this, toldTerm); term != NO_NEWS; term = next(this, toldTerm)) {
                 final long endedTerm = toldTerm;
                 toldTerm = endedTerm == NONE ? term : NONE;
                 try {

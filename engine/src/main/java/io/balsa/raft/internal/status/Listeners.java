@@ -6,13 +6,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 
 import io.balsa.raft.RaftEvent;
 import io.balsa.raft.RaftListener;
+import io.balsa.raft.internal.thread.ListenerThread;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.Stop;
-import io.balsa.raft.spi.Threads;
 
 /**
  * Carries events from the loop to the listeners of one node. Each listener has a bounded queue and a thread; the lock
@@ -23,6 +25,7 @@ public final class Listeners {
 
     private final String nodeName;
     private final NodeLog log;
+    private final Optional<Executor> pool;
     private final InstantSource clock;
     private final List<Subscription> subscriptions = new ArrayList<>();
     /** The newest event of each kind that describes a lasting state, oldest first. */
@@ -32,9 +35,10 @@ public final class Listeners {
     private record Stamped(RaftEvent event, Instant at) {
     }
 
-    public Listeners(String nodeName, NodeLog log, InstantSource clock) {
+    public Listeners(String nodeName, NodeLog log, InstantSource clock, Optional<Executor> pool) {
         this.nodeName = nodeName;
         this.log = log;
+        this.pool = pool;
         this.clock = clock;
     }
 
@@ -43,30 +47,32 @@ public final class Listeners {
         add((event, at) -> logger.log(System.Logger.Level.INFO, () -> nodeName + ": " + event.describe()));
     }
 
-    public void add(RaftListener listener) {
+    public synchronized void add(RaftListener listener) {
         final Subscription subscription = new Subscription(Objects.requireNonNull(listener, "listener"));
-        synchronized (this) {
-            subscription.queue.addAll(state);
-            subscriptions.add(subscription);
+        subscription.queue.addAll(state);
+        subscription.thread.signal();
+        subscriptions.add(subscription);
+        if (ended) {
+            subscription.thread.end();
         }
-        subscription.thread.start();
     }
 
     public synchronized void remove(RaftListener listener) {
+        subscriptions.stream().filter(subscription -> subscription.listener == listener)
+            .forEach(subscription -> subscription.thread.end());
         subscriptions.removeIf(subscription -> subscription.listener == listener);
-        notifyAll();
     }
 
     public synchronized void publish(RaftEvent event) {
         final Stamped stamped = new Stamped(event, clock.instant());
         for (final Subscription subscription : subscriptions) {
             subscription.offer(stamped);
+            subscription.thread.signal();
         }
         if (lasts(event)) {
             state.removeIf(older -> older.event.getClass() == event.getClass());
             state.add(stamped);
         }
-        notifyAll();
     }
 
     // No pattern switch: linking one takes milliseconds, here on the loop.
@@ -79,7 +85,9 @@ public final class Listeners {
     /** Lets each thread end once its queue is empty. */
     public synchronized void end() {
         ended = true;
-        notifyAll();
+        for (final Subscription subscription : subscriptions) {
+            subscription.thread.end();
+        }
     }
 
     /** Waits until the listeners have received everything, and no longer than this. */
@@ -89,33 +97,18 @@ public final class Listeners {
         synchronized (this) {
             all = List.copyOf(subscriptions);
         }
-        for (final Subscription subscription : all) {
-            if (subscription.thread != Thread.currentThread()) {
-                Threads.join(subscription.thread, deadlineNs - System.nanoTime());
-            }
-        }
+        all.forEach(subscription -> subscription.thread.awaitEnd(deadlineNs));
     }
 
-    /** Waits for the next event of this subscription; null when it is over. */
+    /** Returns the next event of this subscription; null if none waits. */
     private synchronized Stamped next(Subscription subscription) {
-        while (subscriptions.contains(subscription)) {
-            if (ended || !subscription.queue.isEmpty()) {
-                return subscription.queue.poll();
-            }
-            try {
-                wait();
-            } catch (InterruptedException e) {
-                // the listener's own interrupt, which must not end its subscription
-            }
-        }
-        return null;
+        return subscriptions.contains(subscription) ? subscription.queue.poll() : null;
     }
 
     private final class Subscription {
         private final RaftListener listener;
         private final Queue<Stamped> queue = new ArrayDeque<>();
-        private final Thread thread =
-            Thread.ofPlatform().name(nodeName + "-listener").daemon().unstarted(this::deliver);
+        private final ListenerThread thread = new ListenerThread(nodeName + "-listener", pool, this::deliver);
         private long failures;
 
         Subscription(RaftListener listener) {

@@ -3,6 +3,7 @@ package io.balsa.raft.internal.thread;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
@@ -22,6 +23,7 @@ public final class Alarm {
     private final ThreadFactory factory;
     private final AtomicReference<@Nullable Sleeper> newest = new AtomicReference<>();
     private final AtomicBoolean running = new AtomicBoolean();
+    private final AtomicInteger users = new AtomicInteger(1);
     private volatile @Nullable Thread ringer;
     private volatile boolean closed;
 
@@ -53,6 +55,12 @@ public final class Alarm {
 
     public Alarm(ThreadFactory factory) {
         this.factory = factory;
+    }
+
+    /** Adds a user, who calls {@link #close} as well. */
+    public Alarm share() {
+        users.incrementAndGet();
+        return this;
     }
 
     /** Begins a wait of the calling thread that lasts at most so long. */
@@ -106,8 +114,11 @@ public final class Alarm {
         return first != null;
     }
 
-    /** Ends the thread, and waits a little for it. Later waits set their own timers. */
+    /** Ends the thread with its last user, and waits a little for it. Later waits set their own timers. */
     public void close() {
+        if (users.decrementAndGet() > 0) {
+            return;
+        }
         closed = true;
         final Thread thread = ringer;
         if (thread != null) {

@@ -26,9 +26,10 @@ public final class NodeThread {
     private final Object interrupts = new Object();
     private volatile boolean interrupting;
     private volatile Thread thread;
-    // These two belong to the thread itself.
+    // These three belong to the thread itself.
     private boolean isInRun;
     private @Nullable Wakeups gathering;
+    private @Nullable Runnable leaving;
 
     /** @param node whose thread this is */
     public NodeThread(Object node, String name, Runnable task) {
@@ -73,7 +74,8 @@ public final class NodeThread {
         return current() != null;
     }
 
-    private static @Nullable NodeThread current() {
+    /** Returns the calling thread, or null if it belongs to no node. */
+    public static @Nullable NodeThread current() {
         final Thread current = Thread.currentThread();
         // A virtual thread is a caller, which would allocate a map for the look.
         return current instanceof Own own ? own.owner() : current.isVirtual() ? null : OF_FACTORY.get();
@@ -83,6 +85,27 @@ public final class NodeThread {
     public static boolean isOf(Object node) {
         final NodeThread own = current();
         return own != null && own.node == node;
+    }
+
+    /** Names how this thread passes a host's loop on. Called by the thread itself, or before it starts. */
+    public void leaveSharedLoopBy(Runnable step) {
+        leaving = step;
+    }
+
+    /**
+     * Passes a host's loop to another thread, if the calling thread runs it. The caller keeps its member, and may then
+     * wait for the disk without holding up other groups.
+     *
+     * @return whether the calling thread belongs to a host
+     */
+    public static boolean leaveSharedLoop() {
+        final NodeThread own = current();
+        final Runnable step = own == null ? null : own.leaving;
+        if (step != null) {
+            releaseWakeups();
+            step.run();
+        }
+        return step != null;
     }
 
     /** The calling thread, whosever it is, goes into the program's code. */
@@ -201,7 +224,12 @@ public final class NodeThread {
      * the shutdown hooks, and so for the hook that closes the node.
      */
     public boolean awaitEnd() {
-        return Threads.join(thread, LOOK_NS) || exits(List.of(thread.getStackTrace()));
+        return Threads.join(thread, LOOK_NS) || isExiting();
+    }
+
+    /** Whether this thread called {@link System#exit}. */
+    public boolean isExiting() {
+        return exits(List.of(thread.getStackTrace()));
     }
 
     /** Whether this thread called {@link System#exit}, and not in a call of this class. */

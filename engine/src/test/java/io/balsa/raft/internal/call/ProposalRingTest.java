@@ -33,8 +33,9 @@ class ProposalRingTest {
     private CompletableFuture<Boolean> allocation = CompletableFuture.completedFuture(true);
     private long nowNs;
     private boolean memoryLacks;
-    private final ProposalRing rings = new ProposalRing(16 << 20, new BufferGrowth("node", "ring", () -> nowNs),
-        this::allocate);
+    private final ProposalRing rings =
+        new ProposalRing(1 << 20, 16 << 20, new BufferGrowth("node", "ring", () -> nowNs),
+            this::allocate);
 
     private ByteBuffer allocate(int bytes) {
         askedMib.add(bytes >> 20);

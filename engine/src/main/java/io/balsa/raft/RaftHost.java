@@ -1,0 +1,88 @@
+package io.balsa.raft;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+
+import io.balsa.raft.internal.HostRunner;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Threads;
+import io.balsa.raft.spi.Transport;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Runs the members of many groups over one transport and a few threads. It is the engine's part of {@code BalsaHost},
+ * and no API. Any thread.
+ *
+ * @hidden
+ */
+@NullMarked
+@SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on a type
+public final class RaftHost {
+    private final HostRunner runner;
+
+    private RaftHost(HostRunner runner) {
+        this.runner = runner;
+    }
+
+    /**
+     * Starts a host without members. It closes the transport with itself, also when this fails.
+     *
+     * @param peers        the other hosts that the transport knows
+     * @param addressCheck returns an address as the transport spells it, or throws what its {@code locate} would
+     */
+    public static RaftHost open(int id, Collection<Integer> peers, Transport transport,
+                                UnaryOperator<String> addressCheck) {
+        try {
+            final HostRunner runner =
+                new HostRunner(id, peers, transport, addressCheck, GuardedLogger.of(RaftNode.class));
+            runner.start();
+            return new RaftHost(runner);
+        } catch (RuntimeException | Error e) {
+            transport.close();
+            throw e;
+        }
+    }
+
+    /** Returns the pool on which the logs write and force. */
+    public Executor forces() {
+        return runner.pools().forces;
+    }
+
+    /** Returns the pool on which the logs prepare segments and check their files. */
+    public Executor chores() {
+        return runner.pools().chores;
+    }
+
+    /** Throws what {@link #start} would if this group runs here already, or the host has ended. */
+    public void requirePlaceFor(String group) {
+        runner.requirePlaceFor(group);
+    }
+
+    /**
+     * Starts a member. It closes the storage with itself, also when this fails.
+     *
+     * @param storage   its log must report progress: see {@link io.balsa.raft.spi.RaftLog#onProgress}
+     * @param addresses of the members, for those whose hosts are unknown here
+     */
+    public <R> RaftNode<R> start(RaftConfig config, Storage storage, Map<Integer, String> addresses,
+                                 StateMachine<R> stateMachine) {
+        return Threads.uninterrupted(() -> {
+            try {
+                return new RaftNode<>(runner.add(config, storage, addresses, stateMachine));
+            } catch (Throwable e) {
+                storage.close();
+                throw e;
+            }
+        });
+    }
+
+    /** Stops all members as {@link RaftNode#stop} does, side by side, and then the host. Idempotent. */
+    public void stop(Duration timeout) {
+        runner.stop(timeout);
+    }
+}

@@ -1,0 +1,265 @@
+package io.balsa.raft.internal;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftListener;
+import io.balsa.raft.internal.host.GroupTransport;
+import io.balsa.raft.internal.host.HostLoop;
+import io.balsa.raft.internal.host.Visits;
+import io.balsa.raft.internal.thread.HostPools;
+import io.balsa.raft.internal.thread.LoopIdle;
+import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Threads;
+import io.balsa.raft.spi.Transport;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a host's loop on a pooled thread, and watches it. A visit that waits or lasts keeps its thread, and the loop
+ * goes on with another. A failure in a visit stops that member; one of the transport stops all.
+ */
+@NullMarked
+public final class HostRunner {
+    /** A visit that the watcher finds twice loses the loop, so it holds up the others for twice this at most. */
+    private static final long WATCH_NS = 8_000_000;
+    private static final int POLLS_PER_LOGGING = 32;
+    private static final long POOL_END_NS = 1_000_000_000;
+    private static final long NO_VISIT = 0;
+
+    private final String name;
+    private final Transport transport;
+    private final HostPools pools;
+    private final LoopIdle idle;
+    private final HostLoop<HostedRunner<?>> loop;
+    private final HostedRunner.Host shared;
+    private final Thread watcher;
+    private final long startedNs = System.nanoTime();
+    /** The number of the visit that the loop is in. Who resets it has the loop. */
+    private final AtomicLong visitOnLoop = new AtomicLong(NO_VISIT);
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final Runnable drive = this::drive;
+    private long visitCount;
+    private volatile boolean closing;
+    private volatile boolean running = true;
+    private volatile boolean loopHasEnded;
+    private volatile @Nullable Throwable failure;
+
+    /** Takes the arguments that {@link HostLoop} describes. */
+    public HostRunner(int id, Collection<Integer> peers, Transport transport, UnaryOperator<String> addressCheck,
+                      System.Logger logger) {
+        name = "host-" + id;
+        this.transport = transport;
+        pools = new HostPools(name);
+        idle = new LoopIdle(wake -> true, transport.bell(), false);
+        loop = new HostLoop<>(id, peers, transport, addressCheck, this::nowNs, idle::wake);
+        shared = new HostedRunner.Host(loop, pools, this::nowNs, logger);
+        watcher = Thread.ofPlatform().name(name + "-watch").unstarted(this::watch);
+    }
+
+    /** Starts the threads, which close the transport at their end. */
+    public void start() {
+        watcher.start();
+    }
+
+    public HostPools pools() {
+        return pools;
+    }
+
+    private long nowNs() {
+        return System.nanoTime() - startedNs;
+    }
+
+    /** Refuses a group that cannot start here now. */
+    public void requirePlaceFor(String group) {
+        final String refusal = "group " + group + " cannot start: ";
+        final Throwable thrown = failure;
+        if (closing) {
+            throw new IllegalStateException(refusal + name + " is closed; open another host");
+        }
+        if (thrown != null) {
+            throw new RaftException(refusal + name + " has stopped (" + Stop.because(thrown).reason()
+                + "); close the host, and open it again");
+        }
+        if (loop.members().stream().anyMatch(member -> member.parts.storage.groupName().equals(group))) {
+            throw new IllegalStateException(refusal + "it runs on " + name + " already; close its node first");
+        }
+    }
+
+    /** Starts a member, which closes its storage at its end. After a failure the storage is still the caller's. */
+    public <R> NodeRunner<R> add(RaftConfig config, Storage storage, Map<Integer, String> addresses,
+                                 StateMachine<R> stateMachine) {
+        final Visits visits = loop.newVisits();
+        final GroupTransport share = loop.newTransport(storage.groupName(), storage.identity().clusterId(), visits);
+        try {
+            addresses.forEach((id, address) -> {
+                if (id != config.nodeId() && !share.hasPeer(id)) {
+                    share.locate(id, address);
+                }
+            });
+            final HostedRunner<R> member = new HostedRunner<>(shared, config, storage, visits, share, stateMachine);
+            synchronized (this) {
+                requirePlaceFor(storage.groupName());
+                member.listeners().logTo(GuardedLogger.of(RaftListener.class));
+                loop.add(member);
+            }
+            return member;
+        } catch (RuntimeException | Error e) {
+            share.close();
+            throw e;
+        }
+    }
+
+    /** Runs turns until the host ends, or until this thread loses the loop. */
+    private void drive() {
+        try {
+            final Visitor visitor = new Visitor();
+            Objects.requireNonNull(NodeThread.current()).leaveSharedLoopBy(() -> passLoopOn(visitor.visit));
+            boolean isLast;
+            do {
+                idle.begin();
+                isLast = !running; // one more turn sends the members' last frames
+                final int work = loop.turn(visitor);
+                if (work == HostLoop.LOOP_IS_GONE) {
+                    idle.wake(); // its new thread: the visit has ended
+                    return;
+                }
+                if (work > 0) {
+                    idle.worked(nowNs());
+                } else if (!isLast) {
+                    idle.rest(nowNs(), loop.restNs());
+                }
+            } while (!isLast);
+        } catch (Throwable e) {
+            synchronized (this) { // no member is added behind it
+                failure = e;
+            }
+        }
+        loopHasEnded = true;
+    }
+
+    /** Runs the visits of one thread, for as long as it is the loop. */
+    private final class Visitor implements Predicate<HostedRunner<?>> {
+        private long visit = NO_VISIT;
+
+        @Override
+        public boolean test(HostedRunner<?> member) {
+            if (member.needsOwnThread()) {
+                visitBesideLoop(member);
+                return true;
+            }
+            visit = ++visitCount;
+            visitOnLoop.setRelease(visit);
+            member.visit();
+            return visitOnLoop.compareAndSet(visit, NO_VISIT);
+        }
+    }
+
+    private void visitBesideLoop(HostedRunner<?> member) {
+        pools.loops.execute(() -> {
+            member.visit();
+            idle.wake();
+        });
+    }
+
+    /** Gives the loop to another thread, if it is still in this visit. */
+    private void passLoopOn(long visit) {
+        if (visit != NO_VISIT && visitOnLoop.compareAndSet(visit, NO_VISIT)) {
+            pools.loops.execute(drive);
+        }
+    }
+
+    private void watch() {
+        pools.loops.execute(drive);
+        long lastVisit = NO_VISIT;
+        for (long polls = 1; !loopHasEnded || (running && !loop.members().isEmpty()); polls++) {
+            Thread.interrupted(); // with the mark no park lasts
+            LockSupport.parkNanos(this, WATCH_NS);
+            try {
+                passLoopOn(lastVisit);
+                lastVisit = visitOnLoop.get();
+                watchMembers(polls % POLLS_PER_LOGGING == 0);
+            } catch (OutOfMemoryError e) {
+                // the loop finds it out as well, and says so
+            }
+        }
+        Thread.interrupted();
+        transport.close();
+    }
+
+    private void watchMembers(boolean logs) {
+        final long nowNs = nowNs();
+        final Throwable thrown = failure;
+        final List<HostedRunner<?>> members = loop.members();
+        for (int i = 0; i < members.size(); i++) {
+            final HostedRunner<?> member = members.get(i);
+            if (member.takeFromSlowCall(nowNs)) {
+                idle.wake();
+            }
+            if (logs) {
+                member.logNews();
+            }
+            if (thrown != null) { // there is no loop any more
+                member.fail(thrown);
+                if (member.visits().begin(nowNs)) {
+                    visitBesideLoop(member);
+                }
+            }
+        }
+    }
+
+    /**
+     * Stops all members side by side, each with its hand-over, and then the host. A thread of the host only begins
+     * that, since it would wait for itself.
+     */
+    public void stop(Duration timeout) {
+        final boolean isFirst;
+        synchronized (this) {
+            isFirst = !closing;
+            closing = true;
+        }
+        if (NodeThread.isOf(pools)) {
+            if (isFirst) {
+                Thread.ofPlatform().name(name + "-close").start(() -> stopAll(timeout));
+            }
+        } else if (isFirst) {
+            Threads.uninterrupted(() -> stopAll(timeout));
+        } else {
+            closed.join();
+        }
+    }
+
+    private void stopAll(Duration timeout) {
+        try {
+            loop.refuseLeaderships();
+            final List<Thread> closers = loop.members().stream()
+                .map(member -> Thread.ofPlatform().name(member.name + "-close").start(() -> {
+                    member.withdraw(timeout);
+                    member.close(NodeRunner.CLOSE_TIMEOUT_NS);
+                })).toList();
+            closers.forEach(Threads::join);
+        } catch (OutOfMemoryError noThread) {
+            loop.members().forEach(member -> member.close(NodeRunner.CLOSE_TIMEOUT_NS));
+        } finally {
+            running = false;
+            idle.wake();
+            Threads.join(watcher, NodeRunner.CLOSE_TIMEOUT_NS);
+            pools.close(POOL_END_NS);
+            closed.complete(null);
+        }
+    }
+}

@@ -1,0 +1,263 @@
+package io.balsa.raft.internal;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+import io.balsa.raft.Leadership;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.internal.host.GroupTransport;
+import io.balsa.raft.internal.host.HostLoop;
+import io.balsa.raft.internal.host.HostedMember;
+import io.balsa.raft.internal.host.Visits;
+import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.internal.thread.HostPools;
+import io.balsa.raft.internal.thread.LoopOwner;
+import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.internal.thread.PoolShare;
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Threads;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a member's duty cycle on the threads of a host, one visit at a time. */
+@NullMarked
+final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> implements HostedMember {
+    private static final int FIRST_RING_BYTES = 16 << 10;
+    /** A member buffers as a single one would with this part of the heap. */
+    private static final int HEAP_SHARE = 8;
+    private static final long POLL_NS = 5_000_000;
+
+    private final Host host;
+    private final Visits visits;
+    private final GroupTransport transport;
+    private final PoolShare futures;
+    private final long takeOverNs;
+    /** Keeps an interrupt from a thread that has gone on to another member. */
+    private final Object interrupts = new Object();
+    private volatile @Nullable NodeThread visitor;
+    /** The thread in a call of the state machine from which the member was taken. */
+    private volatile @Nullable NodeThread caller;
+    private volatile Members members;
+    private volatile @Nullable Throwable failure;
+    // These three belong to the watcher.
+    private long watchedCall;
+    private long watchedSinceNs;
+    private int watchedPolls;
+
+    /** What a member has of its host. */
+    record Host(HostLoop<HostedRunner<?>> loop, HostPools pools, LongSupplier clock, System.Logger logger) {
+    }
+
+    HostedRunner(Host host, RaftConfig config, Storage storage, Visits visits, GroupTransport transport,
+                 StateMachine<R> stateMachine) {
+        super(config, storage, storage.votes(), transport, stateMachine,
+            new Resources(Runtime.getRuntime().maxMemory() / HEAP_SHARE, FIRST_RING_BYTES,
+                Optional.of(host.pools.alarm)),
+            Optional.of(host.pools.futures), host.logger);
+        this.host = host;
+        this.visits = visits;
+        this.transport = transport;
+        futures = new PoolShare(host.pools.futures);
+        takeOverNs = config.heartbeatInterval().toNanos() / 2;
+        members = parts.newestMembers();
+        parts.loopOwner.watch();
+        storage.log().onProgress(visits::wake);
+    }
+
+    /** Whether the visit that has begun needs its own thread. While a call is away, the member makes no other. */
+    boolean needsOwnThread() {
+        return !running || (visits.isSlow() && (!parts.loopOwner.isAway() || parts.loopOwner.isBack()));
+    }
+
+    /** Runs the visit that has begun, or ends the member. Throws nothing. */
+    void visit() {
+        final NodeThread self = NodeThread.current();
+        visitor = self;
+        try {
+            if (running && runCycle(self)) {
+                return;
+            }
+        } catch (Throwable e) {
+            failure = e;
+        }
+        running = false;
+        attempt(NodeThread::leaveSharedLoop);
+        end(failure); // the visit stays under way, so that no other begins
+        leave();
+    }
+
+    /** Returns false if the member was closed meanwhile, and the calling thread is to end it. */
+    private boolean runCycle(@Nullable NodeThread self) {
+        final long begunNs = host.clock.getAsLong();
+        final boolean mayCall = !parts.loopOwner.isAway();
+        final int work = cycle.doWork(nowNs());
+        if (work == DutyCycle.LOOP_IS_GONE) {
+            synchronized (interrupts) {
+                if (caller == self) {
+                    caller = null;
+                }
+            }
+            wake(); // the result of the call is ready
+            return true;
+        }
+        if (!running) {
+            return false;
+        }
+        answerStatus();
+        if (members != parts.newestMembers()) {
+            members = parts.newestMembers();
+        }
+        final long restNs = work > 0 ? 0 : cycle.restNs();
+        if (mayCall) { // other visits say nothing of the state machine's speed
+            visits.took(host.clock.getAsLong() - begunNs);
+        }
+        leave();
+        visits.end(begunNs, restNs);
+        return true;
+    }
+
+    private void leave() {
+        synchronized (interrupts) {
+            visitor = null;
+        }
+    }
+
+    /**
+     * Takes the member from a call of the state machine that has lasted for half a heartbeat interval, so that its
+     * heartbeats go on. Returns whether it has. For the watcher.
+     */
+    boolean takeFromSlowCall(long nowNs) {
+        final long call = visitor == null ? LoopOwner.FREE : parts.loopOwner.call();
+        if (call == LoopOwner.FREE || call != watchedCall) {
+            watchedCall = call;
+            watchedSinceNs = nowNs;
+            watchedPolls = 0;
+            return false;
+        }
+        synchronized (interrupts) {
+            // One poll proves nothing: the whole process may have been paused since the last.
+            if (++watchedPolls < 2 || nowNs - watchedSinceNs < takeOverNs || !parts.loopOwner.take(call)) {
+                return false;
+            }
+            caller = visitor;
+            visitor = null;
+        }
+        visits.took(nowNs - watchedSinceNs);
+        visits.end(nowNs, 0);
+        return true;
+    }
+
+    /** Logs what an operator should know. For the watcher. */
+    void logNews() {
+        warnings.logNews();
+        final NodeThread thread = visitor;
+        warnings.pollCompletions(thread != null && watchedCall == LoopOwner.FREE && thread.isInUserCode(), thread);
+    }
+
+    /** Stops the member at its next visit, because of its host. */
+    void fail(Throwable ofHost) {
+        if (running) {
+            failure = ofHost;
+            running = false;
+        }
+        wake();
+    }
+
+    @Override
+    public Visits visits() {
+        return visits;
+    }
+
+    @Override
+    public GroupTransport transport() {
+        return transport;
+    }
+
+    @Override
+    public Leadership leadership() {
+        return parts.leadership.get();
+    }
+
+    @Override
+    public Membership membership() {
+        return members.membership();
+    }
+
+    @Override
+    public void handOver(int to) {
+        if (!parts.handOvers.areWaitedFor()) { // a member that stands still takes none
+            parts.handOvers.ask(to);
+            wake();
+        }
+    }
+
+    @Override
+    public void wake() {
+        visits.wake();
+    }
+
+    @Override
+    public Executor futures() {
+        return futures;
+    }
+
+    @Override
+    public Optional<String> hostedGroup() {
+        return Optional.of(parts.storage.groupName());
+    }
+
+    @Override
+    Executor offLoop() {
+        return host.pools.snapshots;
+    }
+
+    @Override
+    Object threadOwner() {
+        return host.pools;
+    }
+
+    @Override
+    boolean holdsUpLoop() {
+        return !mayWait();
+    }
+
+    @Override
+    void beforeStorageCloses() {
+        // the visits force the votes themselves
+    }
+
+    @Override
+    void afterEnd() {
+        host.loop.remove(this);
+    }
+
+    @Override
+    boolean awaitThreads() {
+        Threads.uninterrupted(() -> LockSupport.parkNanos(this, POLL_NS));
+        return ended && threads().stream().allMatch(NodeThread::isExiting);
+    }
+
+    @Override
+    List<NodeThread> threads() {
+        return Stream.of(visitor, caller).filter(Objects::nonNull).toList();
+    }
+
+    @Override
+    void interrupt() {
+        synchronized (interrupts) {
+            threads().forEach(NodeThread::interrupt);
+        }
+    }
+
+    @Override
+    void awaitFutures(long timeoutNs) {
+        futures.await(timeoutNs);
+    }
+}

@@ -1,0 +1,292 @@
+package io.balsa.raft.internal;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftListener;
+import io.balsa.raft.internal.thread.FutureThreads;
+import io.balsa.raft.internal.thread.LoopIdle;
+import io.balsa.raft.internal.thread.LoopOwner;
+import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.internal.thread.OffLoopVotes;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.ThreadOptions;
+import io.balsa.raft.spi.Threads;
+import io.balsa.raft.spi.TimerSlack;
+import io.balsa.raft.spi.Transport;
+import org.agrona.concurrent.IdleStrategy;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a member's duty cycle on threads of its own. Of its two threads one is the loop. The other watches, and takes
+ * the loop over when a call of the state machine, or a force of the loop's own, is slow.
+ */
+@NullMarked
+public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R> {
+    /** One writes snapshots, one reads them to be sent, one receives them. Forces of a state share them. */
+    private static final int OFF_LOOP_THREADS = 3;
+    /** The watcher's interval on a node that applies nothing. */
+    private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final int RESERVE_BYTES = 256 << 10;
+
+    private final OffLoopVotes votes;
+    private final ThreadPoolExecutor offLoop;
+    private final long takeOverNs;
+    private final LoopIdle idle;
+    private final FutureThreads futures;
+    private volatile NodeThread first;
+    private volatile NodeThread second;
+    private volatile NodeThread loop;
+    /** Given back when the node ends, which takes some memory, also where there is none left. */
+    @SuppressWarnings("UnusedVariable") // only its space is used
+    private byte @Nullable [] reserve = new byte[RESERVE_BYTES];
+
+    private SingleRunner(RaftConfig config, Storage storage, OffLoopVotes votes, Transport transport,
+                         StateMachine<R> stateMachine, Optional<IdleStrategy> strategy, System.Logger logger) {
+        super(config, storage, votes, transport, stateMachine, Resources.ofOwn(Runtime.getRuntime().maxMemory()),
+            Optional.empty(), logger);
+        this.votes = votes;
+        offLoop = new ThreadPoolExecutor(OFF_LOOP_THREADS, OFF_LOOP_THREADS, 10, TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(), Thread.ofPlatform().name(name + "-snapshot-", 1).daemon().factory());
+        offLoop.allowCoreThreadTimeOut(true); // most of the time there is nothing to do
+        takeOverNs = config.heartbeatInterval().toNanos() / 2;
+        first = new NodeThread(this, name + "-loop", () -> run(true));
+        second = new NodeThread(this, name + "-watch", () -> run(false));
+        loop = first;
+        idle = new LoopIdle(storage.log()::onProgress, transport.bell(), config.thrifty(), strategy);
+        futures = new FutureThreads(Thread.ofPlatform().name(name + "-future-", 1).daemon().factory());
+    }
+
+    /**
+     * Starts a node, or closes storage and transport.
+     *
+     * @param facade makes what the caller gets, before any thread runs
+     */
+    public static <R, N> N start(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine,
+                                 ThreadOptions threads, System.Logger logger, Function<NodeRunner<R>, N> facade) {
+        return Threads.uninterrupted(() -> {
+            try {
+                final String name = nameOf(config, storage);
+                final SingleRunner<R> runner =
+                    new SingleRunner<>(config, storage, new OffLoopVotes(storage.votes(), transport, name + "-vote"),
+                        transport, stateMachine, threads.newIdleStrategy(name + "-loop"), logger);
+                final N node = facade.apply(runner);
+                runner.startThreads(threads.factory());
+                return node;
+            } catch (Throwable e) {
+                try {
+                    transport.close();
+                } finally {
+                    storage.close();
+                }
+                throw e;
+            }
+        });
+    }
+
+    private void startThreads(Optional<ThreadFactory> factory) {
+        votes.start();
+        try {
+            listeners().logTo(GuardedLogger.of(RaftListener.class));
+            parts.loopOwner.watch();
+            if (factory.isEmpty()) { // a factory is asked for two threads, and a stalled force takes a third
+                cycle.forces().allow();
+            }
+            if (factory.isPresent()) { // a thread that a pinned loop started would share its core
+                offLoop.allowCoreThreadTimeOut(false);
+                offLoop.prestartAllCoreThreads();
+            }
+            factory.ifPresentOrElse(second::start, second::start);
+            // Last: from here on it is the loop that closes everything.
+            factory.ifPresentOrElse(first::start, first::start);
+        } catch (RuntimeException | Error e) { // of the factory, or no memory for a thread
+            ended = true;
+            LockSupport.unpark(second.thread());
+            offLoop.shutdown();
+            listeners().end();
+            votes.close();
+            throw e;
+        }
+    }
+
+    private void run(boolean isLoop) {
+        TimerSlack.lower();
+        boolean drives = isLoop;
+        while (drives ? drive() : watch()) {
+            drives = !drives;
+        }
+    }
+
+    /**
+     * Takes the loop from a call of the state machine that has lasted for half a heartbeat interval: a leader that
+     * waited for it would be silent and soon deposed, a follower would neither vote nor acknowledge. Polls twice as
+     * often, so that the silence ends before a heartbeat is missed. One poll proves nothing: the whole process may have
+     * been paused since the last.
+     *
+     * @return whether the calling thread is the loop now; false: the node has ended
+     */
+    private boolean watch() {
+        Thread.currentThread().setName(name + "-watch");
+        long call = LoopOwner.FREE;
+        long sinceNs = 0;
+        int polls = 0;
+        while (!ended) {
+            if (!loop.isInUserCode()) {
+                parts.loopOwner.awaitCall(REST_NS);
+            }
+            LockSupport.parkNanos(this, takeOverNs / 2);
+            warnings.logNews();
+            final long inCall = parts.loopOwner.call();
+            warnings.pollCompletions(inCall == LoopOwner.FREE && loop.isInUserCode(), loop);
+            final long seen = inCall == LoopOwner.FREE ? -cycle.forces().underWay() : inCall;
+            if (seen != call) {
+                call = seen;
+                sinceNs = System.nanoTime();
+                polls = 0;
+            } else if (seen != LoopOwner.FREE && ++polls >= 2 && System.nanoTime() - sinceNs >= takeOverNs
+                && (seen > 0 ? parts.loopOwner.take(seen) : cycle.forces().take(-seen))) {
+                final NodeThread former = loop;
+                loop = first.isCurrent() ? first : second;
+                Thread.currentThread().setName(name + "-loop");
+                if (seen < 0) {
+                    replace(former);
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Starts another thread to watch, since the state machine goes on while the disk stalls. The thread in the force
+     * ends with it, and closing the log waits for that.
+     */
+    private void replace(NodeThread stalled) {
+        stalled.thread().setName(name + "-force");
+        try {
+            final NodeThread next = new NodeThread(this, name + "-watch", () -> run(false));
+            if (stalled == first) {
+                first = next;
+            } else {
+                second = next;
+            }
+            next.start();
+        } catch (OutOfMemoryError e) {
+            running = false;
+            attempt(() -> stopsBecauseOf(e));
+        }
+    }
+
+    /** Runs duty cycles. Returns true when this thread is to watch now, false when it is to end. */
+    private boolean drive() {
+        @Nullable
+        Throwable failure = null;
+        try {
+            while (running) {
+                idle.begin();
+                final long cycleNs = nowNs();
+                final int work = cycle.doWork(cycleNs);
+                if (work == DutyCycle.LOOP_IS_GONE) {
+                    idle.wake(); // its new owner: the result of the call is ready
+                    return true;
+                }
+                answerStatus();
+                if (parts.state.applier.heldUpAt() != 0) {
+                    warnings.logNews(); // the watcher is in that call
+                }
+                if (cycle.forces().isPlanned()) {
+                    if (!cycle.forces().force()) {
+                        return false; // another thread has taken its place
+                    }
+                    idle.worked(cycleNs);
+                } else if (work > 0) {
+                    idle.worked(cycleNs);
+                } else {
+                    idle.rest(cycleNs, cycle.restNs());
+                }
+            }
+        } catch (Throwable e) {
+            failure = e;
+        }
+        running = false;
+        reserve = null;
+        end(failure);
+        return false;
+    }
+
+    @Override
+    public void wake() {
+        idle.wake();
+    }
+
+    @Override
+    public Executor futures() {
+        return futures;
+    }
+
+    @Override
+    public Optional<String> hostedGroup() {
+        return Optional.empty();
+    }
+
+    @Override
+    Executor offLoop() {
+        return offLoop;
+    }
+
+    @Override
+    Object threadOwner() {
+        return this;
+    }
+
+    /** The loop waits for its own completions, and its end for those that are told then. */
+    @Override
+    boolean holdsUpLoop() {
+        return loop.isCurrent() || (!running && !mayWait());
+    }
+
+    @Override
+    void beforeStorageCloses() {
+        votes.close();
+    }
+
+    @Override
+    void afterEnd() {
+        LockSupport.unpark((loop == first ? second : first).thread());
+        offLoop.shutdown(); // the storage is closed: what still runs comes to its end by itself
+    }
+
+    @Override
+    boolean awaitThreads() {
+        final boolean firstIsOver = first.awaitEnd();
+        return second.awaitEnd() && firstIsOver;
+    }
+
+    @Override
+    List<NodeThread> threads() {
+        return Stream.of(loop, first, second).distinct().filter(one -> one.thread().isAlive()).toList();
+    }
+
+    @Override
+    void interrupt() {
+        first.interrupt();
+        second.interrupt();
+    }
+
+    @Override
+    void awaitFutures(long timeoutNs) {
+        futures.close(timeoutNs);
+    }
+}

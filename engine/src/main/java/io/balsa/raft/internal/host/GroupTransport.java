@@ -1,0 +1,190 @@
+package io.balsa.raft.internal.host;
+
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.wire.EnvelopeDecoder;
+import io.balsa.raft.wire.HelloDecoder;
+import io.balsa.raft.wire.MessageHeaderDecoder;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableRingBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.collections.IntHashSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Is one group's share of the host's transport. It belongs to the thread that visits the member, and touches only
+ * queues.
+ */
+public final class GroupTransport implements Transport {
+    private static final int NOBODY = -1;
+
+    final String group;
+    /** The hosts from which frames have come since the loop last cleared it. Belongs to the loop. */
+    final IntHashSet heard = new IntHashSet();
+
+    private final Shared shared;
+    private final Runnable wakeMember;
+    private final Runnable onClose;
+    private final FrameQueue received = new FrameQueue();
+    private final Int2ObjectHashMap<Route> routes = new Int2ObjectHashMap<>();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final EnvelopeDecoder envelope = new EnvelopeDecoder();
+    private final ExpandableRingBuffer.MessageConsumer deliver =
+        (buffer, offset, length, head) -> deliver(buffer, offset, length);
+    private FrameHandler handler = (buffer, offset, length) -> {};
+    private int delivered;
+    /** The sender of the handshake that the member handles now. */
+    private int handshakeFrom = NOBODY;
+    private boolean closed;
+
+    /** What all groups of a host have in common. */
+    record Shared(int selfId, String address, PeerHosts hosts, int controlBytes, int appendBytes, int snapshotBytes) {
+    }
+
+    private final class Route {
+        final PeerHost host;
+        final Lane.Queue[] queues = new Lane.Queue[STREAMS];
+
+        Route(PeerHost host) {
+            this.host = host;
+            for (int stream = 0; stream < STREAMS; stream++) {
+                queues[stream] = host.lanes[stream].new Queue(wakeMember);
+            }
+        }
+    }
+
+    GroupTransport(String group, Shared shared, Runnable wakeMember, Runnable onClose) {
+        this.group = group;
+        this.shared = shared;
+        this.wakeMember = wakeMember;
+        this.onClose = onClose;
+    }
+
+    /** Queues a frame for the member, and wakes it. For the loop. */
+    void receive(int from, DirectBuffer buffer, int offset, int length) {
+        heard.add(from);
+        received.add(buffer, offset, length);
+        wakeMember.run();
+    }
+
+    @Override
+    public int maxFrameLength(int stream) {
+        return stream == CONTROL ? shared.controlBytes : stream == APPEND ? shared.appendBytes : shared.snapshotBytes;
+    }
+
+    @Override
+    public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
+        if (length > maxFrameLength(stream)) { // here it stops one member, and on the loop all of them
+            throw new IllegalArgumentException(
+                "frame of " + length + " bytes: stream " + stream + " takes at most " + maxFrameLength(stream));
+        }
+        final Route route = routeTo(to);
+        return route == null ? NOT_CONNECTED : route.queues[stream].offer(buffer, offset, length);
+    }
+
+    private @Nullable Route routeTo(int peer) {
+        final Route route = routes.get(peer);
+        final PeerHost host = route == null && !closed ? shared.hosts.acquire(peer) : null;
+        return host == null ? route : add(host);
+    }
+
+    private Route add(PeerHost host) {
+        final Route route = new Route(host);
+        routes.put(host.id, route);
+        return route;
+    }
+
+    /** Delivers the frames of all streams in the order of their arrival, {@code limit} in all. */
+    @Override
+    public int poll(FrameHandler frameHandler, int limit) {
+        handler = frameHandler;
+        delivered = 0;
+        received.poll(deliver, limit);
+        return delivered;
+    }
+
+    private boolean deliver(DirectBuffer buffer, int offset, int length) {
+        delivered++;
+        if (header.wrap(buffer, offset).templateId() == HelloDecoder.TEMPLATE_ID) {
+            handshakeFrom = envelope.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH).from();
+        }
+        handler.onFrame(buffer, offset, length);
+        handshakeFrom = NOBODY;
+        return true;
+    }
+
+    @Override
+    public int doWork() {
+        return 0;
+    }
+
+    @Override
+    public long roundTripNs(int peer) {
+        final Route route = routes.get(peer);
+        return route == null ? 0 : route.host.roundTripNs;
+    }
+
+    @Override
+    public long undeliveredBytes(int peer, int stream) {
+        final Route route = routes.get(peer);
+        return route == null ? 0 : route.queues[stream].undeliveredBytes();
+    }
+
+    @Override
+    public void lookAgain(int peer) {
+        final Route route = routes.get(peer);
+        if (route != null) {
+            route.host.isMissed = true;
+        }
+    }
+
+    @Override
+    public String addressOf(int member) {
+        if (member == shared.selfId) {
+            return shared.address;
+        }
+        final Route route = routeTo(member);
+        return route == null ? "" : route.host.address;
+    }
+
+    /**
+     * Introduces or moves a host, by the rules of {@link PeerHosts}. A handshake may spell a known host's address in
+     * another way, so only a membership's address is refused.
+     */
+    @Override
+    public boolean locate(int peer, String address) {
+        if (peer == shared.selfId || peer < 0 || peer > Character.MAX_VALUE) {
+            throw new IllegalArgumentException("host " + peer + " is no peer of host " + shared.selfId);
+        }
+        final Route known = routeTo(peer);
+        final PeerHost host = (known == null ? add(shared.hosts.introduce(peer, address)) : known).host;
+        if (!shared.hosts.move(host, address, peer == handshakeFrom) && handshakeFrom == NOBODY) {
+            throw new IllegalArgumentException("host " + peer + " is at " + host.address + " for all groups, and "
+                + group + " cannot put it at " + address + "; give that address, or start the host at the new one");
+        }
+        return true;
+    }
+
+    @Override
+    public boolean hasPeer(int member) {
+        return routeTo(member) != null;
+    }
+
+    @Override
+    public void forget(int peer) {
+        final Route route = routes.remove(peer);
+        if (route != null) {
+            shared.hosts.release(route.host);
+        }
+    }
+
+    /** Frees the cluster id. Frames that were accepted are still sent. */
+    @Override
+    public void close() {
+        if (!closed) {
+            closed = true;
+            routes.values().forEach(route -> shared.hosts.release(route.host));
+            routes.clear();
+            onClose.run();
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.balsa.raft.internal.host;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+import io.balsa.raft.spi.Transport;
+
+/**
+ * Runs the turns of a host. A turn sends, receives, and then visits the members that are due, for a millisecond at
+ * most. The next turn goes on with the next member, so all get their share.
+ */
+public final class HostLoop<M extends HostedMember> {
+    /** {@link #turn}: the calling thread has lost the loop in a visit, and must not touch it any more. */
+    public static final int LOOP_IS_GONE = -1;
+
+    private static final long TURN_NS = 1_000_000;
+    private static final long TICK_NS = 250_000_000;
+
+    private final LongSupplier clock;
+    private final Runnable wakeLoop;
+    private final PeerHosts hosts;
+    private final Switchboard switchboard;
+    private final LeaderSpread spread;
+    private volatile List<M> members = List.of();
+    private int next;
+    private long tickNs;
+
+    /**
+     * Makes the loop of a host without members.
+     *
+     * @param peers        the other hosts that the transport knows
+     * @param addressCheck returns an address as the transport spells it, or throws what its {@code locate} would
+     * @param clock        never negative
+     * @param wakeLoop     has another turn follow; called on any thread
+     */
+    public HostLoop(int selfId, Collection<Integer> peers, Transport transport, UnaryOperator<String> addressCheck,
+                    LongSupplier clock, Runnable wakeLoop) {
+        this.clock = clock;
+        this.wakeLoop = wakeLoop;
+        hosts = new PeerHosts(transport, peers, addressCheck, wakeLoop);
+        final LeaderCounts counts = new LeaderCounts(selfId, hosts);
+        switchboard = new Switchboard(selfId, transport, hosts, counts);
+        spread = new LeaderSpread(counts);
+    }
+
+    // ---- any thread ------------------------------------------------------------------------------------------------
+
+    public Visits newVisits() {
+        return new Visits(wakeLoop);
+    }
+
+    /**
+     * Returns the transport for a new member.
+     *
+     * @throws io.balsa.raft.spi.RaftException when another group here has this cluster id
+     */
+    public GroupTransport newTransport(String group, long clusterId, Visits visits) {
+        return switchboard.open(group, clusterId, visits::wake);
+    }
+
+    public synchronized void add(M member) {
+        members = Stream.concat(members.stream(), Stream.of(member)).toList();
+        wakeLoop.run();
+    }
+
+    public synchronized void remove(M member) {
+        members = members.stream().filter(other -> !other.equals(member)).toList();
+    }
+
+    public List<M> members() {
+        return members;
+    }
+
+    /** Asks the other hosts to hand this one no more leaderships. */
+    public void refuseLeaderships() {
+        spread.close();
+    }
+
+    // ---- the loop --------------------------------------------------------------------------------------------------
+
+    /**
+     * Runs one turn.
+     *
+     * @param visitor runs a visit that has begun, or passes it on; returns whether the calling thread is still the loop
+     * @return how much was done, or {@link #LOOP_IS_GONE}. Another turn must follow unless it is 0
+     */
+    public int turn(Predicate<M> visitor) {
+        final List<M> all = members;
+        long nowNs = clock.getAsLong();
+        if (nowNs >= tickNs) {
+            tickNs = nowNs + TICK_NS;
+            hosts.poll();
+            spread.tick(all);
+        }
+        int work = switchboard.doWork(nowNs);
+        nowNs = clock.getAsLong();
+        final long endNs = nowNs + TURN_NS;
+        for (int left = all.size(); left > 0 && nowNs < endNs; left--) {
+            next = next + 1 < all.size() ? next + 1 : 0;
+            final M member = all.get(next);
+            if (member.visits().begin(nowNs)) {
+                if (!visitor.test(member)) {
+                    return LOOP_IS_GONE;
+                }
+                work++;
+                nowNs = clock.getAsLong();
+            }
+        }
+        return work;
+    }
+
+    /** Returns how long the loop may sleep after a turn that did nothing. */
+    public long restNs() {
+        final long nowNs = clock.getAsLong();
+        long dueNs = switchboard.isBackPressured() ? nowNs + TURN_NS : tickNs;
+        final List<M> all = members;
+        for (int i = 0; i < all.size(); i++) {
+            dueNs = Math.min(dueNs, all.get(i).visits().dueNs());
+        }
+        return Math.max(0, dueNs - nowNs);
+    }
+}

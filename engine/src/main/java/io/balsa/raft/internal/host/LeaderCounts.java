@@ -1,0 +1,73 @@
+package io.balsa.raft.internal.host;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.balsa.raft.wire.LeaderCountDecoder;
+import io.balsa.raft.wire.LeaderCountEncoder;
+import io.balsa.raft.wire.MessageHeaderEncoder;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Tells the other hosts how many groups this one leads, and keeps what they tell. Belongs to the loop. */
+final class LeaderCounts {
+    /** The count of a host that closes, and takes no leadership. */
+    static final int CLOSING = -1;
+
+    private static final int FRAME_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + LeaderCountEncoder.BLOCK_LENGTH;
+    /** A host is forgotten when it was silent for so many ticks. */
+    private static final int SILENT_TICKS = 4;
+    /** A host counts when it was heard for so many ticks, so one that keeps failing is given nothing. */
+    private static final int STEADY_TICKS = 12;
+
+    private final int selfId;
+    private final PeerHosts hosts;
+    private final Map<Integer, Report> reports = new TreeMap<>();
+    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[FRAME_BYTES]);
+    private final LeaderCountEncoder encoder =
+        new LeaderCountEncoder().wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder());
+    private final LeaderCountDecoder decoder = new LeaderCountDecoder();
+    private long tick;
+
+    private record Report(int count, long firstTick, long lastTick) {
+    }
+
+    LeaderCounts(int selfId, PeerHosts hosts) {
+        this.selfId = selfId;
+        this.hosts = hosts;
+    }
+
+    /** Sends this host's count to all others. Called once in each tick. */
+    void tell(int count) {
+        tick++;
+        reports.values().removeIf(report -> tick - report.lastTick > SILENT_TICKS);
+        for (final PeerHost host : hosts.all()) {
+            encoder.groups(count).envelope().from(selfId).to(host.id);
+            host.ownFrames.offer(frame, 0, FRAME_BYTES);
+        }
+    }
+
+    void onFrame(DirectBuffer buffer, int offset, int length) {
+        decoder.wrap(buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH, LeaderCountDecoder.BLOCK_LENGTH,
+            LeaderCountDecoder.SCHEMA_VERSION);
+        final int from = decoder.envelope().from();
+        if (length >= FRAME_BYTES && decoder.envelope().to() == selfId
+            && hosts.all().stream().anyMatch(host -> host.id == from)) {
+            final Report last = reports.remove(from);
+            if (decoder.groups() >= 0) {
+                reports.put(from, new Report(decoder.groups(), last == null ? tick : last.firstTick, tick));
+            }
+        }
+    }
+
+    /** Returns a new map of the counts of those hosts that may be given leaderships. */
+    Map<Integer, Integer> ofSteadyHosts() {
+        final Map<Integer, Integer> steady = new TreeMap<>();
+        reports.forEach((host, report) -> {
+            if (report.lastTick - report.firstTick >= STEADY_TICKS) {
+                steady.put(host, report.count);
+            }
+        });
+        return steady;
+    }
+}

@@ -1,0 +1,72 @@
+package io.balsa.raft.internal.host;
+
+import io.balsa.raft.spi.Transport;
+
+/** Holds the lanes to another host and its address. Members leave their wishes here, and the loop carries them out. */
+final class PeerHost {
+    final int id;
+    /** Whether the program has named it; otherwise a group has. */
+    final boolean isConfigured;
+    final Lane[] lanes = new Lane[Transport.STREAMS];
+    /** For the frames of the host itself. */
+    final Lane.Queue ownFrames;
+    volatile String address;
+    volatile long roundTripNs;
+    /** Whether a member has asked to resolve the name again. */
+    volatile boolean isMissed;
+    /** How many groups know it; guarded by the table of hosts. */
+    int users;
+
+    private final Transport transport;
+    /** The address that the transport has. */
+    private String located;
+
+    PeerHost(Transport transport, int id, String address, boolean isConfigured, Runnable wakeLoop) {
+        this.transport = transport;
+        this.id = id;
+        this.address = address;
+        this.isConfigured = isConfigured;
+        located = isConfigured ? address : "";
+        for (int stream = 0; stream < lanes.length; stream++) {
+            lanes[stream] = new Lane(transport, id, stream, wakeLoop);
+        }
+        ownFrames = lanes[Transport.CONTROL].new Queue(() -> {});
+    }
+
+    boolean isConnected() {
+        return lanes[Transport.CONTROL].isConnected();
+    }
+
+    /** Sends what the groups have queued, and returns the number of frames. For the loop. */
+    int flush(long nowNs) {
+        final String wanted = address;
+        if (!wanted.equals(located)) {
+            located = wanted;
+            transport.locate(id, wanted);
+        }
+        int sent = 0;
+        for (final Lane lane : lanes) {
+            sent += lane.flush(nowNs);
+        }
+        return sent;
+    }
+
+    boolean isBackPressured() {
+        boolean any = false;
+        for (final Lane lane : lanes) {
+            any |= lane.isBackPressured();
+        }
+        return any;
+    }
+
+    /** Reads the round trip, and has a silent host's name resolved again. The loop calls it at intervals. */
+    void poll() {
+        if (transport.hasPeer(id)) {
+            roundTripNs = transport.roundTripNs(id);
+            if (isMissed) {
+                isMissed = false;
+                transport.lookAgain(id);
+            }
+        }
+    }
+}

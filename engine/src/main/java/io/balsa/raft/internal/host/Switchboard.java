@@ -1,0 +1,98 @@
+package io.balsa.raft.internal.host;
+
+import java.util.List;
+
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.wire.EnvelopeDecoder;
+import io.balsa.raft.wire.LeaderCountDecoder;
+import io.balsa.raft.wire.MessageHeaderDecoder;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * Moves frames between the host's transport and its groups, which it finds by the cluster id. A frame for a group that
+ * the program has not started is dropped.
+ */
+final class Switchboard {
+    /** Shorter than the transport allows: each member has two buffers of this size, and lanes change turns sooner. */
+    private static final int LONGEST_FRAME = 32 << 10;
+    private static final int FRAMES_PER_TURN = 512;
+    private static final int ENVELOPE_END = MessageHeaderDecoder.ENCODED_LENGTH + EnvelopeDecoder.ENCODED_LENGTH;
+
+    private final Transport transport;
+    private final GroupTransport.Shared shared;
+    private final LeaderCounts counts;
+    private final Transport.FrameHandler sort = this::sort;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final EnvelopeDecoder envelope = new EnvelopeDecoder();
+    /** Is copied for each change, so the loop needs no lock. */
+    private volatile Long2ObjectHashMap<GroupTransport> groups = new Long2ObjectHashMap<>();
+
+    Switchboard(int selfId, Transport transport, PeerHosts hosts, LeaderCounts counts) {
+        this.transport = transport;
+        this.counts = counts;
+        shared = new GroupTransport.Shared(selfId, transport.addressOf(selfId), hosts, longest(Transport.CONTROL),
+            longest(Transport.APPEND), longest(Transport.SNAPSHOT));
+    }
+
+    private int longest(int stream) {
+        return Math.min(LONGEST_FRAME, transport.maxFrameLength(stream));
+    }
+
+    /** Returns the transport of a group. Any thread. */
+    synchronized GroupTransport open(String group, long clusterId, Runnable wakeMember) {
+        final GroupTransport other = groups.get(clusterId);
+        if (other != null) {
+            throw new RaftException("group " + group + " cannot start on host " + shared.selfId() + ": group "
+                + other.group + " runs there with the same cluster id " + Long.toHexString(clusterId)
+                + "; close that one, or restore a backup of one of them, which gives it a new id");
+        }
+        final GroupTransport opened = new GroupTransport(group, shared, wakeMember, () -> remove(clusterId));
+        final Long2ObjectHashMap<GroupTransport> more = new Long2ObjectHashMap<>(groups);
+        more.put(clusterId, opened);
+        groups = more;
+        return opened;
+    }
+
+    private synchronized void remove(long clusterId) {
+        final Long2ObjectHashMap<GroupTransport> fewer = new Long2ObjectHashMap<>(groups);
+        fewer.remove(clusterId);
+        groups = fewer;
+    }
+
+    /** Sends what the groups have queued, and hands them what has come. Returns how much was done. */
+    int doWork(long nowNs) {
+        int work = 0;
+        final List<PeerHost> hosts = shared.hosts().all();
+        for (int i = 0; i < hosts.size(); i++) {
+            work += hosts.get(i).flush(nowNs);
+        }
+        return work + transport.doWork() + transport.poll(sort, FRAMES_PER_TURN);
+    }
+
+    /** Whether frames wait for room in the transport. */
+    boolean isBackPressured() {
+        boolean any = false;
+        final List<PeerHost> hosts = shared.hosts().all();
+        for (int i = 0; i < hosts.size(); i++) {
+            any |= hosts.get(i).isBackPressured();
+        }
+        return any;
+    }
+
+    private void sort(DirectBuffer buffer, int offset, int length) {
+        if (length < ENVELOPE_END || header.wrap(buffer, offset).schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
+            return;
+        }
+        if (header.templateId() == LeaderCountDecoder.TEMPLATE_ID) {
+            counts.onFrame(buffer, offset, length);
+            return;
+        }
+        final GroupTransport group =
+            groups.get(envelope.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH).clusterId());
+        if (group != null) {
+            group.receive(envelope.from(), buffer, offset, length);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.balsa.raft.internal.host;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Says when one member is visited next, and whether it is too slow for the shared loop. One visit is under way at a
+ * time. Its end publishes the member's state to the next one, whatever threads run them.
+ */
+public final class Visits {
+    /** A visit may take so long. What it takes beyond that is a debt, which quicker visits pay. */
+    private static final long ALLOWED_NS = 1_000_000;
+    private static final long SLOW_DEBT_NS = 10 * ALLOWED_NS;
+    private static final long MOST_DEBT_NS = 100 * ALLOWED_NS;
+    /** Timers are rounded up to a grid, so that idle groups share wake-ups and datagrams. About 17 ms. */
+    private static final long WIDEST_GRID_NS = 1 << 24;
+    private static final int GRIDS_PER_REST = 8;
+
+    private final Runnable wakeLoop;
+    private final AtomicBoolean isCalled = new AtomicBoolean();
+    private volatile boolean isUnderWay;
+    private long dueNs;
+    /** A member begins as slow, since its first visit restores its state. */
+    private long debtNs = SLOW_DEBT_NS;
+
+    Visits(Runnable wakeLoop) {
+        this.wakeLoop = wakeLoop;
+    }
+
+    /** Asks for a visit that begins after this call. Any thread. */
+    public void wake() {
+        if (!isCalled.getAndSet(true)) {
+            wakeLoop.run();
+        }
+    }
+
+    /** Returns when the next visit may begin. For the loop. */
+    long dueNs() {
+        return isUnderWay ? Long.MAX_VALUE : isCalled.get() ? 0 : dueNs;
+    }
+
+    /** Begins a visit if one is due. For the loop. */
+    public boolean begin(long nowNs) {
+        if (dueNs() > nowNs) {
+            return false;
+        }
+        isUnderWay = true;
+        isCalled.set(false);
+        return true;
+    }
+
+    /** Whether the visit that has just begun should run beside the loop. */
+    public boolean isSlow() {
+        return debtNs >= SLOW_DEBT_NS;
+    }
+
+    /** Counts the length of the visit, before its end. */
+    public void took(long tookNs) {
+        debtNs = Math.clamp(debtNs + tookNs - ALLOWED_NS, 0, MOST_DEBT_NS);
+    }
+
+    /**
+     * Ends the visit. A caller that is not the loop wakes the loop afterwards.
+     *
+     * @param restNs how long from {@code begunNs} the member may be left alone; 0 after a cycle that did something
+     */
+    public void end(long begunNs, long restNs) {
+        final long gridNs = Math.clamp(Long.highestOneBit(restNs / GRIDS_PER_REST), 1, WIDEST_GRID_NS);
+        dueNs = (begunNs + restNs + gridNs - 1) & -gridNs;
+        isUnderWay = false;
+    }
+}

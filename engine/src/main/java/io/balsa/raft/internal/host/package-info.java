@@ -1,0 +1,22 @@
+/**
+ * Lets the members of many groups share one transport and one loop. Nothing here starts a thread or reads a clock of
+ * its own, so the simulator runs it as it is; {@code HostRunner} adds the threads.
+ *
+ * <pre>
+ *                 +--&gt; FrameQueue --&gt; member --&gt; Lane.Queue --+
+ *   Transport --&gt; +--&gt; FrameQueue --&gt; member --&gt; Lane.Queue --+--&gt; Lane --&gt; Transport
+ *          by cluster id                                 one frame of each group in turn
+ * </pre>
+ *
+ * <p>Only the loop calls the shared transport. A member reaches it through the bounded queues of its
+ * {@code GroupTransport}, so any thread can run a <i>visit</i>, which is one duty cycle of one member. A visit that
+ * waits keeps its thread and its member, and another thread goes on with the loop. So a member still forces its vote
+ * within its cycle, before any message of that term.
+ *
+ * <p>{@code HostLoop} visits the members that are due, as their {@code Visits} say. {@code PeerHosts} decides where the
+ * other hosts are, and {@code LeaderSpread} evens out the leaderships.
+ */
+@NullMarked
+package io.balsa.raft.internal.host;
+
+import org.jspecify.annotations.NullMarked;

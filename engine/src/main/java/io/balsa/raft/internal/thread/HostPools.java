@@ -1,0 +1,53 @@
+package io.balsa.raft.internal.thread;
+
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+
+/**
+ * Holds the threads that the members of a host share. Each pool starts threads up to its width at once, and more while
+ * its queue stands still. A thread ends after ten idle seconds. A member has a fixed number of tasks in each pool,
+ * which bounds them; only what the program chains to futures has no such number.
+ */
+public final class HostPools {
+    /** A disk serves the forces that wait together with one flush of its cache. */
+    private static final int FORCE_WIDTH = 16;
+    private static final long STALL_NS = 1_000_000;
+    private static final long CHORE_STALL_NS = 5_000_000;
+
+    /** Runs the loop, and the visits beside it. Its threads are {@link NodeThread}s of this object. */
+    public final FutureThreads loops;
+    public final FutureThreads forces;
+    /** Prepares segments and checks files. */
+    public final FutureThreads chores;
+    public final FutureThreads snapshots;
+    /** Completes futures and calls listeners. */
+    public final FutureThreads futures;
+    public final Alarm alarm;
+
+    /** Begins the names of all threads with {@code name}. */
+    public HostPools(String name) {
+        loops = new FutureThreads(task -> newLoopThread(name + "-loop", task), Integer.MAX_VALUE, STALL_NS);
+        forces = new FutureThreads(named(name + "-log-"), FORCE_WIDTH, STALL_NS);
+        chores = new FutureThreads(named(name + "-preparer-"), 2, CHORE_STALL_NS);
+        snapshots = new FutureThreads(named(name + "-snapshot-"), 2, CHORE_STALL_NS);
+        futures = new FutureThreads(named(name + "-future-"));
+        alarm = new Alarm(named(name + "-alarm-"));
+    }
+
+    private Thread newLoopThread(String name, Runnable task) {
+        final NodeThread thread = new NodeThread(this, name, task);
+        thread.leaveSharedLoopBy(() -> {});
+        thread.thread().setDaemon(true);
+        return thread.thread();
+    }
+
+    private static ThreadFactory named(String prefix) {
+        return Thread.ofPlatform().name(prefix, 1).daemon().factory();
+    }
+
+    /** Ends the threads once they are idle, and waits at most so long for each pool. Later tasks still run. */
+    public void close(long timeoutNs) {
+        alarm.close();
+        List.of(loops, forces, chores, snapshots, futures).forEach(pool -> pool.close(timeoutNs));
+    }
+}

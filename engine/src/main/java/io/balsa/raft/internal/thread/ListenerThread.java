@@ -1,0 +1,93 @@
+package io.balsa.raft.internal.thread;
+
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.raft.spi.Threads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one listener's deliveries after each signal, one at a time: on a thread of its own, or on one that it borrows
+ * from a pool for as long as signals come. Any thread.
+ */
+public final class ListenerThread {
+    private final String name;
+    private final Optional<Executor> pool;
+    private final Runnable deliver;
+    private volatile @Nullable Thread thread;
+    private boolean isSignalled;
+    private boolean isRunning;
+    private boolean isEnding;
+
+    /** Takes as {@code deliver} what hands over all that waits, and then returns. */
+    public ListenerThread(String name, Optional<Executor> pool, Runnable deliver) {
+        this.name = name;
+        this.pool = pool;
+        this.deliver = deliver;
+    }
+
+    /** Says that something waits. The first call starts a thread of its own. */
+    public synchronized void signal() {
+        isSignalled = true;
+        if (isRunning) {
+            notifyAll();
+        } else if (pool.isPresent()) {
+            isRunning = true;
+            pool.get().execute(this::run);
+        } else {
+            thread = Thread.ofPlatform().name(name).daemon().start(this::run);
+            isRunning = true;
+        }
+    }
+
+    private void run() {
+        thread = Thread.currentThread();
+        while (awaitSignal()) {
+            deliver.run();
+        }
+    }
+
+    private synchronized boolean awaitSignal() {
+        while (!isSignalled && !isEnding && pool.isEmpty()) {
+            try {
+                wait();
+            } catch (InterruptedException e) {
+                // the listener's own interrupt, which must not end its subscription
+            }
+        }
+        isRunning = isSignalled;
+        isSignalled = false;
+        notifyAll();
+        return isRunning;
+    }
+
+    /** Lets the thread end once all is delivered. */
+    public synchronized void end() {
+        isEnding = true;
+        notifyAll();
+    }
+
+    /** Waits for that until this {@link System#nanoTime}, unless the listener itself calls. */
+    public void awaitEnd(long deadlineNs) {
+        final Thread last = thread;
+        if (last == Thread.currentThread()) {
+            return;
+        }
+        if (pool.isPresent()) {
+            awaitReturn(deadlineNs);
+        } else if (last != null) {
+            Threads.join(last, deadlineNs - System.nanoTime());
+        }
+    }
+
+    private synchronized void awaitReturn(long deadlineNs) {
+        try {
+            while (isRunning && deadlineNs - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadlineNs - System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.balsa.raft.internal.thread;
+
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Runs one group's tasks on a pool that groups share. The group has one place in the pool's queue at most, so a
+ * thousand of its tasks that block delay another group's task no longer than one does.
+ */
+public final class PoolShare implements Executor {
+    private static final int TASKS_PER_TURN = 64;
+    private static final long POLL_NS = 1_000_000;
+
+    private final Executor pool;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isQueued = new AtomicBoolean();
+    private final AtomicInteger turns = new AtomicInteger();
+    private final Runnable turn = this::turn;
+
+    public PoolShare(Executor pool) {
+        this.pool = pool;
+    }
+
+    /** Runs the task on the calling thread only where no memory is left to queue it. */
+    @Override
+    public void execute(Runnable task) {
+        try {
+            tasks.add(task);
+        } catch (OutOfMemoryError e) {
+            task.run();
+            return;
+        }
+        queueUp();
+    }
+
+    private void queueUp() {
+        if (!isQueued.get() && !tasks.isEmpty() && isQueued.compareAndSet(false, true)) {
+            pool.execute(turn);
+        }
+    }
+
+    private void turn() {
+        turns.incrementAndGet();
+        isQueued.set(false);
+        try {
+            int left = TASKS_PER_TURN;
+            for (Runnable task = tasks.poll(); task != null; task = --left > 0 ? tasks.poll() : null) {
+                queueUp(); // this task may block
+                task.run();
+                Thread.interrupted(); // one caller's mark must not reach the next
+            }
+        } finally {
+            turns.decrementAndGet();
+        }
+    }
+
+    /** Waits until all tasks have run, and no longer than this. */
+    public void await(long timeoutNs) {
+        final long deadlineNs = System.nanoTime() + timeoutNs;
+        while ((!tasks.isEmpty() || turns.get() > 0) && System.nanoTime() - deadlineNs < 0) {
+            LockSupport.parkNanos(this, POLL_NS);
+        }
+    }
+}
