@@ -71,6 +71,7 @@ public final class BalsaNode {
     private Optional<Consumer<RaftConfig.Builder>> raftChange = Optional.empty();
     private Optional<Consumer<AeronConfig.Builder>> networkChange = Optional.empty();
     private Consumer<RaftNode<?>> afterStart = node -> {};
+    private Optional<Hosting> hosting = Optional.empty();
 
     private BalsaNode(int id, Path dir) {
         this.id = id;
@@ -102,6 +103,18 @@ public final class BalsaNode {
             .afterStart(node -> Elections.awaitLeader(List.of(node)));
     }
 
+    /** Lets the member run on a host, with a host's defaults. */
+    BalsaNode hostedBy(Hosting host) {
+        hosting = Optional.of(host);
+        return log(Hosting.LOG);
+    }
+
+    private void refuseOnHost(String setter, String remedy) {
+        if (hosting.isPresent()) {
+            throw new IllegalArgumentException(setter + ": group " + groupName + " runs on a host; " + remedy);
+        }
+    }
+
     static Endpoint endpoint(int member, String address) {
         try {
             return Endpoint.parse(address);
@@ -117,6 +130,7 @@ public final class BalsaNode {
      * The cluster id follows from the name, unless {@link #clusterId(long)} gives another.
      */
     public BalsaNode cluster(String name) {
+        refuseOnHost("cluster", "BalsaHost.group has named it, and clusterId gives it another id");
         clusterIds = clusterIds.withName(name);
         groupName = name.replaceAll("\\p{Cntrl}", "?");
         return this;
@@ -202,6 +216,7 @@ public final class BalsaNode {
      * and every host that reaches the member's ports is trusted.
      */
     public BalsaNode clusterKey(ClusterKey clusterKey) {
+        refuseOnHost("clusterKey", "give the key to the host, before it opens");
         this.clusterKey = Optional.of(clusterKey);
         return this;
     }
@@ -221,12 +236,14 @@ public final class BalsaNode {
      * the state machine.
      */
     public BalsaNode loopThread(ThreadOptions options) {
+        refuseOnHost("loopThread", "it shares the host's threads, so leave the call out");
         loopThread = Objects.requireNonNull(options, "options");
         return this;
     }
 
     /** Says who makes the thread that writes and forces the log, and how it waits; by default it sleeps. */
     public BalsaNode logThread(ThreadOptions options) {
+        refuseOnHost("logThread", "it shares the host's threads, so leave the call out");
         logThread = Objects.requireNonNull(options, "options");
         return this;
     }
@@ -246,6 +263,7 @@ public final class BalsaNode {
      * replaces another.
      */
     public BalsaNode network(Consumer<AeronConfig.Builder> change) {
+        refuseOnHost("network", "change the host's network, before it opens");
         warnIfRepeated("network", networkChange.isPresent());
         networkChange = Optional.of(Objects.requireNonNull(change, "change"));
         return this;
@@ -350,6 +368,7 @@ public final class BalsaNode {
             throw new IllegalArgumentException("joining: a server that joins a group neither founds nor rebuilds it; "
                 + "leave bootstrap and rebuild out");
         }
+        hosting.ifPresent(shared -> shared.host().requirePlaceFor(groupName));
         LibraryVersions.require();
         MmapStorage.requireJvmFlags();
         final OptionalLong clusterId = clusterIds.choose(() -> MmapStorage.identityOf(dir)
@@ -379,9 +398,10 @@ public final class BalsaNode {
             if (named.isEmpty() && storage.identity().standing() != Storage.Standing.JOINING) {
                 storage.requireFounders(places.keySet());
             }
-            final AeronTransport transport = AeronTransport.open(networkConfig(storage.identity().clusterId(), places),
-                storage.groupName() + "-" + id);
-            return new OpenNode(dir, raft, storage, transport, preparation, places, loopThread);
+            final AeronTransport transport = hosting.map(Hosting::transport).orElseGet(() -> AeronTransport
+                .open(networkConfig(storage.identity().clusterId(), places), storage.groupName() + "-" + id));
+            return new OpenNode(dir, raft, storage, transport, preparation, places, loopThread,
+                hosting.map(Hosting::host));
         } catch (RuntimeException | Error e) {
             try {
                 storage.close();
@@ -408,6 +428,9 @@ public final class BalsaNode {
 
     private RaftConfig raftConfig(SortedSet<Integer> ids) {
         final RaftConfig.Builder builder = RaftConfig.builder(id, ids);
+        if (hosting.isPresent()) {
+            Hosting.setDefaults(builder, log);
+        }
         raftChange.ifPresent(change -> change.accept(builder));
         final Set<EntryId> named = new HashSet<>(builder.build().passedOver());
         named.addAll(passedOver);

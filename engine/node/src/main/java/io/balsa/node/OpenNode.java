@@ -1,5 +1,7 @@
 package io.balsa.node;
 
+import io.balsa.raft.RaftHost;
+import java.util.Optional;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -43,11 +45,13 @@ public final class OpenNode implements AutoCloseable {
     private final AeronTransport transport;
     private final Preparation preparation;
     private final ThreadOptions loopThread;
+    /** Present where the transport is a host's. */
+    private final Optional<RaftHost> host;
     private RaftConfig config;
     private boolean done;
 
     OpenNode(Path dir, RaftConfig config, MmapStorage storage, AeronTransport transport, Preparation preparation,
-             SortedMap<Integer, Endpoint> places, ThreadOptions loopThread) {
+             SortedMap<Integer, Endpoint> places, ThreadOptions loopThread, Optional<RaftHost> host) {
         this.dir = dir;
         this.config = config;
         this.storage = storage;
@@ -55,6 +59,7 @@ public final class OpenNode implements AutoCloseable {
         this.preparation = preparation;
         this.places = places;
         this.loopThread = loopThread;
+        this.host = host;
     }
 
     /** What is in the directory, and whose it is. Belongs to the member once that is started. */
@@ -100,7 +105,8 @@ public final class OpenNode implements AutoCloseable {
         final String name = storage.groupName() + "-" + config.nodeId();
         final RaftNode<R> node;
         try {
-            node = RaftNode.start(config, storage, transport, machine, loopThread);
+            node = host.isPresent() ? host.get().start(config, storage, members(), machine)
+                : RaftNode.start(config, storage, transport, machine, loopThread);
         } catch (OutOfMemoryError e) {
             GuardedLogger.flush();
             throw withoutMemory(name, e);
@@ -127,7 +133,9 @@ public final class OpenNode implements AutoCloseable {
             done = true;
             Threads.uninterrupted(() -> {
                 try {
-                    transport.close();
+                    if (host.isEmpty()) {
+                        transport.close();
+                    }
                 } finally {
                     storage.close();
                 }

@@ -1,0 +1,196 @@
+package io.balsa.node;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.AeronTransport;
+import io.balsa.aeron.ClusterKey;
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.LibraryVersions;
+import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Threads;
+
+/**
+ * Runs one member of each of many groups in one process, behind one pair of UDP ports and on a few threads.
+ *
+ * <pre>{@code
+ * BalsaHost host = BalsaHost.of(id, hosts, dir).clusterKey(key).open();
+ * RaftNode<Long> node = host.group("orders-17").bootstrap(firstStart).start(new Tally());
+ * }</pre>
+ *
+ * <p>The program starts each group on each of its hosts, at any time and after every restart. A member has the id and
+ * the address of its host. The hosts spread the leaders evenly, except in groups that have priorities. Any thread may
+ * call a host.
+ */
+public final class BalsaHost implements AutoCloseable {
+    /** Stands in the handshake of sealed datagrams: it must stay as it is. */
+    private static final long NETWORK_ID = BalsaNode.idOf("/hosts");
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
+    /** Takes the network's buffers when memory is short. No group can have this name. */
+    private static final String OWN_FOLDER = ".host";
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    private final int id;
+    private final SortedMap<Integer, Endpoint> hosts;
+    private final Path dir;
+    private final Hosting hosting;
+
+    private BalsaHost(Builder builder, Hosting hosting) {
+        id = builder.id;
+        hosts = builder.hosts;
+        dir = builder.dir;
+        this.hosting = hosting;
+    }
+
+    /**
+     * Describes a host with the defaults.
+     *
+     * @param id    this host, one of {@code hosts}
+     * @param hosts the hosts and where their peers reach them, {@code host:port} of UDP; each takes the next port as
+     *              well
+     * @param dir   holds one directory for each group, under the group's name
+     * @throws IllegalArgumentException when an address cannot be read, or {@code hosts} lacks {@code id}
+     */
+    public static Builder of(int id, Map<Integer, String> hosts, Path dir) {
+        return new Builder(id, hosts, dir);
+    }
+
+    /** Describes a host before it opens. */
+    public static final class Builder {
+        private final int id;
+        private final SortedMap<Integer, Endpoint> hosts = new TreeMap<>();
+        private final Path dir;
+        private Optional<ClusterKey> clusterKey = Optional.empty();
+        private Consumer<AeronConfig.Builder> networkChange = network -> {};
+
+        private Builder(int id, Map<Integer, String> addresses, Path dir) {
+            this.id = id;
+            this.dir = Objects.requireNonNull(dir, "dir");
+            addresses.forEach((host, address) -> {
+                try {
+                    hosts.put(host, Endpoint.parse(address));
+                } catch (IllegalArgumentException e) {
+                    throw new IllegalArgumentException("hosts: host " + host + ": " + e.getMessage(), e);
+                }
+            });
+            if (!hosts.containsKey(id)) {
+                throw new IllegalArgumentException(
+                    "hosts: " + hosts.keySet() + " lacks this host, " + id + "; add its address");
+            }
+        }
+
+        /**
+         * Encrypts and authenticates all messages between the hosts, which need the same key. By default there is no
+         * key, and every machine that reaches the ports is trusted.
+         */
+        public Builder clusterKey(ClusterKey key) {
+            clusterKey = Optional.of(key);
+            return this;
+        }
+
+        /** Changes the defaults of {@link AeronConfig}, such as where to listen. Several calls add up. */
+        public Builder network(Consumer<AeronConfig.Builder> change) {
+            networkChange = networkChange.andThen(Objects.requireNonNull(change, "change"));
+            return this;
+        }
+
+        /**
+         * Binds the ports and starts the threads of a host without groups. The other hosts need not be there.
+         *
+         * @throws IllegalArgumentException when the description cannot work
+         * @throws RaftException            when the host cannot start: one line that says what to do
+         */
+        public BalsaHost open() {
+            final AeronConfig.Builder network = AeronConfig.builder(NETWORK_ID, id, hosts, dir.resolve(OWN_FOLDER));
+            clusterKey.ifPresent(network::clusterKey);
+            networkChange.accept(network);
+            final AeronConfig config = network.build();
+            LibraryVersions.require();
+            MmapStorage.requireJvmFlags();
+            if (Files.isRegularFile(dir.resolve("vote"))) { // a folder of that name is a group
+                throw new RaftException("directory " + dir + " is a member's, and a host needs the one above its"
+                    + " members; move it into a new directory under the group's name, and give the host that one");
+            }
+            try {
+                return Threads.uninterrupted(() -> {
+                    final AeronTransport transport = AeronTransport.open(config, "host-" + id);
+                    return new BalsaHost(this,
+                        new Hosting(RaftHost.open(id, config.peers().keySet(), transport, BalsaHost::checked),
+                            transport));
+                });
+            } finally {
+                GuardedLogger.flush(); // the program may exit now
+            }
+        }
+    }
+
+    private static String checked(String address) {
+        final Endpoint endpoint = Endpoint.parse(address);
+        if (endpoint.port() == Character.MAX_VALUE) {
+            throw new IllegalArgumentException(address + " leaves no next port for snapshots, choose a lower one");
+        }
+        return endpoint.toString();
+    }
+
+    /**
+     * Describes this host's member of a group that was founded on all hosts. Start it as any other member. Closing its
+     * node frees the name for another start.
+     *
+     * <p>The member has an election timeout of 1 s, heartbeats every 250 ms, and smaller sizes than a single member:
+     * segments of 2 MiB, commands of up to 256 KiB, a snapshot every 8 MiB, and 2 MiB of kept log. All sizes follow the
+     * log's, so {@code log(MmapConfig.defaults())} gives it those of a single member. Key, network and threads are the
+     * host's, and the description refuses to set them.
+     *
+     * @param name 1 to 64 letters and digits of ASCII, and {@code . _ -} after the first. The cluster id follows from
+     *             it, as with {@link BalsaNode#cluster}
+     * @throws IllegalArgumentException when it is no such name
+     */
+    public BalsaNode group(String name) {
+        return group(name, hosts.keySet());
+    }
+
+    /**
+     * Describes this host's member of a group that was founded on some of the hosts, as {@link #group(String)} does.
+     *
+     * @param members the ids of those hosts, this one among them. Once the member's log names the members, they are
+     *                hints
+     * @throws IllegalArgumentException when it is no name of a group, or an id is no host's
+     */
+    public BalsaNode group(String name, Set<Integer> members) {
+        if (!NAME.matcher(Objects.requireNonNull(name, "name")).matches()) {
+            throw new IllegalArgumentException("group: '" + name.replaceAll("\\p{Cntrl}", "?") + "' cannot name a"
+                + " directory; use 1 to 64 letters and digits of ASCII, and . _ - after the first");
+        }
+        if (!members.contains(id) || !hosts.keySet().containsAll(members)) {
+            throw new IllegalArgumentException("group " + name + ": the members are " + new TreeSet<>(members)
+                + "; name this host, " + id + ", and otherwise only hosts among " + hosts.keySet());
+        }
+        final Map<Integer, String> addresses = new TreeMap<>();
+        hosts.forEach((host, address) -> addresses.put(host, address.toString()));
+        addresses.keySet().retainAll(members);
+        return BalsaNode.of(id, addresses, dir.resolve(name)).cluster(name).hostedBy(hosting);
+    }
+
+    /**
+     * Hands over all leaderships, closes all members and frees the ports. The members stop side by side, and give
+     * their commands and hand-overs five seconds. Idempotent.
+     */
+    @Override
+    public void close() {
+        hosting.host().stop(CLOSE_TIMEOUT);
+    }
+}

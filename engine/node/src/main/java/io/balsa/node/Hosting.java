@@ -1,0 +1,29 @@
+package io.balsa.node;
+
+import java.time.Duration;
+
+import io.balsa.aeron.AeronTransport;
+import io.balsa.mmap.MmapConfig;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHost;
+
+/** Holds what a hosted member shares with the others, and gives it its defaults. */
+record Hosting(RaftHost host, AeronTransport transport) {
+    static final MmapConfig LOG = new MmapConfig(2 << 20, 2 << 20);
+
+    /** Idle groups cost their heartbeats, so those are rarer than a single member's. */
+    private static final Duration HEARTBEAT = Duration.ofMillis(250);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Sets the timeouts, and sizes in proportion to the log's. The default log gives a single member's sizes. */
+    static void setDefaults(RaftConfig.Builder raft, MmapConfig log) {
+        final RaftConfig single = raft.build();
+        raft.electionTimeout(ELECTION_TIMEOUT).heartbeatInterval(HEARTBEAT)
+            .maxCommandBytes(log.maxCommandBytes())
+            .proposalBytes((int) Math.min(single.proposalBytes(), 2L * log.tailBytes()))
+            .windowBytes(Math.min(single.windowBytes(), log.tailBytes() / 4))
+            .maxPending(Math.min(single.maxPending(), log.segmentBytes() / 512))
+            .snapshotEveryBytes(4L * log.segmentBytes())
+            .keepLogBytes(log.segmentBytes());
+    }
+}
