@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 
 import io.balsa.mmap.internal.directory.CommittedFile;
@@ -21,6 +22,7 @@ import io.balsa.mmap.internal.disk.JvmFlags;
 import io.balsa.mmap.internal.disk.Platform;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.disk.SpareSpace;
+import io.balsa.mmap.internal.log.LogPools;
 import io.balsa.mmap.internal.log.LogWiring;
 import io.balsa.mmap.internal.log.MmapRaftLog;
 import io.balsa.mmap.internal.recovery.Housekeeping;
@@ -236,14 +238,35 @@ public final class MmapStorage implements Storage {
      */
     public static MmapStorage open(Path dir, MmapConfig config, String groupName, ThreadOptions logThread) {
         Objects.requireNonNull(logThread, "logThread");
-        return Threads.uninterrupted(() -> open(dir, config, groupName, logThread, RealDisk.REAL));
+        return Threads.uninterrupted(() -> open(dir, config, groupName, logThread, Optional.empty(), RealDisk.REAL));
+    }
+
+    /**
+     * Opens the directory with a log that has no threads of its own, and whose buffers start small. The caller's
+     * {@link RaftLog#pollPersisted} starts the periodic duties, so it is due several times a second.
+     *
+     * <p>Both executors must take every task until {@link #close} has returned, run it on a platform thread that is
+     * never interrupted, and add threads when their tasks block.
+     *
+     * @param forces writes and forces batches
+     * @param chores allocates and frees segments, and watches the files
+     * @hidden
+     */
+    public static MmapStorage open(Path dir, MmapConfig config, String groupName, Executor forces, Executor chores) {
+        final LogPools pools = new LogPools(forces, chores);
+        return Threads.uninterrupted(() -> open(dir, config, groupName, pools, RealDisk.REAL));
+    }
+
+    static MmapStorage open(Path dir, MmapConfig config, String group, LogPools pools, Disk real) {
+        return open(dir, config, group, ThreadOptions.defaults(), Optional.of(pools), real);
     }
 
     static MmapStorage open(Path dir, MmapConfig config, Disk real) {
-        return open(dir, config, DEFAULT_GROUP_NAME, ThreadOptions.defaults(), real);
+        return open(dir, config, DEFAULT_GROUP_NAME, ThreadOptions.defaults(), Optional.empty(), real);
     }
 
-    private static MmapStorage open(Path dir, MmapConfig config, String group, ThreadOptions logThread, Disk real) {
+    private static MmapStorage open(Path dir, MmapConfig config, String group, ThreadOptions logThread,
+                                    Optional<LogPools> pools, Disk real) {
         JvmFlags.check();
         if (!isFormatted(dir)) {
             if (isEmpty(dir)) {
@@ -259,7 +282,8 @@ public final class MmapStorage implements Storage {
         try {
             lock = DirectoryLock.acquire(dir, disk);
             SegmentFiles.makeNamesPlain(dir, disk);
-            final SpareSpace spare = new SpareSpace(disk);
+            final SpareSpace spare =
+                pools.isPresent() ? new SpareSpace(disk, config.tailBytes()) : new SpareSpace(disk);
             votes = VoteFile.open(dir, spare);
             Housekeeping.writeFilesAnew(dir, votes.slot(), spare);
             if (votes.identity().standing() == Standing.VOTE_LOST) {
@@ -269,8 +293,8 @@ public final class MmapStorage implements Storage {
             final Path logDirectory = SegmentFiles.logDirectory(dir);
             disk.createDirectories(logDirectory);
             final WriterChoice choice = WriterChoice.of(config.writer(), logDirectory, disk);
-            final MmapRaftLog log =
-                LogWiring.open(dir, group, config.withWriter(choice.writer()), logThread, votes, snapshots, spare);
+            final MmapRaftLog log = LogWiring.open(dir, group, config.withWriter(choice.writer()), logThread, pools,
+                votes, snapshots, spare);
             return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock, config);
         } catch (IOException e) {
             release(snapshots, votes, lock);

@@ -76,6 +76,11 @@
  * {@code Progress}. For a short batch the loop may borrow the work of the sleeping log thread, with all
  * its state.
  *
+ * <p>The log of a hosted member is pooled: a {@code PooledTask} on the host's threads stands for the log thread, and
+ * another for the preparer. Each ends when nothing is due, and the loop's polls serve as the timer. An idle log looks
+ * at its files every five seconds, a busy one every second. The tail starts at 64 KiB, and the other buffers grow with
+ * the load too. The loop never forces, and goes to the disk only to read entries that have left the tail.
+ *
  * <p>A compaction record says that entries up to {@code baseIndex} may be missing; a reset record, that all entries
  * before it are void and the log goes on behind {@code baseIndex}. When it is durable, segments are deleted from the
  * oldest on, and the pages at the front of the oldest that stays are punched out: it reads as zeros from its header to
@@ -114,7 +119,7 @@
  * <li>One durable record says what may be missing, so every crash point of a compaction is the same case. Punching out
  * the oldest file's front keeps the overhead at two segments.
  * <li>Copy-on-write file systems need space for every write. They get no zeros ahead of the records, and a spare file
- * of 8 MiB is deleted when a vote or an accepted entry finds no space.
+ * of up to 8 MiB is deleted when a vote or an accepted entry finds no space.
  * <li>Free space is checked before a segment is allocated: a failing allocation would briefly take the space that a
  * snapshot needs.
  * <li>The log's length is in the vote file because older versions refuse to rebuild a directory with unknown files.

@@ -147,6 +147,11 @@ public final class Directories {
         log.append(term, RaftLog.COMMAND, command, 0, command.capacity());
     }
 
+    /** Lets the tail grow for the longest command. A pooled log is busy meanwhile, although its memory is not full. */
+    public static void awaitGrownTail(RaftLog log) {
+        await("a grown tail", () -> log.roomFor(log.maxCommandLength()) == RaftLog.Room.YES);
+    }
+
     public static void awaitPersisted(RaftLog log, long atLeast) {
         final long[] persisted = {0};
         final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);

@@ -37,15 +37,18 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What the log does when the disk fails, stalls, or is full. */
 @ParameterizedClass
-@EnumSource(Form.class)
+@MethodSource("io.balsa.mmap.Form#withAndWithoutPools")
 class DiskFaultTest {
     private static final Set<Integer> MEMBERS = Set.of(0, 1, 2);
 
-    @Parameter
+    @Parameter(0)
     private Form form;
+    @Parameter(1)
+    private boolean isPooled;
     @TempDir
     private Path temp;
     private final StalledDisk disk = new StalledDisk();
@@ -57,7 +60,7 @@ class DiskFaultTest {
     @Test
     void afterAFailedForceNothingCountsAndNothingIsTriedAgain() {
         final Path dir = form.formatted(temp.resolve("node"));
-        final MmapStorage storage = MmapStorage.open(dir, small(), disk);
+        final MmapStorage storage = Seams.open(dir, small(), disk, isPooled);
         final RaftLog log = storage.log();
         Directories.appendDurably(log, 1, 5, 100);
         Directories.awaitNextSegment(dir);
@@ -83,7 +86,7 @@ class DiskFaultTest {
     private PowerCut withAFailedForce(Path dir) throws IOException {
         form.formatted(dir);
         final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
-        final MmapStorage storage = MmapStorage.open(dir, small(), power);
+        final MmapStorage storage = Seams.open(dir, small(), power, isPooled);
         Directories.appendDurably(storage.log(), 1, 5, 100);
         Directories.awaitNextSegment(dir);
         power.failForce();
@@ -96,7 +99,7 @@ class DiskFaultTest {
     /** Starts once more, acknowledges an entry, and loses the power. */
     private void assertKeptByTheNextStart(Path dir, PowerCut power, Disk start, List<Long> found) throws IOException {
         final Path left = dir.resolveSibling("left-of-" + dir.getFileName());
-        final MmapStorage storage = MmapStorage.open(dir, small(), start);
+        final MmapStorage storage = Seams.open(dir, small(), start, isPooled);
         final List<Long> terms = new ArrayList<>(Directories.terms(storage.log()));
         assertTrue(found.equals(terms) || found.subList(0, 5).equals(terms), terms::toString);
         Directories.appendDurably(storage.log(), 2, 1, 100);
@@ -116,7 +119,7 @@ class DiskFaultTest {
 
     /** Five entries, a snapshot and the members, of which the disk lacks what it called done last. */
     private MmapStorage lyingTo(Path dir, PowerCut power) {
-        final MmapStorage storage = MmapStorage.open(dir, small(), power);
+        final MmapStorage storage = Seams.open(dir, small(), power, isPooled);
         Directories.appendDurably(storage.log(), 1, 3, 10_000);
         Directories.awaitNextSegment(dir);
         power.lie(true);
@@ -129,7 +132,7 @@ class DiskFaultTest {
     /** Starts once more, acknowledges an entry, and loses the power. */
     private void assertAllIsWrittenAnew(Path dir, PowerCut power) throws IOException {
         final Path left = temp.resolve("left");
-        final MmapStorage storage = MmapStorage.open(dir, small(), power);
+        final MmapStorage storage = Seams.open(dir, small(), power, isPooled);
         Directories.appendDurably(storage.log(), 2, 1, 100);
         final List<Long> terms = Directories.terms(storage.log());
         assertTrue(terms.size() > 5, terms::toString);
@@ -151,7 +154,7 @@ class DiskFaultTest {
         lyingTo(dir, power).close();
         power.lie(false);
         power.failForce();
-        assertThrows(StorageException.class, () -> MmapStorage.open(dir, small(), power));
+        assertThrows(StorageException.class, () -> Seams.open(dir, small(), power, isPooled));
         assertAllIsWrittenAnew(dir, power);
     }
 
@@ -229,7 +232,7 @@ class DiskFaultTest {
     @Test
     void aFailedVoteIsNotTriedAgainAndTheOldOneStays() throws IOException {
         final Path dir = form.formatted(temp.resolve("node"));
-        final MmapStorage storage = MmapStorage.open(dir, small(), disk);
+        final MmapStorage storage = Seams.open(dir, small(), disk, isPooled);
         storage.votes().persist(4, 1);
         Directories.awaitNextSegment(dir);
         disk.failAfter(0);
@@ -246,7 +249,7 @@ class DiskFaultTest {
     @Test
     void whileTheDiskStallsEntriesAreTakenReadAndNotReported() {
         final Path dir = form.formatted(temp.resolve("node"));
-        try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
+        try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
             Directories.appendDurably(log, 1, 1, 100);
             final int taken = fillMemoryWhileStalled(log);
@@ -256,6 +259,7 @@ class DiskFaultTest {
     }
 
     private int fillMemoryWhileStalled(RaftLog log) {
+        Directories.awaitGrownTail(log);
         disk.stall();
         try {
             int taken = 0;
@@ -282,7 +286,7 @@ class DiskFaultTest {
     void aFullDiskIsRefusedBeforeItIsHitAndLeavesRoomForANoOp() {
         final Path dir = form.formatted(temp.resolve("node"));
         disk.full(false);
-        try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
+        try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(dir);
             disk.full(true);
@@ -306,7 +310,7 @@ class DiskFaultTest {
     @Tag("slow")
     void aFaultNobodyForesawIsRefusedAsAFullDiskIsAndPasses() {
         final Path dir = form.formatted(temp.resolve("node"));
-        try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
+        try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(dir);
             disk.broken(true);
@@ -320,7 +324,7 @@ class DiskFaultTest {
     @Test
     void whatIsWrittenIsForcedAlthoughWhatComesNextFindsNoSpace() {
         final Path dir = form.formatted(temp.resolve("node"));
-        try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
+        try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
             Directories.awaitNextSegment(dir);
             disk.full(true);
@@ -337,7 +341,7 @@ class DiskFaultTest {
     @Test
     void aCloseWaitsForASegmentThatIsBeingAllocated() throws InterruptedException {
         final Path dir = form.formatted(temp.resolve("node"));
-        final MmapStorage storage = MmapStorage.open(dir, small(), disk);
+        final MmapStorage storage = Seams.open(dir, small(), disk, isPooled);
         final RaftLog log = storage.log();
         Directories.awaitNextSegment(dir);
         disk.holdAllocations(true);
@@ -451,7 +455,7 @@ class DiskFaultTest {
     @Tag("slow")
     void aForceThatTakesTwoSecondsHoldsBackNothingButTheReport() {
         final Path dir = form.formatted(temp.resolve("node"));
-        try (MmapStorage storage = MmapStorage.open(dir, small(), disk)) {
+        try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
             Directories.appendDurably(log, 1, 1, 100);
             Directories.awaitNextSegment(dir);
@@ -483,7 +487,7 @@ class DiskFaultTest {
     void aDirectoryThatCouldNotBeForcedIsNotForcedAgainAndTheLogIsOver() {
         final Path dir = form.formatted(temp.resolve("node"));
         final StepDisk steps = new StepDisk();
-        final MmapStorage storage = MmapStorage.open(dir, small(), steps);
+        final MmapStorage storage = Seams.open(dir, small(), steps, isPooled);
         final RaftLog log = storage.log();
         Directories.awaitNextSegment(dir);
         final String names = "force directory " + Directories.segments(dir).getLast().getParent().getFileName();

@@ -3,11 +3,13 @@ package io.balsa.mmap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 import io.balsa.mmap.MmapConfig.Writer;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.raft.spi.Storage.Identity;
+import org.junit.jupiter.params.provider.Arguments;
 
 /** Both forms of a log's entries under both writers. */
 public enum Form {
@@ -30,6 +32,12 @@ public enum Form {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns each form for a log with threads, and the default one for a pooled log. */
+    public static Stream<Arguments> withAndWithoutPools() {
+        return Stream.concat(Stream.of(values()).map(form -> Arguments.of(form, false)),
+            Stream.of(Arguments.of(MAPPED_BATCHES, true)));
     }
 
     public Writer writer() {

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A group of three on real files, whose power fails again and again, at any moment: what was acknowledged is there
  * afterwards, and was executed once; where entries count in memory, as long as it fails for one at a time. Before some
  * cuts a force fails, and what it should have written stays in the page cache alone. Snapshots are taken and the log is
- * compacted all the time. Each start draws its writer.
+ * compacted all the time. Each start draws its writer, and whether its log is pooled.
  */
 class PowerCutTest {
     private static final int NODES = 3;
@@ -188,7 +188,7 @@ class PowerCutTest {
     private Optional<MmapStorage> open(int node) {
         final MmapConfig.Writer writer = random.nextBoolean() ? MmapConfig.Writer.MAPPED : MmapConfig.Writer.CALLS;
         try {
-            return Optional.of(MmapStorage.open(dirs[node], SMALL.withWriter(writer), disks[node]));
+            return Optional.of(Seams.open(dirs[node], SMALL.withWriter(writer), disks[node], random.nextBoolean()));
         } catch (RaftException failed) {
             if (!disks[node].isOff()) {
                 throw failed;

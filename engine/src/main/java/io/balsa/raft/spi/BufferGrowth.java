@@ -3,6 +3,7 @@ package io.balsa.raft.spi;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the memory for a buffer that starts small and grows under load. It allocates on a thread of its own, since the
+ * Finds the memory for a buffer that starts small and grows under load. It allocates on another thread, since the
  * JDK sleeps for half a second before it refuses direct memory. After a refusal it rests, since each one also costs a
  * garbage collection. Any thread.
  *
@@ -26,6 +27,7 @@ public final class BufferGrowth {
     private final String node;
     private final String buffer;
     private final LongSupplier clock;
+    private final Executor executor;
     private volatile @Nullable CompletableFuture<Void> attempt;
     private @Nullable ByteBuffer ready;
     private @Nullable OutOfMemoryError refusal;
@@ -39,6 +41,12 @@ public final class BufferGrowth {
      * @param clock  in nanoseconds; read only after a refusal
      */
     public BufferGrowth(String node, String buffer, LongSupplier clock) {
+        this(node, buffer, clock, task -> Thread.ofPlatform().daemon().name(node + "-growth").start(task));
+    }
+
+    /** Creates the growth of one buffer, which allocates on {@code executor}. */
+    public BufferGrowth(String node, String buffer, LongSupplier clock, Executor executor) {
+        this.executor = executor;
         this.node = node;
         this.buffer = buffer;
         this.clock = clock;
@@ -84,11 +92,12 @@ public final class BufferGrowth {
     private void begin(int bytes, IntFunction<ByteBuffer> allocator) {
         final CompletableFuture<Void> over = new CompletableFuture<>();
         try {
-            Thread.ofPlatform().daemon().name(node + "-growth").start(() -> allocate(bytes, allocator, over));
             refusal = null;
-            attempt = over; // the thread needs this monitor to end it
+            attempt = over; // first: a pool without threads runs the task here
+            executor.execute(() -> allocate(bytes, allocator, over));
         } catch (OutOfMemoryError noThread) {
             end(null, noThread);
+            over.complete(null);
         }
     }
 
@@ -97,7 +106,8 @@ public final class BufferGrowth {
             end(allocator.apply(bytes), null);
         } catch (OutOfMemoryError e) {
             end(null, e);
-            LOGGER.log(System.Logger.Level.WARNING, node + ": " + buffer + " cannot grow to " + (bytes >> 20) + " MiB ("
+            final String size = bytes < (1 << 20) ? (bytes >> 10) + " KiB" : (bytes >> 20) + " MiB";
+            LOGGER.log(System.Logger.Level.WARNING, node + ": " + buffer + " cannot grow to " + size + " ("
                 + e.getMessage() + "), so fewer commands can be under way; " + remedy(e));
         } finally {
             over.complete(null);

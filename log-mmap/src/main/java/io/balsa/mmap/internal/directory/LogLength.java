@@ -8,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 
@@ -93,7 +92,7 @@ public final class LogLength implements AutoCloseable {
     private volatile long records;
     private volatile boolean grown;
     // Of the preparer.
-    private volatile Thread preparer;
+    private volatile Runnable wakePreparer = () -> {};
     private final ByteBuffer forcedNote = newBuffer();
     private final CRC32C forcedCrc = new CRC32C();
     private boolean waiting;
@@ -187,9 +186,9 @@ public final class LogLength implements AutoCloseable {
             MARK_PLACE, disk);
     }
 
-    /** The thread that calls {@link #forceWhenDue}, to be woken. */
-    public void preparer(Thread thread) {
-        preparer = thread;
+    /** Names what wakes the caller of {@link #forceWhenDue}. */
+    public void preparer(Runnable wake) {
+        wakePreparer = wake;
     }
 
     /** Notes that so many records are durable. Called by the log thread, before it tells the loop thread. */
@@ -207,7 +206,7 @@ public final class LogLength implements AutoCloseable {
         }
         if (!grown) {
             grown = true;
-            LockSupport.unpark(preparer);
+            wakePreparer.run();
         }
     }
 

@@ -6,7 +6,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.SplittableRandom;
-import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.raft.spi.GuardedLogger;
 
@@ -31,18 +30,25 @@ public final class SpareSpace extends ForwardingDisk {
     /** What is left free beside a segment that is allocated, so that the space that is spared stays spared. */
     private static final long MARGIN = 4L * BYTES;
 
+    private final long fileBytes;
     private volatile boolean needed;
     private volatile boolean spent;
-    private volatile Thread renewer;
+    private volatile Runnable wakeRenewer = () -> {};
     private Path file;
 
     public SpareSpace(Disk disk) {
-        super(disk);
+        this(disk, BYTES);
     }
 
-    /** The thread that calls {@link #renew}, to be woken when it is needed. */
-    public void renewer(Thread thread) {
-        renewer = thread;
+    /** Keeps less space for a log that accepts only so many bytes before they are written. */
+    public SpareSpace(Disk disk, int tailBytes) {
+        super(disk);
+        fileBytes = Math.min(BYTES, tailBytes + ROOM);
+    }
+
+    /** Names what wakes the caller of {@link #renew}. */
+    public void renewer(Runnable wake) {
+        wakeRenewer = wake;
     }
 
     /** Makes the file, if this file system needs it. */
@@ -65,7 +71,7 @@ public final class SpareSpace extends ForwardingDisk {
         new SplittableRandom(file.hashCode()).nextBytes(bytes);
         try (FileChannel channel = open(file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-            for (int at = 0; at < BYTES; at += STEP) {
+            for (int at = 0; at < fileBytes; at += STEP) {
                 bytes[0]++; // nor store a part only once
                 final ByteBuffer source = ByteBuffer.wrap(bytes);
                 while (source.hasRemaining()) {
@@ -95,7 +101,7 @@ public final class SpareSpace extends ForwardingDisk {
         if (!spent) {
             spent = true;
             delete(file);
-            LockSupport.unpark(renewer);
+            wakeRenewer.run();
             LOGGER.log(System.Logger.Level.WARNING, "the volume of " + file.getParent() + " is full; the log refuses "
                 + "entries until " + (MARGIN >> 20) + " MiB are free, make space");
         }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
 import io.balsa.mmap.internal.disk.Disk;
@@ -30,6 +31,7 @@ public final class ColdReader implements AutoCloseable {
     private static final int VIEWS = 8;
     private static final int CURSORS = 8;
     private static final long NO_INDEX = -1;
+    private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final IndexMap indexMap;
     private final IntFunction<Path> fileOf;
@@ -38,6 +40,8 @@ public final class ColdReader implements AutoCloseable {
     private final SegmentView[] views = new SegmentView[VIEWS];
     private final long[] lastUse = new long[VIEWS];
     private long uses;
+    private long usesSeen;
+    private long seenNanos;
     private final long[] cursorIndex = new long[CURSORS];
     private final long[] cursorLocation = new long[CURSORS];
     private int nextCursor;
@@ -110,6 +114,17 @@ public final class ColdReader implements AutoCloseable {
                 views[i] = null;
                 lastUse[i] = 0;
             }
+        }
+    }
+
+    /** Gives the windows and their files back after a second without a read. */
+    void dropUnused(long nowNanos) {
+        if (uses != usesSeen) {
+            usesSeen = uses;
+            seenNanos = nowNanos;
+        } else if (view != null && nowNanos - seenNanos >= UNUSED_NANOS) {
+            view = null;
+            dropBefore(Integer.MAX_VALUE);
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.mmap.internal.log;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.internal.directory.FileWatch;
@@ -24,6 +25,7 @@ import io.balsa.mmap.internal.writer.SegmentPreparer;
 import io.balsa.mmap.internal.writer.SegmentReuse;
 import io.balsa.mmap.internal.writer.WriterIdle;
 import io.balsa.mmap.internal.writer.ZeroedAhead;
+import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.ThreadOptions;
@@ -36,9 +38,9 @@ public final class LogWiring {
     private LogWiring() {
     }
 
-    /** Returns the running log, which writes to a new run. */
+    /** Returns the running log, which writes to a new run. With pools it starts small, and has no threads. */
     public static MmapRaftLog open(Path dir, String group, MmapConfig config, ThreadOptions logThread,
-                                   VoteFile votes, SnapshotFiles snapshots, SpareSpace disk)
+                                   Optional<LogPools> pools, VoteFile votes, SnapshotFiles snapshots, SpareSpace disk)
         throws IOException {
         final Recovery.Findings findings = readAndWriteAnew(dir, votes, disk);
         final Recovered recovered = findings.recovered();
@@ -59,7 +61,7 @@ public final class LogWiring {
             disk.forceDirectory(SegmentFiles.logDirectory(dir));
             final FileWatch watch = new FileWatch(dir, recovered.segments(), snapshots, progress, System.nanoTime());
             return start(config, votes.identity(), group + "-" + votes.identity().nodeId(), runDirectory, recovered,
-                progress, length, new LogLevel(votes), watch, logThread, disk);
+                progress, length, new LogLevel(votes), watch, logThread, pools, disk);
         } catch (IOException | RuntimeException | Error e) {
             length.close();
             throw e;
@@ -76,19 +78,34 @@ public final class LogWiring {
         throw new IOException(SegmentFiles.logDirectory(dir) + " holds something else each time it is read");
     }
 
+    private static BufferGrowth tailMemory(String name, Optional<LogPools> pools, Progress progress) {
+        final String buffer = "the log's tail";
+        if (pools.isEmpty()) {
+            return new BufferGrowth(name, buffer, System::nanoTime);
+        }
+        return new BufferGrowth(name, buffer, System::nanoTime, allocation -> pools.get().forces().execute(() -> {
+            allocation.run();
+            progress.announceRoom();
+        }));
+    }
+
     private static MmapRaftLog start(MmapConfig config, Identity identity, String name, Path runDirectory,
                                      Recovered recovered, Progress progress, LogLength length, LogLevel level,
-                                     FileWatch watch, ThreadOptions logThread, SpareSpace disk)
+                                     FileWatch watch, ThreadOptions logThread, Optional<LogPools> pools,
+                                     SpareSpace disk)
         throws IOException {
         final WriterIdle idle = new WriterIdle(progress, logThread.newIdleStrategy(name + "-log"));
         final int firstSegment = recovered.lastSegment() + 1;
-        final Tail tail = TailGrowth.firstTail(config);
+        final Tail tail = pools.isPresent() ? TailGrowth.firstPooledTail() : TailGrowth.firstTail(config);
+        if (pools.isEmpty()) {
+            recovered.indexMap().allocateAhead();
+        }
         final DirectoryForces directories = new DirectoryForces(disk, progress);
         final ZeroedAhead zeros = new ZeroedAhead(disk, progress, config.segmentBytes(),
             disk.writesInPlace(runDirectory), System::nanoTime);
         final SegmentReuse reuse = new SegmentReuse(runDirectory, firstSegment, config.segmentBytes(), level, disk);
         final SegmentPreparer preparer = new SegmentPreparer(runDirectory, config.segmentBytes(), recovered, disk,
-            zeros, length, directories, reuse, watch, name + "-log-preparer");
+            zeros, length, directories, reuse, watch, name + "-log-preparer", pools.map(LogPools::chores));
         preparer.start(firstSegment);
         LogWriter writer = null;
         Journal journal = null;
@@ -96,13 +113,13 @@ public final class LogWiring {
             disk.keep(runDirectory);
             journal = new Journal(runDirectory, firstSegment, config.segmentBytes(), disk);
             writer = new LogWriter(identity, runDirectory, config, MmapRaftLog.maxRecordLength(config), tail, progress,
-                journal, preparer, disk, zeros, length, directories, recovered, idle, level);
+                journal, preparer, disk, zeros, length, directories, recovered, idle, level, pools.isPresent());
             writer.begin();
             final ColdReader coldReader =
                 new ColdReader(recovered.indexMap(), recovered.segments()::file, identity.storeId(), disk);
             final MmapRaftLog log = new MmapRaftLog(config, recovered, tail, progress, writer, preparer,
-                coldReader, identity.durability(), name);
-            log.start(logThread.factory());
+                coldReader, identity.durability(), tailMemory(name, pools, progress), name);
+            pools.map(LogPools::forces).ifPresentOrElse(log::startPooled, () -> log.start(logThread.factory()));
             if (level.isReached()) { // the run before may have kept the front, for a reuse that never came
                 preparer.giveBackBefore(recovered.neededFrom());
             }

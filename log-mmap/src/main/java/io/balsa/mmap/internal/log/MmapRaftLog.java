@@ -3,6 +3,7 @@ package io.balsa.mmap.internal.log;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 
@@ -21,6 +22,7 @@ import io.balsa.mmap.internal.tail.Tail;
 import io.balsa.mmap.internal.tail.TailRun;
 import io.balsa.mmap.internal.writer.ForcePause;
 import io.balsa.mmap.internal.writer.LogWriter;
+import io.balsa.mmap.internal.writer.PooledTask;
 import io.balsa.mmap.internal.writer.SegmentPreparer;
 import io.balsa.mmap.record.CompactionEncoder;
 import io.balsa.mmap.record.ResetEncoder;
@@ -74,7 +76,9 @@ public final class MmapRaftLog implements RaftLog {
     /** Where entries count in memory: the configurations that do not yet, as they may not be forced. */
     private final Deque<Long> unforcedConfigurations = new ArrayDeque<>();
 
+    // One of these two runs the writer, and the other is null.
     private Thread writerThread;
+    private PooledTask writerTask;
     /** Whether the loop may force a batch itself: not where nobody waits for it, or the program chose the thread. */
     private boolean isLendable;
     private long lastIndex;
@@ -97,7 +101,8 @@ public final class MmapRaftLog implements RaftLog {
     private boolean closed;
 
     MmapRaftLog(MmapConfig config, Recovered recovered, Tail tail, Progress progress, LogWriter writer,
-                SegmentPreparer preparer, ColdReader coldReader, Durability durability, String name) {
+                SegmentPreparer preparer, ColdReader coldReader, Durability durability, BufferGrowth memory,
+                String name) {
         this.tail = tail;
         this.run = new TailRun(tail);
         this.progress = progress;
@@ -118,8 +123,7 @@ public final class MmapRaftLog implements RaftLog {
         this.forcedIndex = lastIndex;
         this.places = new EntryPlaces(tail, recovered.indexMap(), lastIndex + 1);
         this.firstOfRun = lastIndex + 1;
-        this.growth =
-            new TailGrowth(config, tail, places, new BufferGrowth(name, "the log's tail", System::nanoTime));
+        this.growth = new TailGrowth(config, tail, places, memory);
         this.name = name;
     }
 
@@ -131,8 +135,16 @@ public final class MmapRaftLog implements RaftLog {
         // A daemon: a log that a failed start left open must not keep the process.
         writerThread = factory.isPresent() ? Threads.start(factory.get(), name + "-log", this::write)
             : Thread.ofPlatform().name(name + "-log").daemon().start(this::write);
-        preparer.waiter(writerThread);
+        preparer.waiter(this::unparkWriter);
         isLendable = factory.isEmpty() && !countsInMemory;
+    }
+
+    void startPooled(Executor forces) {
+        writerTask = new PooledTask(forces, writer::writePooled);
+        preparer.waiter(() -> {
+            unparkWriter();
+            progress.announceRoom();
+        });
     }
 
     private void write() {
@@ -174,6 +186,9 @@ public final class MmapRaftLog implements RaftLog {
     @Override
     public Room roomFor(int bytes) {
         final Room room = room(bytes);
+        if (room != Room.YES && writerTask != null) {
+            preparer.wakeIfDue(System.nanoTime());
+        }
         if (room == Room.BUSY) {
             forceSoon();
         }
@@ -346,7 +361,10 @@ public final class MmapRaftLog implements RaftLog {
     @Override
     public void onLevel(int committed) {
         if (level.commit(committed)) {
-            LockSupport.unpark(writerThread);
+            if (writerTask != null) {
+                writerTask.wake();
+            }
+            unparkWriter();
         }
     }
 
@@ -401,12 +419,22 @@ public final class MmapRaftLog implements RaftLog {
             }
         }
         if (pause.endBefore(urgent)) {
+            unparkWriter();
+        }
+    }
+
+    private void unparkWriter() {
+        if (writerTask != null) {
+            writerTask.unpark();
+        } else {
             LockSupport.unpark(writerThread);
         }
     }
 
     private void wakeWriter() {
-        if (progress.unpark()) {
+        if (writerTask != null) {
+            writerTask.wake();
+        } else if (progress.unpark()) {
             LockSupport.unpark(writerThread);
         }
     }
@@ -509,6 +537,11 @@ public final class MmapRaftLog implements RaftLog {
         if (front.isDue()) {
             dropFront();
         }
+        if (writerTask != null) {
+            final long nowNanos = System.nanoTime();
+            preparer.wakeIfDue(nowNanos);
+            coldReader.dropUnused(nowNanos);
+        }
         if (countsInMemory) {
             return pollAppended(consumer);
         }
@@ -592,8 +625,12 @@ public final class MmapRaftLog implements RaftLog {
         areFilesInPlace(); // a loss in the last second makes this no clean stop
         endBatch();
         progress.close();
-        LockSupport.unpark(writerThread);
-        Threads.join(writerThread);
+        if (writerTask != null) {
+            writerTask.awaitEnd();
+        } else {
+            LockSupport.unpark(writerThread);
+            Threads.join(writerThread);
+        }
         coldReader.close();
         preparer.stop();
         ChronicleLibrary.forgetEndedThreads();

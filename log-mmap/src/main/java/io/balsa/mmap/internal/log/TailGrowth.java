@@ -10,6 +10,7 @@ import io.balsa.raft.spi.BufferGrowth;
 /** Enlarges the {@link Tail} step by step up to {@link MmapConfig#tailBytes}. Belongs to the loop thread. */
 final class TailGrowth {
     private static final int FIRST_BYTES = 1 << 20;
+    private static final int FIRST_POOLED_BYTES = 64 << 10;
     private static final int FACTOR = 4;
 
     private final Tail tail;
@@ -33,6 +34,10 @@ final class TailGrowth {
 
     static Tail firstTail(MmapConfig config) {
         return new Tail(Math.min(FIRST_BYTES, config.tailBytes()));
+    }
+
+    static Tail firstPooledTail() {
+        return new Tail(FIRST_POOLED_BYTES);
     }
 
     /**

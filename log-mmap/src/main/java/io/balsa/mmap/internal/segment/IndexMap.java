@@ -16,9 +16,11 @@ public final class IndexMap {
     static final int SPACING_BYTES = 64 << 10;
     private static final int CHUNK_BITS = 14;
     private static final int CHUNK = 1 << CHUNK_BITS;
+    private static final int FIRST_ANCHORS = 64;
 
     // The writer's thread makes the next chunk when it rolls, so that the loop thread need not allocate.
     private volatile long[] spare;
+    private volatile boolean allocatesAhead;
 
     private long[][] chunks = new long[64][];
     // Anchors are counted from the first chunk; those before this one were dropped.
@@ -29,7 +31,13 @@ public final class IndexMap {
     private boolean broken = true;
 
     public IndexMap() {
-        chunks[0] = newChunk();
+        chunks[0] = new long[FIRST_ANCHORS * 2];
+    }
+
+    /** Takes memory before {@link #add} needs it, from now on. Otherwise that call grows the map. */
+    public void allocateAhead() {
+        allocatesAhead = true;
+        chunks[0] = chunks[0] == null ? newChunk() : Arrays.copyOf(chunks[0], CHUNK * 2);
     }
 
     public static long location(int segment, int payload) {
@@ -128,11 +136,11 @@ public final class IndexMap {
     }
 
     public long anchorIndex(int anchor) {
-        return chunks[anchor >>> CHUNK_BITS][(anchor & CHUNK - 1) * 2];
+        return chunks[anchor >>> CHUNK_BITS][(anchor & (CHUNK - 1)) * 2];
     }
 
     public long anchorLocation(int anchor) {
-        return chunks[anchor >>> CHUNK_BITS][(anchor & CHUNK - 1) * 2 + 1];
+        return chunks[anchor >>> CHUNK_BITS][(anchor & (CHUNK - 1)) * 2 + 1];
     }
 
     /** The anchor behind the last one. */
@@ -142,7 +150,7 @@ public final class IndexMap {
 
     /** Keeps a chunk ready for when the last one is full. */
     public void provideChunk() {
-        if (spare == null) {
+        if (allocatesAhead && spare == null) {
             spare = newChunk();
         }
     }
@@ -156,9 +164,11 @@ public final class IndexMap {
             final long[] ready = spare;
             chunks[chunk] = ready == null ? newChunk() : ready;
             spare = null;
+        } else if ((anchor & (CHUNK - 1)) * 2 == chunks[chunk].length) {
+            chunks[chunk] = Arrays.copyOf(chunks[chunk], chunks[chunk].length * 2);
         }
-        chunks[chunk][(anchor & CHUNK - 1) * 2] = index;
-        chunks[chunk][(anchor & CHUNK - 1) * 2 + 1] = location;
+        chunks[chunk][(anchor & (CHUNK - 1)) * 2] = index;
+        chunks[chunk][(anchor & (CHUNK - 1)) * 2 + 1] = location;
     }
 
     private static long[] newChunk() {

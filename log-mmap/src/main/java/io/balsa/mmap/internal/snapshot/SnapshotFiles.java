@@ -67,7 +67,8 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private final Object reading = new Object();
     /** Oldest first. Replaced by whoever is keeping, and changed in no other way. */
     private volatile List<Kept> kept = List.of();
-    private final ByteBuffer copied = SnapshotFormat.buffer(COPY_BYTES);
+    /** Null until a snapshot is sent. */
+    private ByteBuffer copied;
     private IncomingSnapshot incoming;
     private volatile Optional<Snapshot> newest = Optional.empty();
     private volatile boolean closed;
@@ -377,6 +378,9 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private void copy(Kept source, long from, MutableDirectBuffer target, int offset, int length) throws IOException {
         if (source.channel == null || !source.channel.isOpen()) {
             source.channel = disk.open(source.file, StandardOpenOption.READ);
+        }
+        if (copied == null) {
+            copied = SnapshotFormat.buffer(COPY_BYTES);
         }
         int done = 0;
         while (done < length) {

@@ -12,11 +12,13 @@ import io.balsa.mmap.internal.snapshot.SnapshotFormat.Summary;
 
 /** Takes a state as a stream of bytes and writes it as {@link SnapshotFormat} draws it. */
 public final class SnapshotWriter extends OutputStream {
+    /** A small state needs no whole chunk, whose memory would stay until the next garbage collection. */
+    private static final int FIRST_BYTES = 16 << 10;
+
     private final Header header;
     private final PacedFile file;
     private final Digest digest = new Digest();
-    private final ByteBuffer chunk = SnapshotFormat.buffer(
-        SnapshotFormat.CHUNK_HEADER + SnapshotFormat.CHUNK_BYTES).position(SnapshotFormat.CHUNK_HEADER);
+    private ByteBuffer chunk = SnapshotFormat.buffer(FIRST_BYTES).position(SnapshotFormat.CHUNK_HEADER);
     private long chunks;
     private long stateBytes;
     private boolean finished;
@@ -67,7 +69,12 @@ public final class SnapshotWriter extends OutputStream {
     }
 
     private void writeFullChunk() throws IOException {
-        if (!chunk.hasRemaining()) {
+        if (chunk.hasRemaining()) {
+            return;
+        }
+        if (chunk.capacity() == FIRST_BYTES) {
+            chunk = SnapshotFormat.buffer(SnapshotFormat.CHUNK_HEADER + SnapshotFormat.CHUNK_BYTES).put(chunk.flip());
+        } else {
             writeChunk();
         }
     }

@@ -68,6 +68,11 @@ public final class Progress {
         listener = wake;
     }
 
+    /** Tells the loop thread that the log may have room again. Any thread. */
+    public void announceRoom() {
+        listener.run();
+    }
+
     public long durable() {
         return fields.getLongAcquire(DURABLE);
     }

@@ -39,7 +39,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The log thread: brings records from the tail to the segment, forces, says so. Group commit needs no timer: the next
  * batch is whatever came in during the last force. While it sleeps, the loop may {@link #writeBorrowed borrow} its
- * work, and with it all that belongs to the log thread.
+ * work, and with it all that belongs to the log thread. A pooled log has {@link #writePooled tasks} in its place.
  */
 public final class LogWriter implements Runnable {
     // Bounds how long the first entry of a batch waits for the last.
@@ -88,6 +88,7 @@ public final class LogWriter implements Runnable {
     private long durableRecordSeq;
     private int prevCrc;
     private long written;
+    private boolean isReleased;
     private int quickForces;
     private volatile boolean isQuick;
     private long lastEntry = Progress.NO_ENTRY;
@@ -95,7 +96,7 @@ public final class LogWriter implements Runnable {
     public LogWriter(Identity identity, Path runDirectory, MmapConfig config, int maxRecordLength, Tail tail,
                      Progress progress, Journal journal, SegmentPreparer preparer, Disk disk, ZeroedAhead zeros,
                      LogLength length, DirectoryForces directories, Recovered recovered, WriterIdle idle,
-                     LogLevel level) {
+                     LogLevel level, boolean isPooled) {
         this.identity = identity;
         this.runDirectory = runDirectory;
         this.segmentBytes = config.segmentBytes();
@@ -114,7 +115,7 @@ public final class LogWriter implements Runnable {
             case MAPPED -> new SegmentByMapping(journal, disk, zeros, stale, segmentBytes, maxRecordLength);
             case CALLS -> new SegmentByCalls(disk, zeros, stale);
         };
-        this.batch = new RecordBatch(journal, active);
+        this.batch = new RecordBatch(journal, active, isPooled);
         this.length = length;
         this.directories = directories;
         this.idle = idle;
@@ -169,16 +170,34 @@ public final class LogWriter implements Runnable {
     @Override
     public void run() {
         TimerSlack.lower();
+        write(true);
+    }
+
+    /** Writes and forces all that was handed over, as a {@link PooledTask}; returns false once the log has ended. */
+    public boolean writePooled() {
         try {
-            writeUntilClosed();
-            if (!progress.poisoned()) {
+            return write(false);
+        } catch (Error late) { // see writeBorrowed
+            progress.poison(lateFailure);
+            return !isReleased && write(false);
+        }
+    }
+
+    private boolean write(boolean waitsForMore) {
+        boolean goesOn = false;
+        try {
+            goesOn = writeBatches(waitsForMore);
+            if (!goesOn && !progress.poisoned()) {
                 close();
             }
         } catch (IOException | RuntimeException | Error e) {
             fail(e);
         } finally {
-            release();
+            if (!goesOn) {
+                release();
+            }
         }
+        return goesOn;
     }
 
     /**
@@ -192,7 +211,8 @@ public final class LogWriter implements Runnable {
             + "; nothing since counts as durable, stop this node and check the disk", cause);
     }
 
-    private void writeUntilClosed() throws IOException {
+    /** Returns false when the log is closing and all is durable, or when it has failed. */
+    private boolean writeBatches(boolean waitsForMore) throws IOException {
         while (!progress.poisoned()) {
             final boolean isClosing = progress.closing(); // first: all that was handed over before it is seen below
             final long appended = progress.appended();
@@ -206,11 +226,14 @@ public final class LogWriter implements Runnable {
                 force();
                 idle.worked();
             } else if (isClosing) {
-                return;
-            } else {
+                return false;
+            } else if (waitsForMore) {
                 idle.idle(appended);
+            } else {
+                return true;
             }
         }
+        return false;
     }
 
     /** Returns whether the last forces were all short. Any thread. */
@@ -350,6 +373,7 @@ public final class LogWriter implements Runnable {
         // what is written wait for space that only its successors need.
         force();
         while (!preparer.isReady(next)) {
+            preparer.wakeIfDue(System.nanoTime()); // the loop stops polling when it closes the log
             LockSupport.parkNanos(this, SegmentSpace.WAIT_NANOS);
             if (progress.poisoned()) {
                 throw new IOException("the log has failed elsewhere");
@@ -424,6 +448,7 @@ public final class LogWriter implements Runnable {
 
     /** Lets go of the files, also when the log failed. */
     public void release() {
+        isReleased = true;
         zeros.leave();
         try {
             try (stale) {

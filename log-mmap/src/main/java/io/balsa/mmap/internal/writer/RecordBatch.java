@@ -15,19 +15,24 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class RecordBatch {
     private static final int WORD = SegmentView.WORD;
+    private static final int SMALL_BYTES = 16 << 10;
 
     private final Journal journal;
     private final ActiveSegment active;
-    private final ByteBuffer staged;
+    private ByteBuffer staged;
 
     // Where the first word that is staged belongs.
     private int stagedFrom;
     private int position;
 
-    RecordBatch(Journal journal, ActiveSegment active) {
+    RecordBatch(Journal journal, ActiveSegment active, boolean startsSmall) {
         this.journal = journal;
         this.active = active;
-        this.staged = ByteBuffer.allocateDirect(active.stepBytes()).order(ByteOrder.LITTLE_ENDIAN);
+        this.staged = allocate(startsSmall ? SMALL_BYTES : active.stepBytes());
+    }
+
+    private static ByteBuffer allocate(int bytes) {
+        return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /**
@@ -50,6 +55,9 @@ final class RecordBatch {
      */
     int add(ByteBuffer bytes, int offset, int length) throws IOException {
         final int footprint = SegmentSpace.footprint(length);
+        if (staged.remaining() < footprint && staged.capacity() < active.stepBytes()) {
+            staged = allocate(Math.min(active.stepBytes(), 2 * (staged.position() + footprint))).put(staged.flip());
+        }
         if (footprint > staged.remaining()) {
             writeStaged();
         }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -39,6 +40,9 @@ public final class SegmentPreparer implements Runnable {
     private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** How often the free space is looked at while files are kept for their reuse. */
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** How long an idle log leaves the pool alone. It acknowledges nothing meanwhile, and a force ends the rest. */
+    private static final long POOLED_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long ENDED = Long.MIN_VALUE;
     /** Freeing a whole segment at once takes a core and the disk for long enough to delay the log's forces. */
     private static final int GIVE_BACK_STEP = 4 << 20;
 
@@ -51,8 +55,15 @@ public final class SegmentPreparer implements Runnable {
     private final DirectoryForces directories;
     private final SegmentReuse reuse;
     private final FileWatch watch;
+    // One of these two does the work, and the other is null.
     private final Thread thread;
-    private volatile Thread waiter;
+    private final PooledTask task;
+    /** When {@link #task} is to run again. */
+    private volatile long dueNanos;
+    /** What the rest after the last step waits for; a thread dump shows it. */
+    private Object awaited = this;
+    private long retryNanos = FIRST_RETRY_NANOS;
+    private volatile Runnable wakeWaiter = () -> {};
     private volatile int wanted;
     private volatile int prepared;
     private volatile boolean refused;
@@ -65,7 +76,7 @@ public final class SegmentPreparer implements Runnable {
 
     public SegmentPreparer(Path runDirectory, int segmentBytes, Recovered recovered, SpareSpace disk, ZeroedAhead zeros,
                            LogLength length, DirectoryForces directories, SegmentReuse reuse, FileWatch watch,
-                           String threadName) {
+                           String threadName, Optional<Executor> pool) {
         this.runDirectory = runDirectory;
         this.segmentBytes = segmentBytes;
         this.segments = recovered.segments();
@@ -75,11 +86,11 @@ public final class SegmentPreparer implements Runnable {
         this.directories = directories;
         this.reuse = reuse;
         this.watch = watch;
-        this.thread = new Thread(this, threadName);
-        thread.setDaemon(true);
-        zeros.preparer(thread);
-        length.preparer(thread);
-        disk.renewer(thread);
+        this.task = pool.map(chores -> new PooledTask(chores, this::doWhatIsDue)).orElse(null);
+        this.thread = task == null ? Thread.ofPlatform().name(threadName).daemon().unstarted(this) : null;
+        zeros.preparer(this::wake);
+        length.preparer(this::wake);
+        disk.renewer(this::wake);
     }
 
     /** Allocates {@code segment} on the caller's thread, and from then on the next ones ahead of time. */
@@ -88,12 +99,31 @@ public final class SegmentPreparer implements Runnable {
         prepared = segment;
         wanted = segment + 1;
         completeBefore = segment;
-        thread.start();
+        if (task == null) {
+            thread.start();
+        } else {
+            task.wake();
+        }
     }
 
-    /** Who is to be woken when a segment is ready. */
-    public void waiter(Thread waiting) {
-        waiter = waiting;
+    private void wake() {
+        if (task == null) {
+            LockSupport.unpark(thread);
+        } else {
+            task.wake();
+        }
+    }
+
+    /** Stands in for the timer that a pool lacks: starts the task if its rest is over. Any thread. */
+    public void wakeIfDue(long nowNanos) {
+        if (task != null && nowNanos - dueNanos >= 0) {
+            task.wake();
+        }
+    }
+
+    /** Names what to run when a segment is ready. */
+    public void waiter(Runnable wake) {
+        wakeWaiter = wake;
     }
 
     /** Whether {@code segment} is allocated and forced. */
@@ -131,38 +161,65 @@ public final class SegmentPreparer implements Runnable {
     /** The segment before {@code segment} is in use now, so {@code segment} is wanted next. */
     synchronized void want(int segment) {
         wanted = segment;
-        LockSupport.unpark(thread);
+        wake();
     }
 
     @Override
     public void run() {
-        long retryNanos = FIRST_RETRY_NANOS;
-        while (!stopped && !directories.failed()) {
-            final long untilLook = watch.lookWhenDue(System.nanoTime());
-            if (watch.isLost()) {
-                return;
-            }
-            final int segment = wanted;
-            final boolean failed = prepared < segment && !givesFrontBackFirst() && !tryPrepare(segment);
-            final boolean spent = !disk.renew();
-            // One at a time: a segment that is wanted meanwhile comes first. And a full disk gets space this way.
-            final boolean tidied = !directories.failed() && tidy();
-            final long untilForce = length.forceWhenDue();
-            if (zeros.isDue()) {
-                LockSupport.parkNanos(this, restAfter(zeros.step()));
-            } else if (!tidied && (failed || spent || removalFailed)) {
-                LockSupport.parkNanos(this, retryNanos);
-                retryNanos = Math.min(2 * retryNanos, LAST_RETRY_NANOS);
-            } else if (!tidied) {
-                retryNanos = FIRST_RETRY_NANOS;
-                final long untilDue = keepsSpace() ? Math.min(untilForce, LOOK_NANOS) : untilForce;
-                if (prepared >= wanted && untilDue == LogLength.NOTHING_DUE) {
-                    LockSupport.parkNanos(watch, untilLook);
-                } else if (prepared >= wanted) {
-                    LockSupport.parkNanos(length, Math.min(untilDue, untilLook));
-                }
+        for (long restNanos = step(); restNanos != ENDED; restNanos = step()) {
+            LockSupport.parkNanos(awaited, restNanos);
+        }
+    }
+
+    private boolean doWhatIsDue() {
+        dueNanos = System.nanoTime() + POOLED_IDLE_NANOS; // or a poll meanwhile would cut the next rest short
+        for (long restNanos = step(); restNanos != ENDED; restNanos = step()) {
+            if (restNanos > 0) {
+                dueNanos = System.nanoTime() + restNanos;
+                return true;
             }
         }
+        return false;
+    }
+
+    /** Does a part of each duty, and returns the nanoseconds to rest unless woken, or {@link #ENDED}. */
+    private long step() {
+        if (stopped || directories.failed()) {
+            return ENDED;
+        }
+        final long untilLook = watch.lookWhenDue(System.nanoTime());
+        if (watch.isLost()) {
+            return ENDED;
+        }
+        final int segment = wanted;
+        final boolean failed = prepared < segment && !givesFrontBackFirst() && !tryPrepare(segment);
+        final boolean spent = !disk.renew();
+        // One at a time: a segment that is wanted meanwhile comes first. And a full disk gets space this way.
+        final boolean tidied = !directories.failed() && tidy();
+        final long untilForce = length.forceWhenDue();
+        awaited = this;
+        if (zeros.isDue()) {
+            return restAfter(zeros.step());
+        }
+        if (tidied) {
+            return 0;
+        }
+        if (failed || spent || removalFailed) {
+            final long restNanos = retryNanos;
+            retryNanos = Math.min(2 * retryNanos, LAST_RETRY_NANOS);
+            return restNanos;
+        }
+        retryNanos = FIRST_RETRY_NANOS;
+        return prepared < wanted ? 0 : idleNanos(untilLook, untilForce);
+    }
+
+    private long idleNanos(long untilLook, long untilForce) {
+        if (task != null && untilForce == LogLength.NOTHING_DUE) {
+            return POOLED_IDLE_NANOS;
+        }
+        final long untilDue = keepsSpace() ? Math.min(untilForce, LOOK_NANOS) : untilForce;
+        awaited = untilDue == LogLength.NOTHING_DUE ? watch : length;
+        return Math.min(untilDue, untilLook);
     }
 
     private boolean keepsSpace() {
@@ -191,7 +248,7 @@ public final class SegmentPreparer implements Runnable {
         }
         prepared = segment;
         refused = false;
-        LockSupport.unpark(waiter);
+        wakeWaiter.run();
     }
 
     private void prepare(int segment) throws IOException {
@@ -225,7 +282,7 @@ public final class SegmentPreparer implements Runnable {
     public void giveBackBefore(long place) {
         watch.neededFrom(IndexMap.segment(place));
         needed = place;
-        LockSupport.unpark(thread);
+        wake();
     }
 
     /** @return whether there was something to give back, and it is done */
@@ -393,11 +450,15 @@ public final class SegmentPreparer implements Runnable {
         return watch.look();
     }
 
-    /** Ends the thread and gives the unused segments free. */
+    /** Ends the work and gives the unused segments free. */
     public void stop() {
         stopped = true;
-        LockSupport.unpark(thread);
-        Threads.join(thread);
+        if (task == null) {
+            wake();
+            Threads.join(thread);
+        } else {
+            task.awaitEnd();
+        }
         try {
             zeros.close();
             length.close();

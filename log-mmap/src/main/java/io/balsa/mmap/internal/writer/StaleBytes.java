@@ -23,9 +23,11 @@ final class StaleBytes implements Closeable {
 
     private static final int PAGE = SegmentSpace.PAGE;
     private static final int STEP = 64 << 10;
+    /** Shared by all logs, and only read. */
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(STEP);
 
     private final Disk disk;
-    private final ByteBuffer blank = ByteBuffer.allocateDirect(STEP);
+    private final ByteBuffer blank = ZEROS.duplicate();
     /** Of the segment in use, if that was used before; else null. */
     private FileChannel channel;
     /** Where the stale bytes begin: always at a page, and behind the word that follows the records. */

@@ -70,7 +70,7 @@ public final class ZeroedAhead implements AutoCloseable {
     private final int end;
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(PAGE);
     private volatile Segment inUse;
-    private volatile Thread preparer;
+    private volatile Runnable wakePreparer = () -> {};
     private Segment opened;
     private FileChannel channel;
     /** To force zeros alone: what the log thread has written is for its own force, which is told of a failure. */
@@ -91,9 +91,9 @@ public final class ZeroedAhead implements AutoCloseable {
         end = inPlace && segmentBytes >= SMALLEST_SEGMENT ? segmentBytes - MARGIN : 0;
     }
 
-    /** Who calls {@link #step}, to be woken. */
-    void preparer(Thread thread) {
-        preparer = thread;
+    /** Names what wakes the caller of {@link #step}. */
+    void preparer(Runnable wake) {
+        wakePreparer = wake;
     }
 
     // ---- the log thread --------------------------------------------------------------------------------------------
@@ -101,7 +101,7 @@ public final class ZeroedAhead implements AutoCloseable {
     /** This segment is written to from now on; its records reach up to {@code position}. */
     void begin(Path file, int position) {
         inUse = new Segment(file, position, clock.getAsLong());
-        LockSupport.unpark(preparer);
+        wakePreparer.run();
     }
 
     /** To be called before anything is written, with the place where it ends. */
@@ -121,7 +121,7 @@ public final class ZeroedAhead implements AutoCloseable {
         }
         final int goOnAt = segment.goOnAt;
         if (before < goOnAt && position >= goOnAt) { // once: it may be resting
-            LockSupport.unpark(preparer);
+            wakePreparer.run();
         }
     }
 

@@ -1,5 +1,6 @@
 /**
  * Brings records to the disk. {@code LogWriter} is the log thread, which writes through an {@code ActiveSegment};
- * {@code SegmentPreparer} allocates, reuses and frees segments on a thread of its own.
+ * {@code SegmentPreparer} allocates, reuses and frees segments on a thread of its own. In a pooled log, a
+ * {@code PooledTask} takes the place of each thread.
  */
 package io.balsa.mmap.internal.writer;

@@ -16,14 +16,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The memory-mapped log keeps the contract of a log whose entries count in memory. */
 @ParameterizedClass
-@EnumSource(Form.class)
+@MethodSource("io.balsa.mmap.Form#withAndWithoutPools")
 class MmapMemoryQuorumLogTest extends MemoryQuorumLogContract {
-    @Parameter
+    @Parameter(0)
     private Form form;
+    @Parameter(1)
+    private boolean isPooled;
     @TempDir
     private Path temp;
     private Path dir;
@@ -36,7 +38,7 @@ class MmapMemoryQuorumLogTest extends MemoryQuorumLogContract {
             dir = temp.resolve("node");
             form.formatted(dir, Directories.IDENTITY.with(Durability.MEMORY_QUORUM));
         }
-        opened.add(Seams.open(dir, Directories.SMALL.withWriter(form.writer()), disk));
+        opened.add(Seams.open(dir, Directories.SMALL.withWriter(form.writer()), disk, isPooled));
         return opened.getLast().log();
     }
 

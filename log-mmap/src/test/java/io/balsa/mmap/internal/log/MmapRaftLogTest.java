@@ -12,17 +12,21 @@ import io.balsa.mmap.StalledDisk;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.testkit.contract.RaftLogCompactionContract;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The memory-mapped log keeps the contract of a log. */
 @ParameterizedClass
-@EnumSource(Form.class)
+@MethodSource("io.balsa.mmap.Form#withAndWithoutPools")
 class MmapRaftLogTest extends RaftLogCompactionContract {
-    @Parameter
+    @Parameter(0)
     private Form form;
+    @Parameter(1)
+    private boolean isPooled;
     @TempDir
     private Path temp;
     private Path dir;
@@ -38,7 +42,7 @@ class MmapRaftLogTest extends RaftLogCompactionContract {
         if (storage != null) {
             storage.close();
         }
-        storage = Seams.open(dir, Directories.SMALL.withWriter(form.writer()), disk);
+        storage = Seams.open(dir, Directories.SMALL.withWriter(form.writer()), disk, isPooled);
         return storage.log();
     }
 
@@ -91,6 +95,14 @@ class MmapRaftLogTest extends RaftLogCompactionContract {
             Directories.awaitNextSegment(dir);
         }
         disk.full(full);
+    }
+
+    /** All other tests begin with the small tail of a pooled log. */
+    @BeforeEach
+    void growTheTailThatIsToBeFilled(TestInfo test) {
+        if (test.getTestMethod().orElseThrow().getName().equals("aFullMemoryIsSaidAndPasses")) {
+            Directories.awaitGrownTail(storage.log());
+        }
     }
 
     @AfterEach

@@ -34,6 +34,8 @@ class RandomLogTest {
     private final List<MmapStorage> killed = new ArrayList<>();
     // null where entries are gone for good
     private final List<Entry> model = new ArrayList<>();
+    /** Changes with every start. */
+    private boolean isPooled;
     private long snapshot;
     private long persisted;
     private long persistedTerm;
@@ -74,7 +76,8 @@ class RandomLogTest {
     }
 
     private void open() {
-        storage = Seams.open(dir, config, disk);
+        storage = Seams.open(dir, config, disk, isPooled);
+        isPooled = !isPooled;
         storage.log().expectBytes(4 << 20);
     }
 

@@ -1,0 +1,215 @@
+package io.balsa.mmap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.mmap.internal.directory.LogLevel;
+import io.balsa.mmap.internal.tail.Progress;
+import io.balsa.mmap.internal.writer.ForcePause;
+import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.StorageException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What sets a log without threads of its own apart. The contracts and {@link DiskFaultTest} run on it as well. */
+@Timeout(120)
+class PooledLogTest {
+    private static final MmapConfig HOSTED = new MmapConfig(2 << 20, 2 << 20);
+    private static final String GROUP = "orders";
+
+    @TempDir
+    private Path temp;
+    private final ExecutorService pool = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
+    private final AtomicInteger tasks = new AtomicInteger();
+
+    @AfterEach
+    void endPool() {
+        pool.shutdown();
+    }
+
+    @Test
+    void anIdleLogHoldsNoThread() {
+        try (MmapStorage storage = open(Directories.formatted(temp), HOSTED)) {
+            final RaftLog log = storage.log();
+            Directories.appendDurably(log, 1, 200, 100);
+            awaitIdle();
+            assertTrue(Thread.getAllStackTraces().keySet().stream().noneMatch(one -> one.getName().startsWith(GROUP)));
+            log.beginBatch();
+            Directories.append(log, 1, 100);
+            assertFalse(log.isBatchQuick());
+        }
+    }
+
+    @Test
+    void anIdleLogReachesACommittedLevel() {
+        try (MmapStorage storage = open(Directories.formatted(temp), HOSTED)) {
+            awaitIdle();
+            storage.log().onLevel(Levels.BATCHES);
+            Directories.await("the level", Directories.partOf(storage.log(), LogLevel.class)::isReached);
+        }
+    }
+
+    @Test
+    void pollsAloneFindADeletedSegment() throws IOException {
+        try (MmapStorage storage = open(Directories.formatted(temp), HOSTED)) {
+            awaitIdle();
+            final Path segment = Directories.segments(temp).getLast();
+            Files.delete(segment);
+            final StorageException loss =
+                assertThrows(StorageException.class, () -> Directories.awaitPersisted(storage.log(), 1));
+            assertTrue(loss.getMessage().startsWith(segment + " was removed"), loss.getMessage());
+        }
+    }
+
+    @Test
+    void aLargerTailWakesTheLoop() throws InterruptedException {
+        try (MmapStorage storage = open(Directories.formatted(temp), HOSTED)) {
+            awaitIdle();
+            final Semaphore wakes = new Semaphore(0);
+            storage.log().onProgress(wakes::release);
+            while (storage.log().roomFor(HOSTED.maxCommandBytes()) != RaftLog.Room.YES) {
+                wakes.acquire();
+            }
+            Directories.appendDurably(storage.log(), 1, 1, HOSTED.maxCommandBytes());
+        }
+    }
+
+    @Test
+    void anUrgentEntryEndsThePauseBetweenForces() {
+        MmapStorage.format(temp, Directories.IDENTITY.with(Durability.MEMORY_QUORUM));
+        final Duration pause = Duration.ofSeconds(1);
+        final int rounds = 20;
+        try (MmapStorage storage = open(temp, HOSTED.withForcePause(pause))) {
+            final RaftLog log = storage.log();
+            final long startNs = System.nanoTime();
+            for (int i = 0; i < rounds; i++) {
+                Directories.append(log, 1, 100);
+                Directories.await("the pause", () -> log.forcedIndex() == log.lastIndex() || Thread.getAllStackTraces()
+                    .keySet().stream().anyMatch(thread -> LockSupport.getBlocker(thread) instanceof ForcePause));
+                log.forceSoon();
+                Directories.await("the force", () -> log.forcedIndex() == log.lastIndex());
+            }
+            assertTrue(System.nanoTime() - startNs < pause.toNanos() * rounds / 2);
+        }
+    }
+
+    @Test
+    void closeWaitsForTheForceUnderWay() throws InterruptedException {
+        final StalledDisk disk = new StalledDisk();
+        final MmapStorage storage = Seams.openPooled(Directories.formatted(temp), HOSTED, disk);
+        disk.stall();
+        Directories.append(storage.log(), 1, 100);
+        disk.awaitHeld();
+        Directories.append(storage.log(), 1, 100);
+        final Thread closer = Thread.ofPlatform().start(storage::close);
+        try {
+            Directories.await("the close", Directories.partOf(storage.log(), Progress.class)::closing);
+            Directories.await("its wait", () -> closer.getState() == Thread.State.WAITING);
+        } finally {
+            disk.goOn();
+        }
+        closer.join();
+        Directories.use(temp, again -> assertEquals(2, again.log().lastIndex()));
+    }
+
+    @ParameterizedTest
+    @EnumSource(MmapConfig.Writer.class)
+    void aDirectoryMovesBetweenSizesAndModes(MmapConfig.Writer writer) {
+        final Path dir = Form.MAPPED_BATCHES.formatted(temp);
+        final MmapConfig large = MmapConfig.defaults().withWriter(writer);
+        final List<Integer> lengths = new ArrayList<>();
+        extend(MmapStorage.open(dir, large), 2, lengths);
+        extend(open(dir, HOSTED.withWriter(writer)), 10, lengths);
+        extend(open(dir, large), 1, lengths);
+        extend(MmapStorage.open(dir, large), 0, lengths);
+        assertEquals(List.of(), Seams.verifyLog(dir));
+    }
+
+    /** Appends so many of the longest commands, reads the whole log, and closes it. */
+    private static void extend(MmapStorage storage, int count, List<Integer> lengths) {
+        try (storage) {
+            final RaftLog log = storage.log();
+            for (int i = 0; i < count; i++) {
+                Directories.appendBatchDurably(log, 1, 1, log.maxCommandLength());
+                lengths.add(log.maxCommandLength());
+            }
+            final List<Integer> found = new ArrayList<>();
+            log.read(1, log.lastIndex(),
+                (index, term, kind, buffer, offset, length) -> buffer.getLong(offset) == index && found.add(length));
+            assertEquals(lengths, found);
+        }
+    }
+
+    @Test
+    void aLogWithFewCommandsStaysSmallOverRestarts() {
+        final int count = 8;
+        final List<Path> dirs = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            dirs.add(Directories.formatted(temp.resolve("group-" + i)));
+            for (int run = 0; run < 4; run++) {
+                try (MmapStorage storage = open(dirs.getLast(), HOSTED)) {
+                    Directories.appendDurably(storage.log(), 1, 2, 100);
+                }
+            }
+        }
+        final long before = memoryBytes();
+        final List<MmapStorage> all = dirs.stream().map(dir -> open(dir, HOSTED)).toList();
+        try {
+            all.forEach(storage -> assertEquals(8, Directories.terms(storage.log()).size()));
+            Directories.await("400 KiB a log", () -> {
+                all.forEach(storage -> storage.log().pollPersisted((index, term) -> {}));
+                return memoryBytes() - before < count * (400L << 10);
+            });
+            all.forEach(storage -> assertEquals(8, Directories.terms(storage.log()).size()));
+            awaitIdle();
+            assertTrue(Directories.diskBytes(dirs.getFirst()) < (5 << 20));
+        } finally {
+            all.forEach(MmapStorage::close);
+        }
+    }
+
+    private static long memoryBytes() {
+        ManagementFactory.getMemoryMXBean().gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed()
+            + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(buffers -> buffers.getName().equals("direct")).mapToLong(BufferPoolMXBean::getMemoryUsed).sum();
+    }
+
+    private MmapStorage open(Path dir, MmapConfig config) {
+        return MmapStorage.open(dir, config, GROUP, this::execute, this::execute);
+    }
+
+    private void execute(Runnable task) {
+        tasks.incrementAndGet();
+        pool.execute(() -> {
+            task.run();
+            tasks.decrementAndGet();
+        });
+    }
+
+    private void awaitIdle() {
+        Directories.await("the end of all tasks", () -> tasks.get() == 0);
+    }
+}
