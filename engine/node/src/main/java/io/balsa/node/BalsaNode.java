@@ -271,8 +271,9 @@ public final class BalsaNode {
 
     private void warnIfRepeated(String setter, boolean isRepeated) {
         if (isRepeated) {
-            warn("BalsaNode." + setter + " was called again for node " + id + ": the changes of the earlier call are "
-                + "dropped; make all changes in one call");
+            warn("BalsaNode." + setter + " was called again for node " + id
+                + (hosting.isPresent() ? " of " + groupName : "")
+                + ": the changes of the earlier call are dropped; make all changes in one call");
         }
     }
 

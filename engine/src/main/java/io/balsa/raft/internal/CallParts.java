@@ -44,11 +44,12 @@ final class CallParts<R> {
     /** Takes as {@code cycleNs} the time at which the present cycle began. */
     CallParts(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine, RaftCore core,
               Configurations configurations, PeerParts peers, StateParts<R> state, IdentityParts identity,
-              LongSupplier cycleNs, int firstRingBytes) {
+              LongSupplier cycleNs, Resources resources) {
+        final int firstRingBytes = resources.firstRingBytes();
         final RaftLog log = storage.log();
         final long heartbeatNs = config.heartbeatInterval().toNanos();
         final long electionTimeoutNs = config.electionTimeout().toNanos();
-        slots = new Slots(config.maxPending());
+        slots = new Slots(config.maxPending(), resources.firstSlots());
         callers = new Callers(slots, new CallMeters(state.clock));
         backlog = new Backlog(() -> configurations.newest().voters().length, electionTimeoutNs);
         reads = new Reads(core, configurations, peers.links, peers.outbox, callers, heartbeatNs, electionTimeoutNs);

@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 /** Runs a member's duty cycle on the threads of a host, one visit at a time. */
 @NullMarked
 final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> implements HostedMember {
-    private static final int FIRST_RING_BYTES = 16 << 10;
-    /** A member buffers as a single one would with this part of the heap. */
-    private static final int HEAP_SHARE = 8;
     private static final long POLL_NS = 5_000_000;
 
     private final Host host;
@@ -58,9 +55,8 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
     HostedRunner(Host host, RaftConfig config, Storage storage, Visits visits, GroupTransport transport,
                  StateMachine<R> stateMachine) {
         super(config, storage, storage.votes(), transport, stateMachine,
-            new Resources(Runtime.getRuntime().maxMemory() / HEAP_SHARE, FIRST_RING_BYTES,
-                Optional.of(host.pools.alarm)),
-            Optional.of(host.pools.futures), host.logger);
+            Resources.onHost(Runtime.getRuntime().maxMemory(), host.pools.alarm), Optional.of(host.pools.futures),
+            host.logger);
         this.host = host;
         this.visits = visits;
         this.transport = transport;

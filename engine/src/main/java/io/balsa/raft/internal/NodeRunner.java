@@ -210,7 +210,9 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     final void stopsBecauseOf(Throwable thrown) {
         final Stop stop = Stop.because(thrown);
         cycle.keepReason(stop.reason());
-        final String named = parts.storage.groupName().equals(Storage.DEFAULT_GROUP_NAME) ? "" : name + ": ";
+        final boolean hasName =
+            hostedGroup().isPresent() || !parts.storage.groupName().equals(Storage.DEFAULT_GROUP_NAME);
+        final String named = hasName ? name + ": " : "";
         log.error(named + "node " + status.nodeId() + " stops: " + stop.reason(), stop.trace());
     }
 

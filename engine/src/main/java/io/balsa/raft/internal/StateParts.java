@@ -36,7 +36,8 @@ final class StateParts<R> {
     final Checkpoints checkpoints;
 
     StateParts(RaftConfig config, Storage storage, StateMachine<R> stateMachine, Startup startup, PeerParts peers,
-               NodeEvents events, LoopOwner loopOwner, Executor offLoopExecutor, LongSupplier applyClock, long nowNs) {
+               NodeEvents events, LoopOwner loopOwner, Executor offLoopExecutor, LongSupplier applyClock,
+               int stageDigits, long nowNs) {
         final RaftLog log = storage.log();
         final Configurations configurations = startup.configurations;
         final boolean isOnDisk = startup.onDisk.isPresent();
@@ -48,7 +49,7 @@ final class StateParts<R> {
             storage.snapshots(), offLoop.new Lane(), events);
         clock = applyClock == null ? () -> 0 : applyClock;
         stages = applyClock == null || offLoopExecutor instanceof VirtualStandby ? Stages.withoutClock()
-            : new Stages(applyClock);
+            : new Stages(applyClock, stageDigits);
         looks = new Looks(config.maxPending());
         applier = new Applier<>(log, storage.snapshots(), snapshots, looks, stateMachine, peers.checks, loopOwner,
             clock, config.applyBudget().toNanos(), config.heartbeatInterval().toNanos() / 2);
@@ -56,6 +57,7 @@ final class StateParts<R> {
             peers.links, config.snapshotBytesPerSecond(), config.electionTimeout().toNanos(), log);
         snapshots.nameMembersBy(configurations);
         applier.call().passOver(config.passedOver());
+        applier.call().warnAs(storage.groupName() + "-" + config.nodeId());
         applier.takeLevelsFrom(index -> ((Members) configurations.at(index)).level());
         if (startup.mark.isEmpty()) {
             snapshots.newest().ifPresent(applier::restore);

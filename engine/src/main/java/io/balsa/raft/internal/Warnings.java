@@ -76,7 +76,7 @@ final class Warnings {
         for (Attendance.Notice notice = attendance.nextNotice(); notice != null; notice = attendance.nextNotice()) {
             if (notice.kind() == Attendance.Kind.BACK) {
                 log.info(notice.describe());
-            } else {
+            } else if (!parts.drain.hasBegun()) { // the last member of a group that stops misses the others
                 warn(notice.describe());
             }
         }

@@ -100,7 +100,7 @@ public final class Wiring<R> {
         configurations = startup.configurations;
         peers = new PeerParts(config, storage, transport, startup, this::core, events, resources.heapBytes(), nowNs);
         state = new StateParts<>(config, storage, stateMachine, startup, peers, events, loopOwner, offLoopExecutor,
-            applyClock, nowNs);
+            applyClock, resources.stageDigits(), nowNs);
 
         state.applier.commitTo(startup.commitIndex);
         leadership =
@@ -113,7 +113,7 @@ public final class Wiring<R> {
 
         identity = new IdentityParts(config, storage, transport, startup, core, peers, nowNs);
         calls = new CallParts<>(config, storage, transport, stateMachine, core, configurations, peers, state, identity,
-            () -> this.nowNs, resources.firstRingBytes());
+            () -> this.nowNs, resources);
         effects.answerTo(calls.proposals, calls.reads);
         levels = new LevelWaits(config, core, configurations, identity.upgrades, leadership::get, this::isCaughtUp,
             this::awaitCommitted);

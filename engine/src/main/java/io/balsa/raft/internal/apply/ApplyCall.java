@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.apply;
 
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.internal.thread.NodeLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -36,6 +38,7 @@ public class ApplyCall<R> {
     private final SnapshotStore snapshots;
     private final StateDigests digests;
     private final SessionEntry sessionEntry = new SessionEntry();
+    private NodeLog log = new NodeLog(LOGGER, Storage.DEFAULT_GROUP_NAME);
     private int toldLevel;
     /** Stays set after a command that threw. */
     private boolean isInCommand;
@@ -75,6 +78,11 @@ public class ApplyCall<R> {
         this.stateMachine = stateMachine;
         this.snapshots = snapshots;
         digests = new StateDigests(stateMachine);
+    }
+
+    /** Names the member in the warnings, before the first call. */
+    public void warnAs(String member) {
+        log = new NodeLog(LOGGER, member);
     }
 
     /** Names the entries whose commands are passed over, before the first call. */
@@ -184,7 +192,7 @@ public class ApplyCall<R> {
         contradictsSnapshot = digests.contradicts(stateHash, expectedHash());
         if (contradictsSnapshot && losses.isPresent()) {
             contradictsSnapshot = false;
-            LOGGER.log(System.Logger.Level.WARNING, losses.get() + ": the state after entry " + index + " differs from"
+            log.warn(losses.get() + ": the state after entry " + index + " differs from"
                 + " the one that was stored (its digest is " + Long.toHexString(stateHash) + ", not "
                 + Long.toHexString(expectedHash()) + "), and this node goes on with it; check the state, since a fault"
                 + " in restore would look the same");
@@ -255,7 +263,7 @@ public class ApplyCall<R> {
     private void warnOfPassingOver(CommittedEntries entries) {
         final String command = describe(entries);
         if (!command.isEmpty()) {
-            LOGGER.log(System.Logger.Level.WARNING, "entry " + index + " of term " + term + " is passed over, as the"
+            log.warn("entry " + index + " of term " + term + " is passed over, as the"
                 + " program asks: its command (" + command + ") has no effect; keep that option on all members until"
                 + " their logs begin after this entry");
         }

@@ -55,7 +55,6 @@ public class Proposals<R> {
     private final Stages stages;
     private final ProposalRing rings;
     private final int maxCommandBytes;
-    private final int firstSlots;
     private final ControlledMessageHandler onRecord = this::onRecord;
     private final ControlledMessageHandler refuse = this::refuse;
 
@@ -84,7 +83,6 @@ public class Proposals<R> {
         this.stages = stages;
         maxCommandBytes = config.maxCommandBytes();
         rings = new ProposalRing(firstRingBytes, config.proposalBytes(), growth, ByteBuffer::allocateDirect);
-        firstSlots = Math.min(config.maxPending(), Slots.FIRST_COUNT);
     }
 
     // ---- any thread ------------------------------------------------------------------------------------------------
@@ -252,7 +250,7 @@ public class Proposals<R> {
 
     /** A slot waits in one queue at a time, so no queue overflows that has a row for each slot seen so far. */
     private boolean widenFor(int slot) {
-        final int capacity = BitUtil.findNextPositivePowerOfTwo(Math.max(firstSlots, slot + 1));
+        final int capacity = BitUtil.findNextPositivePowerOfTwo(Math.max(slots.firstCount, slot + 1));
         try {
             reads.widen(capacity);
             final long[] widerIndex = Columns.widen(pendingIndex, capacity);

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Slots {
     static final int NONE = -1;
-    static final int FIRST_COUNT = 2048;
+    public static final int FIRST_COUNT = 2048;
 
+    final int firstCount;
     private final AtomicReferenceArray<Object> waiter;
     private final ManyToManyConcurrentArrayQueue<Integer> free;
     private final Integer[] number;
@@ -21,10 +22,15 @@ public final class Slots {
     private volatile boolean allAreMade;
 
     public Slots(int count) {
+        this(count, FIRST_COUNT);
+    }
+
+    public Slots(int count, int first) {
+        firstCount = Math.min(count, first);
         number = new Integer[count];
         waiter = new AtomicReferenceArray<>(count);
         free = new ManyToManyConcurrentArrayQueue<>(2 * count); // twice: see putBack()
-        make(Math.min(count, FIRST_COUNT));
+        make(firstCount);
     }
 
     private void make(int count) {

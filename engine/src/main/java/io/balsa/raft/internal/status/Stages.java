@@ -21,9 +21,11 @@ import org.HdrHistogram.Histogram;
  * otherwise.
  */
 public final class Stages {
+    /** The significant digits of the percentiles, by default. */
+    public static final int DIGITS = 2;
+
     private static final long WINDOW_NS = 10_000_000_000L;
     private static final long LONGEST_NS = 60_000_000_000L;
-    private static final int DIGITS = 2;
     private static final long NOT_YET = -1;
     private static final Stage[] STAGES = Stage.values();
 
@@ -66,26 +68,30 @@ public final class Stages {
 
     /** @param clock of the node, in nanoseconds */
     public Stages(LongSupplier clock) {
-        this(clock, STAGES.length);
+        this(clock, DIGITS);
     }
 
-    private Stages(LongSupplier clock, int measured) {
+    public Stages(LongSupplier clock, int digits) {
+        this(clock, STAGES.length, digits);
+    }
+
+    private Stages(LongSupplier clock, int measured, int digits) {
         this.clock = clock;
-        filling = histograms(measured);
-        shown = histograms(measured);
+        filling = histograms(measured, digits);
+        shown = histograms(measured, digits);
         totals = new DurationRecorder[measured];
         Arrays.setAll(totals, stage -> new DurationRecorder());
     }
 
     /** Measures nothing, for a node that has no clock to read within a cycle. */
     public static Stages withoutClock() {
-        return new Stages(() -> 0, 0);
+        return new Stages(() -> 0, 0, DIGITS);
     }
 
-    private static Histogram[] histograms(int count) {
+    private static Histogram[] histograms(int count, int digits) {
         final Histogram[] each = new Histogram[count];
         for (int i = 0; i < each.length; i++) {
-            each[i] = new Histogram(LONGEST_NS, DIGITS);
+            each[i] = new Histogram(LONGEST_NS, digits);
         }
         return each;
     }
