@@ -58,9 +58,9 @@ public final class RaftHost {
         return runner.pools().chores;
     }
 
-    /** Throws what {@link #start} would if this group runs here already, or the host has ended. */
-    public void requirePlaceFor(String group) {
-        runner.requirePlaceFor(group);
+    /** Throws what {@link #start} would if this name or cluster id runs here already, or the host has ended. */
+    public void requirePlaceFor(String group, long clusterId) {
+        runner.requirePlaceFor(group, clusterId);
     }
 
     /**

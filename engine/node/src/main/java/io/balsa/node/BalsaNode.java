@@ -369,12 +369,12 @@ public final class BalsaNode {
             throw new IllegalArgumentException("joining: a server that joins a group neither founds nor rebuilds it; "
                 + "leave bootstrap and rebuild out");
         }
-        hosting.ifPresent(shared -> shared.host().requirePlaceFor(groupName));
         LibraryVersions.require();
         MmapStorage.requireJvmFlags();
         final OptionalLong clusterId = clusterIds.choose(() -> MmapStorage.identityOf(dir)
             .map(Storage.Identity::clusterId).or(() -> state.flatMap(StateMark::of).map(StateMark::clusterId)),
             BalsaNode::warn);
+        hosting.ifPresent(shared -> shared.host().requirePlaceFor(groupName, clusterId.orElseThrow()));
         final NodeDirectory directory = NodeDirectory.look(dir, id, clusterId, durability);
         if (recovers) {
             directory.requireNeedOfRecovery();

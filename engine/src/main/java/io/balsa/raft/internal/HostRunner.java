@@ -85,7 +85,7 @@ public final class HostRunner {
     }
 
     /** Refuses a group that cannot start here now. */
-    public void requirePlaceFor(String group) {
+    public void requirePlaceFor(String group, long clusterId) {
         final String refusal = "group " + group + " cannot start: ";
         final Throwable thrown = failure;
         if (closing) {
@@ -95,8 +95,15 @@ public final class HostRunner {
             throw new RaftException(refusal + name + " has stopped (" + Stop.because(thrown).reason()
                 + "); close the host, and open it again");
         }
-        if (loop.members().stream().anyMatch(member -> member.parts.storage.groupName().equals(group))) {
-            throw new IllegalStateException(refusal + "it runs on " + name + " already; close its node first");
+        for (final HostedRunner<?> member : loop.members()) {
+            final Storage other = member.parts.storage;
+            if (other.groupName().equals(group)) {
+                throw new IllegalStateException(refusal + "it runs on " + name + " already; close its node first");
+            }
+            if (other.identity().clusterId() == clusterId) {
+                throw new RaftException(refusal + member.name + " has the same cluster id, "
+                    + Long.toHexString(clusterId) + "; give each group its own, if need be by a backup and a restore");
+            }
         }
     }
 
@@ -113,7 +120,7 @@ public final class HostRunner {
             });
             final HostedRunner<R> member = new HostedRunner<>(shared, config, storage, visits, share, stateMachine);
             synchronized (this) {
-                requirePlaceFor(storage.groupName());
+                requirePlaceFor(storage.groupName(), storage.identity().clusterId());
                 member.listeners().logTo(GuardedLogger.of(RaftListener.class));
                 loop.add(member);
             }

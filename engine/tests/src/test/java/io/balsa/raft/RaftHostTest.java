@@ -1,0 +1,125 @@
+package io.balsa.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.spi.TransportException;
+import io.balsa.raft.spi.VoteStore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A host's threads, between ports that stall or fail. */
+@Timeout(120)
+class RaftHostTest {
+    private static final StateMachine<Long> INDEXES = (index, term, command, offset, length) -> index;
+
+    private final CompletableFuture<Void> entered = new CompletableFuture<>();
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+    private final CompletableFuture<Void> transportClosed = new CompletableFuture<>();
+    private volatile boolean transportFails;
+    private final RaftHost host =
+        RaftHost.open(1, List.of(), changed(Transport.class, new Loopback(1, 8 << 10).port(1), method -> {
+            if (method.equals("close")) {
+                transportClosed.complete(null);
+            } else if (transportFails) {
+                throw new TransportException("planted");
+            }
+            return Optional.empty();
+        }), UnaryOperator.identity());
+
+    @AfterEach
+    void stopHost() {
+        released.complete(null);
+        host.stop(NodeGroup.LONG);
+    }
+
+    /** Returns a port that asks {@code answers} first, by the method's name. */
+    private static <T> T changed(Class<T> port, T real, Function<String, Optional<?>> answers) {
+        return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (self, method, args) -> {
+            final Optional<?> answer = answers.apply(method.getName());
+            return answer.isPresent() ? answer.get() : method.invoke(real, args);
+        }));
+    }
+
+    private RaftNode<Long> start(String group, Runnable beforeVote, StateMachine<Long> machine) {
+        final MemoryStorage storage = new MemoryStorage(1, new RingLog(1 << 10, 64));
+        final VoteStore votes = changed(VoteStore.class, storage.votes(), method -> {
+            if (method.equals("persist")) {
+                beforeVote.run();
+            }
+            return Optional.empty();
+        });
+        final Map<String, Object> own =
+            Map.of("groupName", group, "votes", votes, "identity", new Storage.Identity(group.hashCode(), 1, 7, true));
+        return host.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(64).build(),
+            changed(Storage.class, storage, method -> Optional.ofNullable(own.get(method))), Map.of(), machine);
+    }
+
+    private RaftNode<Long> leader(String group, StateMachine<Long> machine) {
+        final RaftNode<Long> node = start(group, () -> {}, machine);
+        node.read(() -> true, NodeGroup.LONG);
+        return node;
+    }
+
+    private static void assertCommits(RaftNode<Long> node) {
+        assertInstanceOf(Outcome.Committed.class, node.propose(new byte[1], NodeGroup.LONG));
+    }
+
+    @Test
+    void aMemberWaitsForItsVoteAndTheOthersGoOn() {
+        final RaftNode<Long> stalled = start("stalled", () -> {
+            entered.complete(null);
+            released.join();
+        }, INDEXES);
+        entered.join();
+        assertCommits(leader("quiet", INDEXES));
+        assertFalse(stalled.leadership().leads());
+        released.complete(null);
+        assertCommits(stalled);
+    }
+
+    @Test
+    void aFailedTransportStopsAllMembersAndRefusesNewOnes() {
+        final List<RaftNode<Long>> nodes = List.of(leader("a", INDEXES), leader("b", INDEXES));
+        transportFails = true;
+        nodes.forEach(node -> assertEquals(Optional.of("planted"), node.ended().join()));
+        transportClosed.join();
+        final String said = assertThrows(RaftException.class, () -> leader("c", INDEXES)).getMessage();
+        assertTrue(said.contains("host-1 has stopped (planted)"), said);
+    }
+
+    @Test
+    void aCloseInterruptsTheCallOfItsOwnMemberOnly() {
+        final RaftNode<Long> quiet = leader("quiet", INDEXES);
+        final RaftNode<Long> hung = leader("hung", (index, term, command, offset, length) -> {
+            entered.complete(null);
+            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+            released.complete(null);
+            return index;
+        });
+        final CompletableFuture<Outcome<Long>> unused = hung.proposeAsync(new byte[1]);
+        entered.join();
+        hung.close(Duration.ofMillis(100).toNanos());
+        released.join();
+        assertEquals(Optional.empty(), hung.ended().join());
+        assertCommits(quiet);
+    }
+}

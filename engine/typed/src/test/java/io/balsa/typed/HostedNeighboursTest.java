@@ -1,0 +1,195 @@
+package io.balsa.typed;
+
+import static io.balsa.typed.Hosts.TIMEOUT;
+import static io.balsa.typed.Hosts.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.Optional;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import java.util.stream.IntStream;
+import io.balsa.aeron.ClusterKey;
+import io.balsa.mmap.MmapConfig;
+import io.balsa.node.BalsaHost;
+import io.balsa.node.BalsaNode;
+import io.balsa.node.Restore;
+import io.balsa.raft.Change;
+import io.balsa.raft.ChangeOutcome;
+import io.balsa.raft.CommandStream;
+import io.balsa.raft.Feed;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.ReadCompletion;
+import io.balsa.raft.Reading;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.LeaderListener;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Trees;
+import io.balsa.raft.spi.ThreadOptions;
+import io.balsa.raft.spi.Membership;
+import io.balsa.typed.Hosts.Add;
+import io.balsa.typed.Hosts.Member;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.function.Executable;
+
+/** A group goes on while its neighbour on the host throws or hangs. The benchmarks measure the delays. */
+@Timeout(300)
+class HostedNeighboursTest {
+    private final CompletableFuture<Void> entered = new CompletableFuture<>();
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+    @TempDir
+    private Path dir;
+    private Hosts hosts;
+
+    @BeforeEach
+    void describeHosts() {
+        hosts = new Hosts(dir);
+    }
+
+    @AfterEach
+    void closeHosts() {
+        released.complete(null);
+        hosts.close();
+    }
+
+    private Member alone(String group) {
+        return Member.of(hosts.host(0).group(group, Set.of(0)).bootstrap(true).raft(Hosts::quick));
+    }
+
+    /** Returns a member that has paid off its slow start, so that the loop itself visits it. */
+    private Member warm(String group) {
+        final Member member = alone(group);
+        for (int i = 0; i < 100; i++) {
+            member.sum();
+        }
+        return member;
+    }
+
+    private void hang() {
+        entered.complete(null);
+        released.join();
+    }
+
+    @Test
+    void aMachineThatThrowsStopsOnlyItsMemberWhichCanStartAgain() {
+        final Member quiet = alone("quiet");
+        final Member broken = warm("broken");
+        broken.counter().before = amount -> {
+            throw new IllegalStateException("planted");
+        };
+        assertInstanceOf(SubmitOutcome.Unknown.class, broken.node().submit(Add.ONE, TIMEOUT));
+        assertTrue(broken.node().raft().ended().join().orElseThrow().contains("planted"));
+        assertEquals(1, quiet.addOne());
+        assertEquals(2, alone("broken").addOne());
+    }
+
+    @Test
+    void aHungCallHoldsUpNeitherTheNeighbourNorItsOwnLog() {
+        final Member quiet = alone("quiet");
+        final Member hung = warm("hung");
+        hung.addOne();
+        hung.counter().before = amount -> hang();
+        final CompletableFuture<SubmitOutcome<Long>> second = hung.node().submitAsync(Add.ONE, TIMEOUT);
+        entered.join();
+        assertEquals(1, quiet.addOne());
+        final CompletableFuture<SubmitOutcome<Long>> third = hung.node().submitAsync(Add.ONE, TIMEOUT);
+        await(() -> hung.node().raft().status().commitIndex() >= hung.node().raft().status().appliedIndex() + 2);
+        released.complete(null);
+        assertEquals(List.of(2L, 3L), List.of(second.join().orElseThrow(), third.join().orElseThrow()));
+    }
+
+    @Test
+    void aHungCompletionHoldsUpNoNeighbour() {
+        final Member quiet = alone("quiet");
+        final Member hung = warm("hung");
+        hung.node().raft().offerRead(Reading.LEADER, new ReadCompletion() {
+            @Override
+            public void onReadable(long readIndex) {
+                hang();
+            }
+
+            @Override
+            public void onNotReadable(Outcome.Reason reason, int leaderHint) {
+                hang();
+            }
+        });
+        entered.join();
+        assertEquals(1, quiet.addOne());
+        released.complete(null);
+        assertEquals(1, hung.addOne());
+    }
+
+    @Test
+    void hungListenersHoldUpNoFutureAndMissNoEnd() {
+        final Member hung = alone("hung");
+        final Set<Integer> leading = ConcurrentHashMap.newKeySet();
+        IntStream.range(0, 8).forEach(i -> hung.node().raft().addLeaderListener(new LeaderListener() {
+            @Override
+            public void onReady(long term) {
+                leading.add(i);
+                hang();
+            }
+
+            @Override
+            public void onEnded(long term) {
+                leading.remove(i);
+            }
+        }));
+        await(() -> leading.size() == 8);
+        assertEquals(1, alone("quiet").node().submitAsync(Add.ONE, TIMEOUT).join().orElseThrow());
+        released.complete(null);
+        hosts.close();
+        await(leading::isEmpty);
+    }
+
+    @Test
+    void aMachineMayNotWaitForAnotherGroupButMayCloseTheHost() {
+        final Member other = alone("other");
+        final Member caller = alone("caller");
+        final String said = caller.node()
+            .read(() -> assertThrows(IllegalStateException.class, other::addOne).getMessage(), TIMEOUT);
+        assertTrue(said.contains("the host of other-0") && said.contains("submitAsync"), said);
+        final BalsaHost host = hosts.host(0);
+        caller.counter().before = amount -> host.close();
+        assertEquals(1, caller.addOne());
+        assertEquals(Optional.empty(), other.node().raft().ended().join());
+    }
+
+    @Test
+    void membersHaveNoThreadsOfTheirOwnAndAClosedHostLeavesNone() {
+        final Member member = alone("threadless");
+        member.node().raft().addListener((event, at) -> {});
+        member.node().submitAsync(Add.ONE, TIMEOUT).join().orElseThrow();
+        member.node().raft().takeSnapshot().join();
+        assertFalse(hasThread("threadless"));
+        assertTrue(hasThread("host-0"));
+        hosts.close();
+        await(() -> !hasThread("host-0"));
+    }
+
+    private static boolean hasThread(String prefix) {
+        return Thread.getAllStackTraces().keySet().stream().anyMatch(thread -> thread.getName().startsWith(prefix));
+    }
+}
