@@ -3,6 +3,7 @@ package io.balsa.benchmarks.rig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.function.Consumer;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.mmap.MmapConfig;
+import io.balsa.node.BalsaHost;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
@@ -35,29 +37,44 @@ final class BalsaMember implements Member {
     private static final long CLUSTER = 0x2161;
 
     private final RaftNode<Long> node;
-    private final Call[] calls = new Call[Caller.MOST_OUTSTANDING];
+    private final Call[] calls;
 
     BalsaMember(int id, Setting setting, Answers answers, boolean sealed, MmapConfig log) {
-        for (int slot = 0; slot < calls.length; slot++) {
-            calls[slot] = new Call(slot, answers);
-        }
         // Like most peers here, it takes a snapshot only when it is asked to. A log that is trimmed keeps the default,
         // which bounds the freed segments that it may use again.
-        node = described(id, setting, sealed, log, raft -> {
+        this(described(id, setting, sealed, log, raft -> {
             if (!setting.trims()) {
                 raft.snapshotEveryBytes(0);
             }
-        }).start(new Replica(new SmallMap()));
+        }).start(new Replica(new SmallMap())), answers, Caller.MOST_OUTSTANDING);
+    }
+
+    /** Takes operations in the first {@code slots} slots. */
+    BalsaMember(RaftNode<Long> node, Answers answers, int slots) {
+        this.node = node;
+        calls = new Call[slots];
+        Arrays.setAll(calls, slot -> new Call(slot, answers));
+    }
+
+    /** Opens a host for many groups, with the shipped defaults. */
+    static BalsaHost host(int id, Setting setting, boolean sealed) {
+        final BalsaHost.Builder host = BalsaHost.of(id, addresses(), setting.home(id))
+            .network(network -> network.directoryBase(setting.memory()));
+        return (sealed ? host.clusterKey(ClusterKey.parse(KEY_OF_ZEROS)) : host).open();
+    }
+
+    private static Map<Integer, String> addresses() {
+        final Map<Integer, String> members = new TreeMap<>();
+        for (int member = 0; member < Subject.NODES; member++) {
+            members.put(member, Ports.address(member, 0));
+        }
+        return members;
     }
 
     /** Returns the settings of a member, ready to be started. */
     static BalsaNode described(int id, Setting setting, boolean sealed, MmapConfig log,
                                Consumer<RaftConfig.Builder> change) {
-        final Map<Integer, String> members = new TreeMap<>();
-        for (int member = 0; member < Subject.NODES; member++) {
-            members.put(member, Ports.address(member, 0));
-        }
-        return BalsaNode.of(id, members, setting.home(id)).clusterId(CLUSTER).bootstrap(true).log(log)
+        return BalsaNode.of(id, addresses(), setting.home(id)).clusterId(CLUSTER).bootstrap(true).log(log)
             .durability(setting.forced() ? Durability.FORCED : Durability.MEMORY_QUORUM)
             .raft(raft -> {
                 change.accept(raft);

@@ -14,6 +14,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.netty.NettyConfigKeys;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -47,25 +48,52 @@ final class RatisMember implements Member {
     private final ClientId client = ClientId.randomId();
     private final Answers answers;
     private final RaftServer server;
+    private final RaftGroupId group;
     private final DivisionInfo info;
     private final RaftClientAsynchronousProtocol division;
     private final boolean trims;
     private long calls;
 
     RatisMember(int id, Setting setting, Answers answers) throws IOException {
+        this(started(id, setting, SupportedRpcType.NETTY), GROUP, setting, answers);
+    }
+
+    private RatisMember(RaftServer server, RaftGroupId group, Setting setting, Answers answers) throws IOException {
+        this.server = server;
+        this.group = group;
         this.answers = answers;
         trims = setting.trims();
-        server = described(id, setting, SupportedRpcType.NETTY);
-        server.start();
-        info = server.getDivision(GROUP).getInfo();
+        info = server.getDivision(group).getInfo();
         // The server's method of the same name passes each request to a pool and waits for it, which halves the rate.
-        division = (RaftClientAsynchronousProtocol) server.getDivision(GROUP);
+        division = (RaftClientAsynchronousProtocol) server.getDivision(group);
+    }
+
+    /** Starts one server for the members of many groups. Priorities spread their leaders. */
+    static ManyGroups.Host host(int id, Setting setting, Answers answers) throws IOException {
+        final RaftProperties properties = properties(id, setting, SupportedRpcType.GRPC);
+        // Each member has a direct buffer for its log, of 8 MB by default, which must exceed an append.
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("256KB"));
+        RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("512KB"));
+        Rpc.setTimeoutMin(properties, TimeDuration.valueOf(ManyGroups.PEER_TIMEOUT_MS, TimeUnit.MILLISECONDS));
+        Rpc.setTimeoutMax(properties, Rpc.timeoutMin(properties).multiply(1.5));
+        final RaftServer server = described(id, properties).build();
+        server.start();
+        return number -> {
+            final RaftGroup group = RaftGroup.valueOf(RaftGroupId.valueOf(new UUID(1, number)),
+                group().getPeers().stream().map(peer -> RaftPeer.newBuilder(peer)
+                    .setPriority(idOf(peer.getId()) == ManyGroups.leaderOf(number) ? 1 : 0).build()).toList());
+            final RaftClientReply reply = server.groupManagement(
+                GroupManagementRequest.newAdd(ClientId.randomId(), server.getId(), 0, group, true));
+            if (!reply.isSuccess()) {
+                throw new IOException("Ratis added no group: " + reply);
+            }
+            return new RatisMember(server, group.getGroupId(), setting, answers);
+        };
     }
 
     /** Starts a node for a {@link RatisClientSubject}. */
     static Closeable forClients(int id, Setting setting) throws IOException {
-        final RaftServer server = described(id, setting, SupportedRpcType.GRPC);
-        server.start();
+        final RaftServer server = started(id, setting, SupportedRpcType.GRPC);
         if (setting.trims()) {
             SnapshotRequests.follow(id, setting, () -> trim(server));
         }
@@ -82,10 +110,17 @@ final class RatisMember implements Member {
         return Integer.parseInt(peer.toString().substring(1));
     }
 
-    private static RaftServer described(int id, Setting setting, SupportedRpcType rpc) throws IOException {
-        return RaftServer.newBuilder().setServerId(RaftPeerId.valueOf("n" + id)).setGroup(group())
-            .setProperties(properties(id, setting, rpc)).setOption(RaftStorage.StartupOption.RECOVER)
-            .setStateMachine(new RatisReplica()).build();
+    private static RaftServer started(int id, Setting setting, SupportedRpcType rpc) throws IOException {
+        final RaftServer server = described(id, properties(id, setting, rpc)).setGroup(group()).build();
+        server.start();
+        return server;
+    }
+
+    private static RaftServer.Builder described(int id, RaftProperties properties) {
+        System.getProperties().stringPropertyNames().stream().filter(name -> name.startsWith("raft."))
+            .forEach(name -> properties.set(name, System.getProperty(name)));
+        return RaftServer.newBuilder().setServerId(RaftPeerId.valueOf("n" + id)).setProperties(properties)
+            .setOption(RaftStorage.StartupOption.RECOVER).setStateMachineRegistry(group -> new RatisReplica());
     }
 
     private static RaftProperties properties(int id, Setting setting, SupportedRpcType rpc) {
@@ -125,8 +160,6 @@ final class RatisMember implements Member {
             Rpc.setFirstElectionTimeoutMin(properties, Rpc.TIMEOUT_MIN_DEFAULT);
             Rpc.setFirstElectionTimeoutMax(properties, Rpc.TIMEOUT_MAX_DEFAULT);
         }
-        System.getProperties().stringPropertyNames().stream().filter(name -> name.startsWith("raft."))
-            .forEach(name -> properties.set(name, System.getProperty(name)));
         return properties;
     }
 
@@ -151,7 +184,7 @@ final class RatisMember implements Member {
 
     private boolean submit(int slot, RaftClientRequest.Type type, Message message) {
         final RaftClientRequest request = RaftClientRequest.newBuilder().setClientId(client).setCallId(++calls)
-            .setServerId(server.getId()).setGroupId(GROUP).setType(type).setMessage(message).build();
+            .setServerId(server.getId()).setGroupId(group).setType(type).setMessage(message).build();
         try {
             tell(answers, slot, division.submitClientRequestAsync(request));
         } catch (IOException e) {

@@ -1,8 +1,6 @@
 package io.balsa.benchmarks.rig;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,44 +8,31 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.balsa.benchmarks.JvmArguments;
 import io.balsa.benchmarks.hosts.Hosts;
-import io.balsa.harness.Child;
-import io.balsa.harness.Jvm;
-import io.balsa.harness.Launch;
-import io.balsa.raft.spi.Trees;
 
 /**
  * Measures Balsa beside other engines: each system in a fresh JVM for each repeat, the systems in shuffled order within
  * a repeat, all with the same JVM options.
  */
 final class Rig {
-    /** All systems get these besides Balsa's own flags: the heap, and what the peers need. */
-    private static final List<String> JVM_OPTIONS = List.of("-Xms1g", "-Xmx1g",
-        "--add-opens=java.base/java.lang=ALL-UNNAMED", "--add-opens=java.base/java.util=ALL-UNNAMED",
-        "--add-opens=java.base/java.nio=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
     private static final int LONGEST_JOB_MINUTES = 10;
     /** A job at the sockets warms up for each of PING, SET and GET. */
     private static final int MOST_WARM_UPS = 3;
     /** Ratis pauses between two appends for a millisecond for each so many outstanding commands. */
     private static final int RATIS_COMMANDS_PER_MS = 50;
     private static final int EX_UNAVAILABLE = 69;
-    private static final int CLEAN_UP_MS = 5_000;
-    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
     private final Plan plan;
     private final List<String> args;
-    private final Thread measuring = Thread.currentThread();
-    private Child running;
-    private volatile boolean ending;
+    private final JobRunner runner;
 
     private Rig(Plan plan, List<String> args) {
         this.plan = plan;
         this.args = args;
+        runner = new JobRunner(plan.dir());
     }
 
     /** Measures and reports the plan. The measuring processes get the {@code args} that it was parsed from. */
@@ -64,9 +49,7 @@ final class Rig {
         }
         Files.createDirectories(plan.dir());
         final String surroundings = Surroundings.describe(plan);
-        final Rig rig = new Rig(plan, args);
-        Runtime.getRuntime().addShutdownHook(new Thread(rig::endEarly, "end"));
-        report(plan, rig.measureAll(), surroundings);
+        report(plan, new Rig(plan, args).measureAll(), surroundings);
     }
 
     private static void reportEarlierRuns(Plan plan) throws IOException {
@@ -104,7 +87,7 @@ final class Rig {
         for (int repeat = 1; repeat <= starts; repeat++) {
             final List<Job> jobs = jobs(repeat == 1);
             Collections.shuffle(jobs, order);
-            for (int i = 0; i < jobs.size() && !ending; i++) {
+            for (int i = 0; i < jobs.size() && !runner.isEnding(); i++) {
                 System.err.printf(Locale.ROOT, "start %d of %d, %d of %d: %s%n", repeat, starts, i + 1,
                     jobs.size(), jobs.get(i));
                 cells.addAll(measure(jobs.get(i)));
@@ -149,77 +132,29 @@ final class Rig {
             "--jvm", pause + ' ' + String.join(" ", plan.jvmOptions()));
     }
 
-    /** A system that fails says so, and the others go on. */
     private List<Cell> measure(Job job) throws IOException, InterruptedException {
-        final Path scratch = Files.createTempDirectory(plan.dir(), "rig-");
-        final Path memory = Files.createTempDirectory(Files.isDirectory(SHARED_MEMORY) ? SHARED_MEMORY : plan.dir(),
-            "balsa-rig-");
-        final List<Cell> cells = new ArrayList<>();
-        try {
-            final Child process = start(command(job, scratch, memory));
-            final long parts = job.layout() == Layout.HOSTS ? plan.hosts().links().size() : 1;
-            final long limitNs =
-                TimeUnit.MINUTES.toNanos(parts * LONGEST_JOB_MINUTES) + MOST_WARM_UPS * plan.warmCapNs(job.layout())
-                    + 2L * plan.rates().size() * plan.rateNs();
-            CompletableFuture.delayedExecutor(limitNs, TimeUnit.NANOSECONDS).execute(process::close);
-            try (BufferedReader lines = process.output()) {
-                cells.addAll(new JobOutput(scratch, memory).read(lines));
-            }
-            if (process.awaitExit() != 0) {
-                System.err.printf(Locale.ROOT, "rig: %s failed with status %d, see above%n", job, process.status());
-            }
-        } finally {
-            Trees.delete(scratch);
-            Trees.delete(memory);
-        }
-        return cells;
-    }
-
-    private synchronized Child start(List<String> command) throws IOException {
-        if (ending) {
-            throw new IllegalStateException("ended before all was measured");
-        }
-        running = Launch.of(command).errorsTo(Redirect.INHERIT).start();
-        return running;
-    }
-
-    /** When this process is told to end: nothing is left running, and the measuring thread cleans up behind it. */
-    private void endEarly() {
-        synchronized (this) {
-            ending = true;
-            if (running != null) {
-                running.close();
-            }
-        }
-        try {
-            measuring.join(CLEAN_UP_MS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        final long parts = job.layout() == Layout.HOSTS ? plan.hosts().links().size() : 1;
+        final long limitNs =
+            TimeUnit.MINUTES.toNanos(parts * LONGEST_JOB_MINUTES) + MOST_WARM_UPS * plan.warmCapNs(job.layout())
+                + 2L * plan.rates().size() * plan.rateNs();
+        return runner.run(job.toString(), limitNs, (scratch, memory) -> command(job, scratch, memory));
     }
 
     private List<String> command(Job job, Path scratch, Path memory) {
-        final List<String> command = new ArrayList<>();
-        command.add(Jvm.JAVA);
-        command.addAll(JvmArguments.ofBalsa());
-        command.addAll(JVM_OPTIONS);
+        final List<String> options = new ArrayList<>();
         if (job.layout() == Layout.HOSTS) {
             // The files of performance data are named by process ids, which isolated processes count anew.
-            command.addAll(List.of("-D" + Ports.HOSTS_PROPERTY + "=true", "-XX:+PerfDisableSharedMem"));
+            options.addAll(List.of("-D" + Ports.HOSTS_PROPERTY + "=true", "-XX:+PerfDisableSharedMem"));
         }
         if (job.layout() == Layout.HOSTS || !plan.rates().isEmpty()) {
             // A heap's first use costs page faults, which no warm-up of a few seconds gets past.
-            command.add("-XX:+AlwaysPreTouch");
+            options.add("-XX:+AlwaysPreTouch");
         }
         if (!plan.rates().isEmpty()) {
-            command.add(Safepoints.option(memory));
+            options.add(Safepoints.option(memory));
         }
-        command.addAll(Plan.parse(Stream.concat(args.stream(), job.options().stream()).toList()).jvmOptions());
-        command.addAll(List.of("-Djava.io.tmpdir=" + scratch, "-Drig.etcd=" + System.getProperty("rig.etcd", ""),
-            "-Drig.balsa=" + System.getProperty("rig.balsa", ""),
-            "-D" + Ports.PROPERTY + '=' + Ports.firstFor(ProcessHandle.current().pid()), "-cp",
-            System.getProperty(job.system().isPeer() ? "rig.peers" : "rig.own"), Measure.class.getName(),
-            scratch.toString(), memory.toString()));
+        options.addAll(Plan.parse(Stream.concat(args.stream(), job.options().stream()).toList()).jvmOptions());
+        final List<String> command = JobRunner.jvm(Measure.class, job.system(), options, scratch, memory);
         command.addAll(Plan.narrowed(args, job.system(), job.layout(), job.forced()));
         command.addAll(List.of("--kills", "0"));
         command.addAll(job.options());

@@ -21,6 +21,8 @@ public final class RigCommands {
         description = "print this text")
     boolean help;
 
+    private List<String> words = List.of();
+
     /** Prints its progress on standard error, and its result on standard output. */
     interface Benchmark {
         void run() throws Exception;
@@ -42,6 +44,7 @@ public final class RigCommands {
     /** Returns what the words ask for, or throws an {@link IllegalArgumentException} of one line. */
     static Benchmark parse(List<String> words) {
         final RigCommands rig = new RigCommands();
+        rig.words = words;
         final ParseResult given = OptionParser.parse(rig, words);
         final CommandLine command = given.asCommandLineList().getLast();
         if (given.isUsageHelpRequested() || command.isUsageHelpRequested()) {
@@ -100,5 +103,18 @@ public final class RigCommands {
     Benchmark streams(@Mixin OverloadPlan.Streams plan) {
         plan.check();
         return () -> ManyStreams.run(plan);
+    }
+
+    @Command(description = "The rate of many groups on three hosts, beside other engines.", showDefaultValues = true)
+    Benchmark groups(@Mixin GroupsPlan.Rates plan) {
+        plan.check();
+        return () -> GroupsReport.rates(plan, GroupsJob.runAll(plan, plan.systems, words), System.out);
+    }
+
+    @Command(name = GroupsPlan.Costs.COMMAND, showDefaultValues = true,
+        description = "What many groups cost three host processes: idle, after a kill, and beside a faulty group.")
+    Benchmark groupCosts(@Mixin GroupsPlan.Costs plan) {
+        plan.check();
+        return () -> GroupsReport.costs(plan, GroupsJob.runAll(plan, List.of(Contender.SEALED), words), System.out);
     }
 }

@@ -23,6 +23,8 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
+import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.log.RocksDBSegmentLogStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
@@ -36,6 +38,8 @@ final class SofaJraftMember implements Member {
     private static final int SNAPSHOT_PIECE_BYTES = 8 << 20;
     /** A connection refuses requests while it holds more than this; the default is 512 KiB. */
     private static final int WRITE_BUFFER_BYTES = 64 << 20;
+    /** Each member has four rings, of 16,384 slots by default. */
+    private static final int HOSTED_RING_SLOTS = 2048;
 
     private final Replica replica = new Replica();
     private final Answers answers;
@@ -51,15 +55,38 @@ final class SofaJraftMember implements Member {
             System.setProperty("jraft.byte_buf.size", String.valueOf(SNAPSHOT_PIECE_BYTES));
         }
         setting.home(id).toFile().mkdirs();
-        service = new RaftGroupService("rig", peer(id), options(id, setting));
+        service = new RaftGroupService("rig", peer(id), options(setting.home(id), setting));
         node = service.start();
+    }
+
+    private SofaJraftMember(int id, int group, RpcServer server, Setting setting, Answers answers) {
+        this.answers = answers;
+        final Path home = setting.home(id).resolve(ManyGroups.name(group));
+        home.toFile().mkdirs();
+        final NodeOptions options = options(home, setting);
+        options.setSharedTimerPool(true);
+        options.setSharedElectionTimer(true);
+        options.setSharedVoteTimer(true);
+        options.setSharedStepDownTimer(true);
+        options.setSharedSnapshotTimer(true);
+        // The member with the shorter timeout wins the first election.
+        options.setElectionTimeoutMs(ManyGroups.PEER_TIMEOUT_MS * (id == ManyGroups.leaderOf(group) ? 1 : 4));
+        options.getRaftOptions().setDisruptorBufferSize(HOSTED_RING_SLOTS);
+        service = new RaftGroupService(ManyGroups.name(group), peer(id), options, server, true);
+        node = service.start(false);
+    }
+
+    /** Starts one RPC server for the members of many groups, which also share their timers. */
+    static ManyGroups.Host host(int id, Setting setting, Answers answers) {
+        final RpcServer server = RaftRpcServerFactory.createAndStartRaftRpcServer(peer(id).getEndpoint());
+        return group -> new SofaJraftMember(id, group, server, setting, answers);
     }
 
     private static PeerId peer(int id) {
         return new PeerId(Ports.host(id), Ports.of(id, 0));
     }
 
-    private NodeOptions options(int id, Setting setting) {
+    private NodeOptions options(Path home, Setting setting) {
         final Configuration members = new Configuration();
         for (int member = 0; member < Subject.NODES; member++) {
             members.addPeer(peer(member));
@@ -67,8 +94,8 @@ final class SofaJraftMember implements Member {
         final NodeOptions options = new NodeOptions();
         options.setInitialConf(members);
         options.setFsm(replica);
-        options.setLogUri(setting.home(id).resolve("log").toString());
-        options.setRaftMetaUri(setting.home(id).resolve("meta").toString());
+        options.setLogUri(home.resolve("log").toString());
+        options.setRaftMetaUri(home.resolve("meta").toString());
         options.setDisableCli(true);
         if (Ports.ON_HOSTS) { // the segment log differs from RocksDB alone only for entries of 4 KiB or more
             options.setServiceFactory(new SegmentLog());
@@ -81,7 +108,7 @@ final class SofaJraftMember implements Member {
             raft.setMaxElectionDelayMs(150);
         }
         if (setting.snapshots() || !Ports.ON_HOSTS) {
-            options.setSnapshotUri(setting.home(id).resolve("snapshots").toString());
+            options.setSnapshotUri(home.resolve("snapshots").toString());
         }
         if (setting.snapshots()) {
             raft.setMaxByteCountPerRpc(SNAPSHOT_PIECE_BYTES);

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 import io.balsa.mmap.MmapConfig;
+import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandStream;
 import io.balsa.typed.TypedMachine;
 import io.balsa.typed.TypedNode;
@@ -33,10 +34,13 @@ final class TypedMember implements Member {
     record State(Map<Long, String> values, long count) {}
 
     TypedMember(int id, Setting setting, Answers answers, boolean streams) {
+        this(BalsaMember.described(id, setting, false, MmapConfig.defaults(), raft -> {}), answers, streams);
+    }
+
+    TypedMember(BalsaNode member, Answers answers, boolean streams) {
         this.answers = answers;
         this.streams = streams;
-        node = TypedNode.start(BalsaMember.described(id, setting, false, MmapConfig.defaults(), raft -> {}),
-            new Replica());
+        node = TypedNode.start(member, new Replica());
     }
 
     @Override

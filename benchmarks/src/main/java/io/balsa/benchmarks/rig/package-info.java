@@ -88,6 +88,24 @@
  * session count as refused, and so do those after a refusal.
  * </ul>
  *
+ * <h2>Many groups</h2>
+ * <ul>
+ * <li>{@code rig groups} runs three hosts and the caller in one JVM with a heap of 2 GiB, so its threads are those of
+ * all three. The load begins when the leaders are even and have stopped moving. One thread replaces each answered
+ * command at once; {@code typed} has a virtual thread for each. An election under load fails that start.
+ * <li>Balsa has a host's defaults, snapshots included. The peers have one RPC server for each host, election timeouts
+ * of 4 s or more, and the settings below. SOFAJRaft shares all its timers, and has rings of 2,048 slots. Ratis has
+ * gRPC, as for {@code ratisclient}, and write buffers of 512 KB. Neither shares a log between groups.
+ * <li>{@code rig group-costs} runs three host processes with a cluster key. Disk and {@code /dev/shm} are the mean of
+ * their allocated blocks; all other figures are those of the worst host.
+ * <li>A further member's cost is the growth from one group to all, after nine commands in each and a full collection.
+ * Resident memory includes spare heap, compiled code, and the touched pages of logs and network buffers.
+ * <li>After the kill, both other hosts submit a command to every group, and the last answer counts.
+ * <li>A disturbance is caused at its group's leader. Meanwhile, and for a second more, each host writes one quiet group
+ * and reads another, with pauses of 5 ms. The reads wait for no disk, which all hosts share here. The flood offers
+ * commands of 1 KiB as fast as they are taken. Elections are the new terms of all groups that are never disturbed.
+ * </ul>
+ *
  * <h2>The peers</h2>
  * Each has the settings, among those that it offers, that measured best on two cores. None weakens durability. Balsa
  * has its defaults, and its calls are {@code RaftNode.offer} and {@code offerRead}. Each table names its calls.

@@ -1,0 +1,216 @@
+package io.balsa.benchmarks.rig;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntToDoubleFunction;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.balsa.benchmarks.JvmArguments;
+import io.balsa.benchmarks.rig.HostProcess.Request;
+import io.balsa.harness.Child;
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
+import io.balsa.harness.report.Spread;
+import io.balsa.raft.spi.Trees;
+
+/** Takes three {@link HostProcess}es through a start, a rest, a kill and each {@link Disturbance}. */
+final class GroupCosts implements AutoCloseable {
+    /** Each host submits so many commands to each group before it is weighed. */
+    private static final int FEW_COMMANDS = 3;
+    /** Lets what follows a disturbance count for it, such as an election. */
+    private static final int AFTERMATH_MS = 1000;
+
+    private final GroupsPlan.Costs plan;
+    private final Setting setting;
+    private final Consumer<Cell> cells;
+    private final Child[] hosts = new Child[Subject.NODES];
+
+    GroupCosts(GroupsPlan.Costs plan, Setting setting, Consumer<Cell> cells) {
+        this.plan = plan;
+        this.setting = setting;
+        this.cells = cells;
+    }
+
+    void measure() throws IOException, InterruptedException {
+        launchAll(false);
+        grow(1);
+        sharedMemory("a single member");
+        close();
+        launchAll(true);
+        furtherMembers();
+        idle();
+        kill();
+        warmUp();
+        for (Disturbance disturbance : Disturbance.values()) {
+            disturb(disturbance);
+        }
+    }
+
+    private void launchAll(boolean asHosts) throws IOException {
+        Trees.delete(setting.memory());
+        Files.createDirectories(setting.memory());
+        for (int id = 0; id < hosts.length; id++) {
+            Trees.delete(setting.home(id));
+            launch(id, asHosts);
+        }
+    }
+
+    /** Starts with a small heap, so that the resident memory follows what is used. */
+    private void launch(int id, boolean asHost) throws IOException {
+        final List<String> options = new ArrayList<>(JvmArguments.ofBalsa());
+        options.addAll(plan.jvmOptions("-Xms16m", "-Xmx1g", "-D" + Ports.PROPERTY + '=' + Ports.of(0, 0)));
+        hosts[id] = Jvm.of(HostProcess.class, options).with(id, asHost).with(setting.arguments())
+            .errorsTo(Redirect.INHERIT).start();
+    }
+
+    private void grow(int groups) {
+        askAll(Request.START, groups, true);
+        for (int i = 0; i < FEW_COMMANDS; i++) {
+            askAll(Request.WRITE);
+        }
+    }
+
+    private void furtherMembers() throws IOException, InterruptedException {
+        grow(1);
+        final Results one = askAll(Request.WEIGH);
+        final double diskOfOne = mibOfHost(setting.dir());
+        grow(plan.groups);
+        awaitEven();
+        final Results all = askAll(Request.WEIGH);
+        final int further = plan.groups - 1;
+        final ToDoubleFunction<String> mib = name -> mostGrowth(one, all, name) / 1024 / further;
+        tell("each further member: heap and direct memory, MiB",
+            mib.applyAsDouble("heapKib") + mib.applyAsDouble("directKib"));
+        tell("each further member: resident memory, MiB", mib.applyAsDouble("residentKib"));
+        tell("each further member: resident without mapped files, MiB", mib.applyAsDouble("anonymousKib"));
+        tell("each further member: disk, MiB", (mibOfHost(setting.dir()) - diskOfOne) / further);
+    }
+
+    private void idle() throws IOException, InterruptedException {
+        final Results before = askAll(Request.COUNT);
+        TimeUnit.NANOSECONDS.sleep(GroupsPlan.ns(plan.idleSeconds));
+        final long[] cpuNs = Stream.of(hosts).mapToLong(Child::cpuNs).toArray();
+        final long fromNs = System.nanoTime();
+        TimeUnit.NANOSECONDS.sleep(GroupsPlan.ns(plan.idleSeconds));
+        tell("an idle host: CPU, % of a core",
+            100 * most(id -> (double) (hosts[id].cpuNs() - cpuNs[id])) / (System.nanoTime() - fromNs));
+        final Results after = askAll(Request.COUNT);
+        tell("an idle host: Java threads", spread(after, "javaThreads").greatest());
+        tell("an idle host: all threads", spread(after, "threads").greatest());
+        sharedMemory("an idle host");
+        tell("elections while idle", mostGrowth(before, after, "terms"));
+        tell("leaders of a host, fewest", spread(after, "leaders").least());
+        tell("leaders of a host, most", spread(after, "leaders").greatest());
+    }
+
+    private void kill() throws IOException, InterruptedException {
+        final long killNs = System.nanoTime();
+        hosts[0].kill();
+        ask(List.of(1, 2), Request.WRITE);
+        final long returnNs = System.nanoTime();
+        launch(0, true);
+        final double timeoutNs = spread(ask(List.of(0), Request.START, plan.groups, false), "timeoutNs").median();
+        final long startedNs = System.nanoTime();
+        tell("kill -9 until all groups serve, election timeouts", (returnNs - killNs) / timeoutNs);
+        tell("its return until all its members run, s", (startedNs - returnNs) / 1e9);
+        tell("its return until the leaders are even, s", (awaitEven() - returnNs) / 1e9);
+    }
+
+    private long awaitEven() throws InterruptedException {
+        return EvenLeaders.await(plan.groups, () -> askAll(Request.COUNT).values(any -> true, "leaders"));
+    }
+
+    /** Floods for half of the time, and leaves the compilers the other half. */
+    private void warmUp() throws InterruptedException {
+        askAll(Request.PROBE);
+        cause(Disturbance.FLOOD, plan.warmUpSeconds / 2);
+        cause(Disturbance.NONE, plan.warmUpSeconds / 2);
+        askAll(Request.DELAYS);
+    }
+
+    private void disturb(Disturbance disturbance) throws InterruptedException {
+        final Results before = askAll(Request.COUNT);
+        askAll(Request.PROBE);
+        cause(disturbance, plan.seconds);
+        Thread.sleep(AFTERMATH_MS);
+        final Results delays = askAll(Request.DELAYS);
+        final Results after = askAll(Request.COUNT);
+        cells.accept(Cell.of(Map.of("disturbance", disturbance.words()), Map.of(
+            "write", spread(delays, "write").greatest(), "writeP50", spread(delays, "writeP50").greatest(),
+            "read", spread(delays, "read").greatest(), "elections", mostGrowth(before, after, "quietTerms"),
+            "gcMs", mostGrowth(before, after, "gcMs"))));
+    }
+
+    /** Returns after the given time, or later if the disturbance lasts longer. */
+    private void cause(Disturbance disturbance, double seconds) throws InterruptedException {
+        final int leader = Await.first(List.of(0, 1, 2),
+            id -> spread(ask(List.of(id), Request.COUNT), ManyGroups.name(disturbance.group())).median() == id,
+            "a leader of the group that " + disturbance.words());
+        final long untilNs = System.nanoTime() + GroupsPlan.ns(seconds);
+        ask(List.of(leader), Request.DISTURB, disturbance, (int) (seconds * 1000), plan.snapshotMib);
+        TimeUnit.NANOSECONDS.sleep(untilNs - System.nanoTime());
+    }
+
+    private void sharedMemory(String whose) throws IOException, InterruptedException {
+        tell(whose + ": /dev/shm, MiB", mibOfHost(setting.memory()));
+    }
+
+    /** Returns a third of the blocks that a directory takes, which Java cannot tell of sparse files. */
+    private double mibOfHost(Path dir) throws IOException, InterruptedException {
+        final String kib = Launch.of("du", "-sk", dir).run().lines().getLast().split("\t", -1)[0];
+        return Double.parseDouble(kib) / 1024 / hosts.length;
+    }
+
+    private void tell(String figure, double value) {
+        cells.accept(Cell.of(Map.of("figure", figure), Map.of("value", value)));
+    }
+
+    private static Spread spread(Results answers, String name) {
+        return Spread.of(answers.values(any -> true, name));
+    }
+
+    private double mostGrowth(Results before, Results after, String name) {
+        return most(id -> after.cells().get(id).number(name) - before.cells().get(id).number(name));
+    }
+
+    private double most(IntToDoubleFunction ofHost) {
+        return IntStream.range(0, hosts.length).mapToDouble(ofHost).max().orElseThrow();
+    }
+
+    private Results askAll(Object... request) {
+        return ask(List.of(0, 1, 2), request);
+    }
+
+    /** Lets these hosts work on a request side by side, and returns their answers in the same order. */
+    private Results ask(List<Integer> ids, Object... request) {
+        final String line = Stream.of(request).map(String::valueOf).collect(Collectors.joining(" "));
+        try {
+            for (int id : ids) {
+                hosts[id].send(line);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new Results(ids.stream()
+            .map(id -> hosts[id].output().lines().filter(answer -> answer.startsWith(Cell.PREFIX)).findFirst()
+                .orElseThrow(() -> new IllegalStateException("host " + id + " ended during " + line + ", see above")))
+            .map(Cell::parse).toList());
+    }
+
+    @Override
+    public void close() {
+        Stream.of(hosts).filter(Objects::nonNull).forEach(Child::close);
+    }
+}
