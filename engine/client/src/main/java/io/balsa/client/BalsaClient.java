@@ -5,15 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
+import io.balsa.client.internal.ClientLink;
 import io.balsa.client.internal.ClientRunner;
 import io.balsa.client.internal.PortRequest;
 import io.balsa.raft.CommandStream;
@@ -37,10 +40,24 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class BalsaClient implements AutoCloseable {
+    private final ClientLink link;
+    private final boolean ownsLink;
+    /** The open clients that {@link #group} has made on this link. */
+    private final Map<String, BalsaClient> groups;
     private final ClientRunner runner;
 
-    private BalsaClient(ClientRunner runner) {
-        this.runner = runner;
+    private BalsaClient(ClientLink link, boolean ownsLink, Map<String, BalsaClient> groups, String group) {
+        this.link = link;
+        this.ownsLink = ownsLink;
+        this.groups = groups;
+        runner = link.open(group);
+    }
+
+    private static String checked(String method, String name) {
+        if (name.getBytes(UTF_8).length > PortRequest.MAX_NAME) {
+            throw new IllegalArgumentException(method + ": at most " + PortRequest.MAX_NAME + " bytes");
+        }
+        return name;
     }
 
     /**
@@ -69,10 +86,7 @@ public final class BalsaClient implements AutoCloseable {
 
         /** Names the group as its members do; {@code "balsa"} by default. */
         public Builder cluster(String name) {
-            if (name.getBytes(UTF_8).length > PortRequest.MAX_NAME) {
-                throw new IllegalArgumentException("cluster: at most " + PortRequest.MAX_NAME + " bytes");
-            }
-            group = name;
+            group = checked("cluster", name);
             return this;
         }
 
@@ -99,7 +113,7 @@ public final class BalsaClient implements AutoCloseable {
         public BalsaClient open() {
             final RequestLink link = RequestLink.openAsClient(ownHost(), bufferDirectory, key);
             try {
-                return new BalsaClient(new ClientRunner(link, addresses, group));
+                return new BalsaClient(new ClientLink(link, addresses, group), true, new ConcurrentHashMap<>(), group);
             } catch (RuntimeException | Error e) {
                 link.close();
                 throw e;
@@ -114,6 +128,17 @@ public final class BalsaClient implements AutoCloseable {
             }
             return hosts.stream().allMatch("::1"::equals) ? "::1" : hosts.getFirst().contains(":") ? "::" : "0.0.0.0";
         }
+    }
+
+    /**
+     * Returns a client of this group at the same ports, which shares this client's key, socket, buffers and threads.
+     * Calls with one name return the same client until that is closed. Closing it leaves the other groups' clients
+     * open; closing the client that {@link Builder#open} returned closes them all.
+     *
+     * @throws RaftException when they are all closed
+     */
+    public BalsaClient group(String name) {
+        return groups.computeIfAbsent(name, any -> new BalsaClient(link, false, groups, checked("group", name)));
     }
 
     /**
@@ -206,9 +231,17 @@ public final class BalsaClient implements AutoCloseable {
      * one more for the sessions to close. Then unanswered commands are {@code Unknown}, and the other calls under way
      * fail, among them those of the feed and of {@link #admin}. Last it waits up to a second for the futures to
      * complete. On an interrupted thread, or in a codec of replies, it skips the waits. Idempotent.
+     *
+     * @see #group
      */
     @Override
     public void close() {
-        runner.close();
+        if (ownsLink) {
+            link.closeAll();
+            groups.clear();
+        } else {
+            groups.values().remove(this);
+            link.close(runner);
+        }
     }
 }

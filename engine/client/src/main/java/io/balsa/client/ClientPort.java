@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,11 +39,17 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ClientPort implements AutoCloseable {
     private final RequestLink link;
-    private final List<AdminHandler> admins;
+    private final Dispatcher dispatcher;
+    /** By the group's name. Its lock also guards {@link #closed}. */
+    private final Map<String, Served> served = new HashMap<>();
+    private boolean closed;
 
-    private ClientPort(RequestLink link, List<AdminHandler> admins) {
+    private record Served(RaftNode<?> node, ServedGroup group, AdminHandler admin) {
+    }
+
+    private ClientPort(RequestLink link, Dispatcher dispatcher) {
         this.link = link;
-        this.admins = admins;
+        this.dispatcher = dispatcher;
     }
 
     /**
@@ -149,34 +156,41 @@ public final class ClientPort implements AutoCloseable {
             return answer(node.raft(), query, function);
         }
 
+        private List<Object> settings() {
+            return List.of(keys, bufferDirectory, maxBufferBytes);
+        }
+
         private Offers offersOf(RaftNode<?> node) {
             return nodes.computeIfAbsent(Objects.requireNonNull(node, "node"), any -> new Offers());
         }
 
         /**
-         * Starts to serve. The nodes stay the caller's to close.
+         * Starts to serve. The nodes stay the caller's to close, and {@link ClientPort#add} takes later ones.
          *
          * @throws IllegalArgumentException when the description cannot work
          * @throws IllegalStateException    when a node is served with streams, and its machine has no sessions
          * @throws TransportException       when the address is in use, or the buffers find no room
          */
         public ClientPort start() {
-            if (nodes.isEmpty()) {
-                throw new IllegalArgumentException("port " + address + " would serve nothing; call serve(node) first");
-            }
-            final List<ServedGroup> groups = new ArrayList<>();
-            final List<AdminHandler> admins = new ArrayList<>();
+            final List<Served> groups = groups();
+            final Dispatcher dispatcher = new Dispatcher(groups.stream().map(Served::group).toList());
+            final ClientPort port = new ClientPort(RequestLink.openForClients(address.host(), address.port(),
+                bufferDirectory, maxBufferBytes, keys, dispatcher), dispatcher);
+            groups.forEach(port::serve);
+            return port;
+        }
+
+        private List<Served> groups() {
+            final List<Served> groups = new ArrayList<>();
             nodes.forEach((node, offers) -> {
-                groups.add(group(node, offers));
-                admins.add(AdminHandler.serve(groups.getLast(), AdministeredMember.of(node)));
+                final ServedGroup group = group(node, offers);
+                groups.add(new Served(node, group, AdminHandler.serve(group, AdministeredMember.of(node))));
             });
-            if (groups.stream().map(ServedGroup::name).distinct().count() < groups.size()) {
+            if (groups.stream().map(each -> each.group.name()).distinct().count() < groups.size()) {
                 throw new IllegalArgumentException("port " + address + " would serve two groups of one name; name"
                     + " each with BalsaNode.cluster, or give each member its own port");
             }
-            final Dispatcher dispatcher = new Dispatcher(groups);
-            return new ClientPort(RequestLink.openForClients(address.host(), address.port(),
-                bufferDirectory, maxBufferBytes, keys, dispatcher), admins);
+            return groups;
         }
 
         private ServedGroup group(RaftNode<?> node, Offers offers) {
@@ -193,6 +207,50 @@ public final class ClientPort implements AutoCloseable {
         }
     }
 
+    /**
+     * Serves further nodes, each in place of an earlier node of its group. The port drops a hosted member by itself
+     * once that has ended. Any thread.
+     *
+     * <pre>{@code port.add(more -> more.serve(node).answer(node, SUM, tally::sum));}</pre>
+     *
+     * @param nodes calls only {@code serve} and {@code answer}
+     * @throws IllegalArgumentException when the description cannot work
+     * @throws IllegalStateException    when the port is closed, or a machine that is served with streams lacks sessions
+     */
+    public void add(Consumer<Builder> nodes) {
+        final Builder more = new Builder(link.address());
+        final List<Object> settings = more.settings();
+        nodes.accept(more);
+        if (!more.settings().equals(settings)) {
+            throw new IllegalArgumentException("port " + link.address() + " has the same keys and buffers for all"
+                + " groups; set them before it starts");
+        }
+        more.groups().forEach(this::serve);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the action only tidies up
+    private void serve(Served next) {
+        synchronized (served) {
+            if (closed) {
+                throw new IllegalStateException(
+                    "port " + link.address() + " is closed; start another for group " + next.group.name());
+            }
+            dispatcher.add(next.group);
+            Optional.ofNullable(served.put(next.group.name(), next)).ifPresent(last -> last.admin.closeBackups());
+        }
+        if (next.node.hostedGroup().isPresent()) { // a single member's port goes on to tell its last status
+            next.node.ended().thenRun(() -> drop(next));
+        }
+    }
+
+    private void drop(Served ended) {
+        synchronized (served) {
+            served.remove(ended.group.name(), ended);
+        }
+        dispatcher.remove(ended.group);
+        ended.admin.closeBackups();
+    }
+
     /** Returns why the port has stopped by itself, in one line; empty while it serves, and after {@link #close}. */
     public Optional<String> failure() {
         return link.failure();
@@ -202,6 +260,9 @@ public final class ClientPort implements AutoCloseable {
     @Override
     public void close() {
         link.close();
-        admins.forEach(AdminHandler::closeBackups);
+        synchronized (served) {
+            closed = true;
+            served.values().forEach(each -> each.admin.closeBackups());
+        }
     }
 }

@@ -305,7 +305,6 @@ class RemoteTest {
         assertInstanceOf(RaftException.class, assertThrows(CompletionException.class,
             other.queryAsync(SUM, "ada", Reading.STALE, TIMEOUT)::join).getCause());
         assertThrows(IllegalArgumentException.class, () -> BalsaClient.of(List.of()));
-        assertThrows(IllegalArgumentException.class, () -> ClientPort.on(addresses.getFirst()).start());
         assertThrows(IllegalArgumentException.class, () -> ClientPort.on(addresses.getFirst())
             .serve(group.member(0).node.raft()).serve(group.member(1).node.raft()).start());
     }

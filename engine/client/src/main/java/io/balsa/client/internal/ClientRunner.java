@@ -10,11 +10,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinTask;
-import java.util.concurrent.ForkJoinWorkerThread;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -25,28 +20,20 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TransportException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link ClientAgent} over a link, for callers on any thread. The agent has no thread to wake: a caller or the
- * link's thread runs it at once, or leaves its task to the thread that is running it. One thread waits for the timers.
+ * link's thread runs it at once, or leaves its task to the thread that is running it.
  */
-public final class ClientRunner implements AutoCloseable {
+public final class ClientRunner {
     /** A request has been repeated many times by then. */
     private static final Duration LATEST_ANSWER = Duration.ofSeconds(60);
     private static final long NEVER = Long.MAX_VALUE;
-    private static final String CLOSED = "the client is closed";
-    /** How long {@link #close} waits for commands and queries, for the sessions, and for the callers' futures. */
-    private static final long COMMANDS_NS = 5_000_000_000L;
-    private static final long SESSIONS_NS = 1_000_000_000;
-    private static final long FUTURES_NS = 1_000_000_000;
-    private static final long LOOK_NS = 100_000;
 
     private final RequestLink link;
     private final ClientAgent agent;
-    private final ForkJoinPool pool;
     private final GatheringExecutor futures;
     private final Thread timer;
     private final long startedNs = System.nanoTime();
@@ -54,23 +41,17 @@ public final class ClientRunner implements AutoCloseable {
     /** The calls of {@link #wake} that are still to be served; the one that raises it from 0 serves them. */
     private final AtomicInteger wakes = new AtomicInteger();
     private final AtomicLong timerDueNs = new AtomicLong(NEVER);
-    private volatile boolean closed;
 
-    /** Starts a client, which owns the link from here on. */
-    public ClientRunner(RequestLink link, List<Endpoint> addresses, String group) {
+    /** Takes the thread that calls {@link #keepTime} whenever it is unparked. */
+    ClientRunner(RequestLink link, List<Endpoint> addresses, String group, Executor pool, Thread timer) {
         this.link = link;
+        this.timer = timer;
         agent = new ClientAgent(addresses, group, new LinkWire(), this::nowNs,
             new SplittableRandom(new SecureRandom().nextLong()));
-        pool = new ForkJoinPool(Math.max(2, Runtime.getRuntime().availableProcessors()), owner -> {
-            final ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(owner);
-            thread.setName(group + "-client-future");
-            return thread;
-        }, null, true);
         futures = new GatheringExecutor(pool);
-        timer = Thread.ofPlatform().daemon().name(group + "-client-timer").start(this::keepTime);
     }
 
-    /** Returns what completes the callers' futures. Its threads end when idle, so it works after {@link #close} too. */
+    /** Returns what completes the callers' futures. Its threads end when idle, so it works after closing too. */
     public Executor futures() {
         return futures;
     }
@@ -161,67 +142,34 @@ public final class ClientRunner implements AutoCloseable {
         }
     }
 
-    private void keepTime() {
-        while (!closed) {
-            final long dueNs = timerDueNs.get();
-            final long leftNs = dueNs - nowNs();
-            if (leftNs > 0) {
-                LockSupport.parkNanos(this, leftNs);
-                Thread.interrupted(); // with the mark no wait would last
-            } else if (timerDueNs.compareAndSet(dueNs, NEVER)) {
-                wake();
-            }
+    /** Runs the agent if it is due, and returns how long the timer's thread may wait. */
+    long keepTime() {
+        final long dueNs = timerDueNs.get();
+        final long leftNs = dueNs - nowNs();
+        if (leftNs <= 0 && timerDueNs.compareAndSet(dueNs, NEVER)) {
+            wake();
         }
+        return leftNs;
     }
 
     private long nowNs() {
         return System.nanoTime() - startedNs;
     }
 
-    /** Waits for the answers, unless the caller is interrupted or runs the agent, as a codec of replies does. */
-    private void awaitAnswers() {
-        final CompletableFuture<ClientAgent.Closing> closing = new CompletableFuture<>();
-        execute(() -> closing.complete(agent.closeStreams(CLOSED)));
-        if (closed || futures.isGathering()) {
-            return;
-        }
-        try {
-            closing.thenCompose(ClientAgent.Closing::answered).get(COMMANDS_NS, TimeUnit.NANOSECONDS);
-            closing.thenCompose(ClientAgent.Closing::left).get(SESSIONS_NS, TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            // the commands without an outcome become unknown, and their sessions expire
-        }
+    CompletableFuture<ClientAgent.Closing> closeStreams(String why) {
+        return call(own -> CompletableFuture.completedFuture(own.closeStreams(why)));
     }
 
-    /**
-     * Waits until the agent has passed its last outcomes to the pool, and the pool has completed their futures. Unlike
-     * {@link ForkJoinPool#awaitQuiescence}, this runs no caller's action, which might take any time.
-     */
-    private void awaitFutures() {
-        if (futures.isGathering() || pool.equals(ForkJoinTask.getPool())) {
-            return;
-        }
-        final long endNs = nowNs() + FUTURES_NS;
-        while ((wakes.get() != 0 || !pool.isQuiescent()) && nowNs() < endNs
-            && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(this, LOOK_NS);
-        }
+    void end(String why) {
+        execute(() -> agent.end(why));
     }
 
-    /** Gives the streams and queries some seconds to end, then ends all requests, and closes the link. */
-    @Override
-    public void close() {
-        awaitAnswers();
-        execute(() -> agent.end(CLOSED));
-        closed = true;
-        LockSupport.unpark(timer);
-        link.close();
-        if (Thread.currentThread() != timer) {
-            Threads.join(timer);
-        }
-        awaitFutures();
+    boolean isRunByCaller() {
+        return futures.isGathering();
+    }
+
+    boolean isRunning() {
+        return wakes.get() != 0;
     }
 
     private final class LinkWire implements Wire {

@@ -1,14 +1,14 @@
 package io.balsa.client.internal;
 
 import java.util.Collection;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.ClientHandler;
@@ -23,24 +23,42 @@ import io.balsa.raft.spi.RaftException;
 public final class Dispatcher implements ClientHandler {
     private static final String NAME_THE_GROUP =
         "; name the group with BalsaClient.Builder.cluster or --cluster-name, as its members do with BalsaNode.cluster";
-    /** The requests under way have so many bytes at most, each counted with {@link #BYTES_BESIDE}. */
-    private static final long MOST_BYTES = 32 << 20;
-    /** Administration and backups have so many each, so that other requests cannot lock them out. */
-    private static final long OWN_BYTES = 1 << 20;
+    /** The port remembers the names of so many groups whose members have ended. */
+    private static final int MOST_ENDED = 4096;
+    /** What a request under way counts beside its own bytes. */
     private static final int BYTES_BESIDE = 512;
     /** No refusal, since a client that was only silent goes on. */
     private static final Result CALLER_LEFT = Result.elsewhere("the caller's time ran out, or its client was silent");
 
-    private final Map<String, ServedGroup> groups;
-    private final List<ServedGroup> inOrder;
-    private final Quota bytesOfUse = new Quota(MOST_BYTES);
-    private final Quota bytesOfAdmin = new Quota(OWN_BYTES);
-    private final Quota bytesOfBackups = new Quota(OWN_BYTES);
+    private final Map<String, ServedGroup> groups = new ConcurrentHashMap<>();
+    /** All groups have the same operations. */
+    private final Map<Integer, ClientGrant.Right> rights = new ConcurrentHashMap<>();
+    private final SequencedSet<String> ended = new LinkedHashSet<>();
+    private final RequestBytes bytesOfAll = new RequestBytes();
 
-    /** Serves at least one group; their names differ. */
+    /** Begins with these groups; their names differ. */
     public Dispatcher(Collection<ServedGroup> served) {
-        groups = served.stream().collect(Collectors.toUnmodifiableMap(ServedGroup::name, Function.identity()));
-        inOrder = List.copyOf(served);
+        served.forEach(this::add);
+    }
+
+    /** Serves a group, in place of one with its name. Any thread. */
+    public void add(ServedGroup group) {
+        group.offers().forEach(offer -> rights.put(offer.operation().number(), offer.operation().right()));
+        groups.put(group.name(), group);
+    }
+
+    /** Drops a group whose member has ended. Its clients go on asking, since a successor may come. Any thread. */
+    public synchronized void remove(ServedGroup group) {
+        ended.addLast(group.name());
+        if (ended.size() > MOST_ENDED) {
+            ended.removeFirst();
+        }
+        groups.remove(group.name(), group);
+    }
+
+    private synchronized Result absence(String group) {
+        return ended.contains(group) ? Result.elsewhere("its member of group " + group + " has stopped")
+            : Result.notHere("the port serves no group " + group + NAME_THE_GROUP);
     }
 
     /**
@@ -63,20 +81,22 @@ public final class Dispatcher implements ClientHandler {
             reply.send(group.answer(rollCall(group, grant, request)).encode());
             return;
         }
-        // All groups have the same operations. The right comes first, so that a key learns no names beyond its prefix.
-        final ServedGroup.Offer offer = (group == null ? inOrder.getFirst() : group).offer(request.operation());
-        if (offer == null) {
-            reply.send(PortAnswer.anonymous(Result.notHere("the port does not offer operation " + request.operation()
-                + " for group " + request.group() + "; run the client's version on the members")).encode());
-        } else if (!grant.allows(offer.operation().right(), request.group())) {
+        // The right comes first, so that a key learns no names beyond its prefix.
+        final ClientGrant.Right right = rights.get(request.operation());
+        final ServedGroup.Offer offer = group == null ? null : group.offer(request.operation());
+        if (right == null) {
+            reply.send(PortAnswer.anonymous(rights.isEmpty() ? absence(request.group())
+                : Result.notHere("the port does not offer operation " + request.operation() + " for group "
+                    + request.group() + "; run the client's version on the members"))
+                .encode());
+        } else if (!grant.allows(right, request.group())) {
             reply.send(PortAnswer.anonymous(Result.refused("key " + grant.name() + " lacks the right "
-                + offer.operation().right() + " on group " + request.group()
+                + right + " on group " + request.group()
                 + (request.group().startsWith(grant.groupPrefix()) ? "; add it in the members' file of client keys"
                     : ": it is for groups that begin with " + grant.groupPrefix() + NAME_THE_GROUP)))
                 .encode());
-        } else if (group == null) {
-            reply.send(PortAnswer.anonymous(Result.notHere("the port serves no group " + request.group()
-                + NAME_THE_GROUP)).encode());
+        } else if (group == null || offer == null) {
+            reply.send(PortAnswer.anonymous(absence(request.group())).encode());
         } else {
             serve(group, offer, grant, request, bytes.length, (result, thrown) -> reply.send(
                 group.answer(thrown == null ? fitting(Objects.requireNonNull(result)) : refusal(thrown)).encode()));
@@ -86,9 +106,7 @@ public final class Dispatcher implements ClientHandler {
     /** Cancels the work for callers whose time is over or who are silent. */
     @Override
     public void onTime() {
-        for (int place = 0; place < inOrder.size(); place++) {
-            inOrder.get(place).watched().sweep();
-        }
+        groups.forEach((name, group) -> group.watched().sweep());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the ending answers both kinds of result
@@ -97,13 +115,15 @@ public final class Dispatcher implements ClientHandler {
         if (request.isWatched() && group.watched().join(grant, request, ending)) {
             return;
         }
+        final Quota all = bytesOfAll.of(offer.operation());
+        final Quota own = group.bytes().of(offer.operation());
         if (request.ticket().leftNs() <= 0) {
             ending.accept(CALLER_LEFT, null);
-        } else if (quotaOf(offer).left() <= 0) {
+        } else if (!all.hasRoomFor(own, groups.size())) {
             ending.accept(Result.overloaded("too many requests are under way at its port"), null);
         } else {
-            final CompletableFuture<Result> work =
-                quotaOf(offer).hold(BYTES_BESIDE + length, () -> begin(group, offer.handler(), request));
+            final CompletableFuture<Result> work = all.hold(BYTES_BESIDE + length,
+                () -> own.hold(BYTES_BESIDE + length, () -> begin(group, offer.handler(), request)));
             if (request.isWatched()) {
                 group.watched().watch(grant, request, work, ending);
             } else {
@@ -118,14 +138,6 @@ public final class Dispatcher implements ClientHandler {
         } catch (MalformedException e) {
             return refusal(e);
         }
-    }
-
-    private Quota quotaOf(ServedGroup.Offer offer) {
-        return switch (offer.operation().right()) {
-            case QUERY, SUBMIT, FEED -> bytesOfUse;
-            case ADMIN -> bytesOfAdmin;
-            case BACKUP -> bytesOfBackups;
-        };
     }
 
     private static CompletableFuture<Result> begin(ServedGroup group, ServedGroup.Handler handler,

@@ -70,8 +70,8 @@ public final class QueryHandler {
         final QueryMessages.Asked asked = QueryMessages.readQuery(request.body());
         final Function<byte[], Supplier<Result>> query = queries.get(asked.name());
         if (query == null) {
-            return CompletableFuture.completedFuture(
-                Result.notHere("the port answers no query " + asked.name() + "; add it with ClientPort's answer"));
+            return CompletableFuture.completedFuture(Result.notHere("the port answers no query " + asked.name()
+                + " for group " + group.name() + "; add it with ClientPort's answer"));
         }
         if (underWay.left() <= 0) {
             return CompletableFuture.completedFuture(Result.overloaded("too many queries are under way at its port"));

@@ -22,6 +22,14 @@ final class Quota {
         return most - held.get();
     }
 
+    /**
+     * Returns whether one of the groups that share this quota may take more. It may hold as much as it leaves free, or
+     * else an equal share. The shares come on top of what others took before, up to twice the quota in all.
+     */
+    boolean hasRoomFor(Quota ofGroup, int groups) {
+        return ofGroup.held() < left() || (ofGroup.held() * groups < most && held() < 2 * most);
+    }
+
     /** Holds an amount until the work has ended, and returns the work's own future, so that cancelling reaches it. */
     @SuppressWarnings("FutureReturnValueIgnored") // giving back cannot fail
     <T> CompletableFuture<T> hold(long amount, Supplier<CompletableFuture<T>> work) {

@@ -192,7 +192,8 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
             if (!hasWarnedOfReply) {
                 hasWarnedOfReply = true;
                 GuardedLogger.of(RemoteStream.class).log(System.Logger.Level.WARNING, "the reply to entry "
-                    + reply.index() + " cannot be read (" + unreadable + "): such commands are applied, and end as"
+                    + reply.index() + " of group " + requester.group() + " cannot be read (" + unreadable
+                    + "): such commands are applied, and end as"
                     + " REPLY_GONE; give the client the port's codec of replies, in the members' version");
             }
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);

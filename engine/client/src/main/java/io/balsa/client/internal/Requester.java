@@ -79,6 +79,10 @@ public final class Requester {
         return begin(new Call(operation, body, Optional.of(member), timeoutNs));
     }
 
+    String group() {
+        return group;
+    }
+
     /** Returns the id that is pinned; empty before the first answer. */
     public OptionalLong clusterId() {
         return clusterId;
@@ -109,10 +113,10 @@ public final class Requester {
             call.finish(call.asked, Result.elsewhere(ended));
         } else if (call.body.length > Result.MAX_BODY) {
             call.finish(call.asked, Result.refused("a request of " + call.body.length + " bytes is too long: at most "
-                + Result.MAX_BODY + " reach a port"));
+                + Result.MAX_BODY + " reach a port of group " + group));
         } else if (calls.size() >= MOST_CALLS && !call.operation.equals(PortOperation.SUBMIT)) {
-            call.finish(call.asked, Result.refused(MOST_CALLS + " requests of this client are under way; wait for"
-                + " their answers"));
+            call.finish(call.asked, Result.refused(MOST_CALLS + " requests of this client are under way for group "
+                + group + "; wait for their answers"));
         } else {
             calls.add(call);
             call.response.whenComplete((response, cancelled) -> call.release());
@@ -292,7 +296,8 @@ public final class Requester {
                     seenIndex = Math.max(seenIndex, result.index());
                     finish(member, result);
                 }
-                case REFUSED -> finish(member, Result.refused(member + " refuses: " + result.why()));
+                case REFUSED ->
+                    finish(member, Result.refused(member + " refuses for group " + group + ": " + result.why()));
                 case NOT_HERE, GONE -> {
                     unable.add(member);
                     if (lastRefusal == null || lastRefusal.result().status() != Result.Status.GONE) {
@@ -350,8 +355,8 @@ public final class Requester {
                     " is still at work on it: it is overloaded, or the request is slow; allow more time");
             } else if (refusal == null) {
                 finish(asked, Result.elsewhere("no port of " + (only.isPresent() ? List.of(asked) : ports.all())
-                    + " answered" + within + "; check that members serve there, that they know this client's key, and"
-                    + " that they have room for one more client"));
+                    + " answered" + within + " for group " + group + "; check that members serve there, that they know"
+                    + " this client's key, and that they have room for one more client"));
             } else if (refusal.result().status() != Result.Status.ELSEWHERE) {
                 finish(refusal.member(), refusal.result());
             } else {

@@ -1,6 +1,7 @@
 package io.balsa.client.internal;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +12,7 @@ import io.balsa.aeron.ClientGrant;
 import io.balsa.raft.Leadership;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the operations that a port offers for one group. They are added before the port starts. */
+/** Holds the operations that a port offers for one group. They are added before the port serves it. */
 public final class ServedGroup {
     private final String name;
     private final long clusterId;
@@ -21,6 +22,7 @@ public final class ServedGroup {
     private final LongSupplier clock;
     private final LongSupplier leaderSilenceNs;
     private final WatchedRequests watched;
+    private final RequestBytes bytes = new RequestBytes();
     private final Map<Integer, Offer> offers = new HashMap<>();
 
     /** Carries out one operation. */
@@ -84,6 +86,14 @@ public final class ServedGroup {
 
     long nowNs() {
         return clock.getAsLong();
+    }
+
+    RequestBytes bytes() {
+        return bytes;
+    }
+
+    Collection<Offer> offers() {
+        return offers.values();
     }
 
     WatchedRequests watched() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HexFormat;
@@ -14,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.ClientGrant.Right;
@@ -85,6 +87,26 @@ class DispatcherTest {
         assertEquals(Result.Status.ELSEWHERE, ask(ClientGrant.WITHOUT_KEYS, request).status());
         assertEquals(Result.Status.DONE,
             ask(ClientGrant.WITHOUT_KEYS, request(ScriptedMember.ADMIN, new byte[0])).status());
+    }
+
+    @Test
+    void groupsThatHangLeaveEachOtherGroupItsShare() {
+        final Dispatcher port = new Dispatcher(List.of());
+        final int[] taken = new int[16];
+        IntStream.range(0, taken.length).forEach(group -> port.add(
+            new ServedGroup("g" + group, 5, Duration.ofSeconds(1), member::leadership, true, () -> 0, () -> 0)
+                .on(PortOperation.QUERY, request -> {
+                    taken[group]++;
+                    return new CompletableFuture<>();
+                })));
+        for (int group = 0; group < taken.length; group++) {
+            final byte[] mebibyte = new PortRequest(PortOperation.QUERY.number(), "g" + group, OptionalLong.of(5), 9,
+                new byte[1 << 20]).encode();
+            for (int i = 0; i < 33; i++) {
+                port.onRequest(ClientGrant.WITHOUT_KEYS, mebibyte, answer -> {});
+            }
+        }
+        assertEquals("[16, 8, 4, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2]", Arrays.toString(taken));
     }
 
     @Test

@@ -1,0 +1,100 @@
+package io.balsa.cli.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import io.balsa.cli.AmountConverters;
+import io.balsa.client.ClientPort;
+import io.balsa.node.BalsaHost;
+import io.balsa.node.BalsaNode;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.testkit.FreePorts;
+import io.balsa.raft.testkit.Registers;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
+
+/** {@code balsa group}, as typed, to groups that share their hosts and client ports. */
+@ResourceLock(Resources.SYSTEM_OUT)
+@Timeout(300)
+final class HostedGroupCommandTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final int first = FreePorts.neighbours(6);
+    @TempDir
+    private Path dir;
+
+    private String address(int offset) {
+        return "127.0.0.1:" + (first + offset);
+    }
+
+    /** Returns what a command prints. {@code @} stands for this test's directory. */
+    private String run(String line) {
+        final PrintStream real = System.out;
+        final ByteArrayOutputStream out = new ByteArrayOutputStream();
+        System.setOut(new PrintStream(out, true, UTF_8));
+        try {
+            assertEquals(0, GroupCommand.commandLine().registerConverter(Duration.class, new AmountConverters.Time())
+                .execute(Stream.of(line.split(" ")).map(word -> word.replace("@", dir + "/")).toArray(String[]::new)),
+                line);
+        } finally {
+            System.setOut(real);
+        }
+        return out.toString(UTF_8);
+    }
+
+    private String ask(String group, String line) {
+        return run(line + " --cluster " + address(4) + "," + address(5) + " --timeout 1m --cluster-name " + group);
+    }
+
+    private static RaftNode<Long> serve(ClientPort port, BalsaNode member, Registers state) {
+        final RaftNode<Long> node = member.start(state);
+        port.add(more -> more.serve(node));
+        return node;
+    }
+
+    @Test
+    void oneGroupMovesToANewHostAndAnotherIsRestoredThere() {
+        try (BalsaHost old = BalsaHost.of(0, Map.of(0, address(0)), dir.resolve("0")).open();
+             BalsaHost added = BalsaHost.of(1, Map.of(0, address(0), 1, address(2)), dir.resolve("1")).open();
+             ClientPort oldPort = ClientPort.on(address(4)).start();
+             ClientPort addedPort = ClientPort.on(address(5)).start()) {
+            final Registers state = new Registers();
+            serve(oldPort, old.group("a").bootstrap(true), new Registers());
+            final RaftNode<Long> b = serve(oldPort, old.group("b").bootstrap(true), state);
+            b.read(() -> true, PATIENCE);
+            assertTrue(b.propose(new byte[] {1}, PATIENCE) instanceof Outcome.Committed);
+            final long hash = b.read(state::stateHash, PATIENCE);
+
+            serve(addedPort, added.group("a").joining(true), new Registers());
+            ask("a", "member upgrade");
+            assertTrue(ask("a", "member add 1 " + address(2)).contains("node 1 voter"));
+            assertEquals("node 1 leads\n", ask("a", "leader move 1"));
+            assertTrue(ask("a", "status").lines().anyMatch(line -> line.matches("1 +leader .*")));
+            assertEquals("node 1 voter " + address(2) + " leads\n", ask("a", "member remove 0"));
+            assertEquals("node 0 voter " + address(0) + " leads\n", ask("b", "member list"));
+
+            ask("b", "backup save @backup");
+            b.close();
+            final List<String> words =
+                List.of(run("backup restore @backup --members 1=" + address(2) + " --dir 1=@1/b").split(" "));
+            final Registers restored = new Registers();
+            final BalsaNode member = added.group("b", Set.of(1)).clusterId(words.get(words.indexOf("cluster") + 1));
+            assertEquals(hash, serve(addedPort, member, restored).read(restored::stateHash, PATIENCE));
+            assertEquals("node 1 voter " + address(2) + " leads\n", ask("b", "member list"));
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.balsa.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.ref.WeakReference;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+import io.balsa.client.Tally.Add;
+import io.balsa.harness.Poll;
+import io.balsa.node.BalsaHost;
+import io.balsa.raft.CommandStream;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.Reading;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.testkit.FreePorts;
+import io.balsa.typed.TypedNode;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One port and one client for the groups of a host. */
+@Timeout(120)
+final class HostedGroupsTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Query<String, Long> SUM = Tally.SUM;
+    private static final Poll POLL = new Poll(Duration.ofMillis(20), () -> "");
+
+    private BalsaHost host;
+    private ClientPort port;
+    private BalsaClient client;
+
+    @BeforeEach
+    void open(@TempDir Path dir) {
+        final int first = FreePorts.neighbours(3);
+        host = BalsaHost.of(0, Map.of(0, "127.0.0.1:" + first), dir).open();
+        port = ClientPort.on("127.0.0.1:" + (first + 2)).start();
+        client = BalsaClient.of(List.of("127.0.0.1:" + (first + 2))).open();
+    }
+
+    @AfterEach
+    void close() {
+        CloseHelper.closeAll(client, port, host);
+    }
+
+    private TypedNode<Add, Long> start(String group, boolean firstStart) {
+        final Tally tally = new Tally();
+        final TypedNode<Add, Long> node = TypedNode.start(host.group(group).bootstrap(firstStart)
+            .raft(raft -> raft.electionTimeout(Duration.ofMillis(300)).heartbeatInterval(Duration.ofMillis(50))),
+            tally);
+        port.add(more -> more.serve(node).answer(node, SUM, whose -> tally.sums.get(whose)));
+        return node;
+    }
+
+    private static Long sum(BalsaClient of) {
+        return of.query(SUM, "ada", Reading.ANYWHERE, TIMEOUT);
+    }
+
+    private static void assertFails(String words, Runnable call) {
+        final String line = assertThrows(RuntimeException.class, call::run).getMessage();
+        assertTrue(line.contains(words), line);
+    }
+
+    @Test
+    void aStreamGoesOnAtTheSuccessorAndTheEndedMemberIsLetGo() {
+        assertFails("serves no group a", () -> sum(client.group("a")));
+        final WeakReference<RaftNode<Long>> first = new WeakReference<>(start("a", true).raft());
+        final CommandStream<Add, Long> stream = client.group("a").stream(Tally.CODECS, TIMEOUT);
+        assertEquals(5, stream.submitAsync(new Add("ada", 5), TIMEOUT).join().orElseThrow());
+        first.get().close();
+        POLL.until(() -> {
+            System.gc();
+            return first.refersTo(null);
+        }, TIMEOUT, "the ended member is still held");
+        final CompletableFuture<SubmitOutcome<Long>> waiting = stream.submitAsync(new Add("ada", 2), TIMEOUT);
+        POLL.until(() -> assertThrows(RaftException.class,
+            () -> client.group("a").query(SUM, "ada", Reading.STALE, Duration.ofMillis(100))).getMessage()
+            .contains("its member of group a has stopped"), TIMEOUT, "the port does not say why");
+        start("a", false);
+        assertEquals(7, waiting.join().orElseThrow());
+    }
+
+    @Test
+    void aGroupsClientClosesAloneAndTheFirstClientClosesAll() {
+        start("a", true);
+        start("b", true);
+        final BalsaClient a = client.group("a");
+        final BalsaClient b = client.group("b");
+        assertSame(a, b.group("a"));
+        final CommandStream<Add, Long> ofB = b.stream(Tally.CODECS, TIMEOUT);
+        assertEquals(5, a.stream(Tally.CODECS, TIMEOUT).submitAsync(new Add("ada", 5), TIMEOUT).join().orElseThrow());
+        a.close();
+        assertFails("the client is closed", () -> sum(a));
+        assertEquals(5, sum(client.group("a")));
+
+        final CompletableFuture<SubmitOutcome<Long>> last = ofB.submitAsync(new Add("ada", 2), TIMEOUT);
+        client.close();
+        assertEquals(2, last.join().orElseThrow());
+        assertFails("the client is closed", () -> sum(b));
+        assertFails("the client is closed", () -> client.group("b"));
+    }
+
+    @Test
+    void refusalsNameTheGroup() {
+        final TypedNode<Add, Long> node = start("a", true);
+        port.add(more -> more.serve(node));
+        assertFails("no query sum for group a", () -> sum(client.group("a")));
+        port.add(more -> more.answer(node, SUM, Long::valueOf));
+        assertFails("refuses for group a: query sum threw", () -> sum(client.group("a")));
+        assertFails("set them before it starts", () -> port.add(more -> more.maxBufferBytes(1)));
+        port.close();
+        assertFails("closed; start another for group a", () -> port.add(more -> more.serve(node)));
+        assertFails("0 ms for group b", () -> client.group("b").query(SUM, "ada", Reading.STALE, Duration.ZERO));
+    }
+}
