@@ -20,7 +20,10 @@ public final class MicrometerMetrics implements MeterBinder, AutoCloseable {
     private final List<RegistrySink> sinks = new ArrayList<>();
     private final Runnable update = this::update;
 
-    /** Takes tags for all meters, as names and values in turn. Several nodes in one registry need different ones. */
+    /**
+     * Takes tags for all meters, as names and values in turn. Several nodes in one registry need different ones; a
+     * hosted member has the tag {@code group} by itself.
+     */
     public MicrometerMetrics(Monitor monitor, String... tags) {
         this.monitor = monitor;
         this.tags = Tags.of(tags);

@@ -7,10 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -32,7 +38,14 @@ import org.jspecify.annotations.NullMarked;
 public final class Monitor implements AutoCloseable {
     private static final long PERIOD_MS = 1_000;
     private static final long DISK_PERIOD_MS = 5_000;
+    private static final long SPREAD_MS = 500;
     private static final long OUTDATED_NS = TimeUnit.SECONDS.toNanos(30);
+    /**
+     * Measures the directories of hosted members, since a disk that hangs would keep the carriers of virtual threads.
+     * Each monitor queues one task at most, and the thread ends when idle.
+     */
+    private static final Executor DISKS = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS,
+        new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("balsa-monitor-disks").factory());
 
     private final RaftNode<?> node;
     private final CompletableFuture<Optional<String>> ended;
@@ -50,6 +63,8 @@ public final class Monitor implements AutoCloseable {
     private final HealthCheck check = new HealthCheck();
     private final List<Runnable> subscribers = new CopyOnWriteArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
+    /** Under {@code synchronized}, a virtual thread of JDK 21 would keep its carrier while a node hangs. */
+    private final Lock reading = new ReentrantLock();
     private volatile Sample sample;
     private volatile long sampledNs = System.nanoTime();
     private volatile Optional<DiskUsage> disk = Optional.empty();
@@ -79,7 +94,7 @@ public final class Monitor implements AutoCloseable {
             return this;
         }
 
-        /** Adds metrics of the service. The source is called by any thread. */
+        /** Adds metrics of the service. The source is called by any thread, and on a host it must not wait. */
         public Builder metrics(Consumer<MetricSink> source) {
             sources.add(Objects.requireNonNull(source, "source"));
             return this;
@@ -105,7 +120,7 @@ public final class Monitor implements AutoCloseable {
             return this;
         }
 
-        /** Names the cluster on the page, which otherwise shows only its id. */
+        /** Names the cluster on the page, which otherwise shows its id, and the name of a hosted group. */
         public Builder clusterName(String name) {
             clusterName = Optional.of(name);
             return this;
@@ -124,13 +139,16 @@ public final class Monitor implements AutoCloseable {
             return this;
         }
 
-        /** Starts reading, on daemon threads that end with the node or with {@link Monitor#close}. */
+        /**
+         * Starts reading, on daemon threads that end with the node or with {@link Monitor#close}. Those of a hosted
+         * member are virtual.
+         */
         public Monitor start() {
             final Monitor monitor = new Monitor(this);
             node.addListener(monitor.listener);
             monitor.repeat("monitor", PERIOD_MS, monitor::refresh);
             // On a thread of its own: a disk that hangs is when the other figures matter most.
-            directory.ifPresent(dir -> monitor.repeat("disk", DISK_PERIOD_MS, () -> monitor.disk = DiskUsage.of(dir)));
+            directory.ifPresent(dir -> monitor.repeat("disk", DISK_PERIOD_MS, () -> monitor.measure(dir)));
             return monitor;
         }
     }
@@ -142,7 +160,7 @@ public final class Monitor implements AutoCloseable {
         jobs = builder.jobs;
         unreadiness = builder.unreadiness;
         store = builder.store;
-        clusterName = builder.clusterName;
+        clusterName = builder.clusterName.or(node::hostedGroup);
         final RaftMetrics first = node.metrics();
         sample = new Sample(Instant.now(), first, first, Health.STARTING);
     }
@@ -153,7 +171,8 @@ public final class Monitor implements AutoCloseable {
     }
 
     private void repeat(String name, long periodMs, Runnable task) {
-        Thread.ofPlatform().daemon().name(node.name() + "-" + name).start(() -> {
+        final Thread.Builder thread = group().isPresent() ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
+        thread.name(node.name() + "-" + name).start(() -> {
             boolean warned = false;
             boolean last;
             do {
@@ -164,24 +183,42 @@ public final class Monitor implements AutoCloseable {
                     if (!warned) {
                         warned = true;
                         GuardedLogger.of(Monitor.class).log(System.Logger.Level.WARNING,
-                            "reading the metrics failed, so some are outdated; this is logged once", e);
+                            node.name() + ": reading the metrics failed, so some are outdated; this is logged once", e);
                     }
                 }
             } while (!last && awaitNext(periodMs));
         });
     }
 
-    /** Waits for a multiple of the period by the wall clock, so that all members measure the same seconds. */
+    /**
+     * Waits for a multiple of the period by the wall clock, so that all members measure the same seconds. Each hosted
+     * group adds an offset of its own, so that the readings reach the host's loop one by one.
+     */
     private boolean awaitNext(long periodMs) {
+        final long offsetMs = group().map(name -> new SplittableRandom(name.hashCode()).nextLong(SPREAD_MS)).orElse(0L);
         try {
-            return !closed.await(periodMs - System.currentTimeMillis() % periodMs, TimeUnit.MILLISECONDS);
+            return !closed.await(periodMs - (System.currentTimeMillis() - offsetMs) % periodMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
         }
     }
 
-    synchronized void refresh() {
+    private void measure(Path dir) {
+        disk = group().isPresent() ? CompletableFuture.supplyAsync(() -> DiskUsage.of(dir), DISKS).join()
+            : DiskUsage.of(dir);
+    }
+
+    void refresh() {
+        reading.lock();
+        try {
+            read();
+        } finally {
+            reading.unlock();
+        }
+    }
+
+    private void read() {
         final RaftMetrics now = node.metrics();
         final Health ofNode = check.judge(now, System.nanoTime());
         final Sample next = new Sample(Instant.now(), now, sample.now(),
@@ -200,16 +237,25 @@ public final class Monitor implements AutoCloseable {
     }
 
     Health health(long nowNs) {
-        if (nowNs - sampledNs > OUTDATED_NS && !ended.isDone() && closed.getCount() > 0) {
+        if (nowNs - sampledNs > OUTDATED_NS && !ended.isDone() && !isClosed()) {
             return Health.notReady("the monitor has no recent reading");
         }
-        return ended.isDone() ? Health.STOPPED : closed.getCount() == 0 ? Health.notReady("stopping") : sample.health();
+        return ended.isDone() ? Health.STOPPED : isClosed() ? Health.notReady("stopping") : sample.health();
     }
 
-    /** Gives the metrics of the node and of the service to a sink. */
+    /** Gives the metrics of the node and of the service to a sink; those of a hosted member with the label group. */
     public void collect(MetricSink sink) {
-        new RaftSeries(sample.now(), sink).write(health(), history.sawDivergence(sample.at()), disk);
-        sources.forEach(source -> source.accept(sink));
+        final MetricSink labelled = group().<MetricSink>map(name -> new GroupSink(name, sink)).orElse(sink);
+        new RaftSeries(sample.now(), labelled).write(health(), history.sawDivergence(sample.at()), disk);
+        sources.forEach(source -> source.accept(labelled));
+    }
+
+    Optional<String> group() {
+        return node.hostedGroup();
+    }
+
+    boolean isClosed() {
+        return closed.getCount() == 0;
     }
 
     /** Returns the tasks that run after each reading, for adding and removing. */

@@ -73,7 +73,11 @@ public final class MonitorServer implements AutoCloseable {
             + Causes.of(cause) + "); stop what uses it, or choose another HTTP port or bind address", cause);
     }
 
-    /** Shows this monitor from now on, and returns this server. */
+    /**
+     * Shows this monitor from now on, and returns this server. The monitor of a hosted member is shown beside those of
+     * other groups, under {@code /groups/NAME/}, until it is closed or its group gets another. {@code /metrics} then
+     * has all groups, for a client that each {@code access} allows.
+     */
     public MonitorServer serve(Monitor monitor, Access access) {
         routes.serve(Objects.requireNonNull(monitor, "monitor"), Objects.requireNonNull(access, "access"));
         return this;

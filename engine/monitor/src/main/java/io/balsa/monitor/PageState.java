@@ -32,12 +32,14 @@ record PageState(String cluster, int id, long nowMs, Role role, long term, Integ
         final RaftStatus status = sample.status();
         final Optional<DiskUsage> disk = monitor.disk();
         final History history = monitor.history();
+        final String path = monitor.group().map(GroupList::pathOf).orElse("");
         final Runtime jvm = Runtime.getRuntime();
         return new PageState(Long.toHexString(status.clusterId()), status.nodeId(), sample.at().toEpochMilli(),
             status.role(), status.term(), sample.now().leaderCommitIndex().isPresent() ? status.leaderId() : null,
             sample.now().leaderCommitIndex().orElse(status.commitIndex()), status.appliedIndex(), monitor.health(),
             Diagnosis.ofSelf(sample),
-            status.members().membership().members().stream().map(each -> member(each, sample, addresses)).toList(),
+            status.members().membership().members().stream().map(each -> member(each, sample, addresses, path))
+                .toList(),
             status.stages(),
             new Snapshot(status.snapshots().index(), status.snapshots().writing(),
                 disk.map(usage -> usage.newestSnapshotMs().orElse(0)).orElse(0L)),
@@ -47,14 +49,14 @@ record PageState(String cluster, int id, long nowMs, Role role, long term, Integ
             monitor.clusterName().orElse(null), monitor.store().orElse(null));
     }
 
-    private static Member member(Membership.Member member, Sample sample, Addresses addresses) {
+    private static Member member(Membership.Member member, Sample sample, Addresses addresses, String path) {
         final Optional<RaftMetrics.Follower> follower =
             sample.now().followers().stream().filter(each -> each.peer().nodeId() == member.id()).findFirst();
         // A match of 0 only says that the follower has acknowledged nothing to this leader.
         final Optional<Long> lag = follower.map(each -> each.peer().matchIndex()).filter(match -> match > 0)
             .map(match -> Math.max(0, sample.status().commitIndex() - match));
         return new Member(member.id(), member.votes() || member.voted(), member.address(),
-            addresses.pageOf(member).orElse(null), lag.orElse(null),
+            addresses.pageOf(member).map(root -> root + path).orElse(null), lag.orElse(null),
             follower.flatMap(each -> Diagnosis.ofFollower(each, sample.before())).orElse(null),
             follower.filter(each -> !each.peer().connected()).isPresent());
     }

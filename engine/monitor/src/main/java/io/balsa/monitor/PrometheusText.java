@@ -75,12 +75,12 @@ final class PrometheusText implements MetricSink {
         if (labels.length % 2 != 0) {
             throw new IllegalArgumentException("metric " + name + ": give each label a name and a value");
         }
-        text.append(name);
+        final StringBuilder line = new StringBuilder(name); // a bad label must leave no half line
         for (int i = 0; i < labels.length; i += 2) {
-            text.append(i == 0 ? '{' : ',').append(checked(labels[i])).append("=\"")
+            line.append(i == 0 ? '{' : ',').append(checked(labels[i])).append("=\"")
                 .append(escaped(labels[i + 1]).replace("\"", "\\\"")).append('"');
         }
-        text.append(labels.length == 0 ? " " : "} ").append(number(value)).append('\n');
+        text.append(line).append(labels.length == 0 ? " " : "} ").append(number(value)).append('\n');
     }
 
     private static String checked(String name) {

@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,7 +18,7 @@ import io.balsa.monitor.Exchange.Reply;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Membership;
 
-/** Answers the requests to a node's HTTP port. All of them only read. */
+/** Answers the requests to the HTTP port of a node or a host. All of them only read. */
 final class Routes {
     private static final String UPLOT = "META-INF/resources/webjars/uplot/1.6.30/dist/";
     private static final String PAGE = "io/balsa/monitor/page/";
@@ -24,6 +26,7 @@ final class Routes {
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; "
         + "connect-src *; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
     private static final Pattern AFTER = Pattern.compile("after=(\\d{1,18})");
+    private static final Pattern OF_GROUP = Pattern.compile("/groups/([^/]+)(/.*)");
     private static final String BASIC = "Basic ";
 
     private record Served(Monitor monitor, Access access) {
@@ -31,14 +34,20 @@ final class Routes {
 
     private final Addresses addresses;
     private final AtomicBoolean warned = new AtomicBoolean();
-    private volatile Optional<Served> served = Optional.empty();
+    /** By the name of the hosted group; a single member has the empty name. */
+    private final Map<String, Served> served = new ConcurrentSkipListMap<>();
 
     Routes(Addresses addresses) {
         this.addresses = addresses;
     }
 
     void serve(Monitor monitor, Access access) {
-        served = Optional.of(new Served(monitor, access));
+        dropClosed();
+        served.put(monitor.group().orElse(""), new Served(monitor, access));
+    }
+
+    private void dropClosed() {
+        served.values().removeIf(each -> each.monitor.group().isPresent() && each.monitor.isClosed());
     }
 
     Reply answer(Exchange exchange) throws IOException {
@@ -52,11 +61,14 @@ final class Routes {
             Thread.currentThread().interrupt();
             throw new IOException("the request was abandoned", e);
         } catch (RuntimeException e) {
-            if (!warned.getAndSet(true)) {
-                GuardedLogger.of(Monitor.class).log(System.Logger.Level.WARNING,
-                    "an HTTP request failed and got status 500; this is logged once", e);
-            }
+            warnOnce("an HTTP request failed and got status 500", e);
             return Reply.line(500, "the request failed; see the node's log");
+        }
+    }
+
+    private void warnOnce(String event, RuntimeException cause) {
+        if (!warned.getAndSet(true)) {
+            GuardedLogger.of(Monitor.class).log(System.Logger.Level.WARNING, event + "; this is logged once", cause);
         }
     }
 
@@ -65,17 +77,33 @@ final class Routes {
             exchange.add("Allow", "GET, HEAD, OPTIONS");
             return Reply.line(405, "this port only reads; use GET");
         }
-        final Optional<Served> node = served;
-        final Health health = node.map(it -> it.monitor.health()).orElse(Health.STARTING);
-        return switch (exchange.path()) {
+        dropClosed();
+        final Matcher ofGroup = OF_GROUP.matcher(exchange.path());
+        if (!ofGroup.matches()) {
+            return route(exchange, exchange.path(), List.copyOf(served.values()));
+        }
+        final Served group = served.get(ofGroup.group(1));
+        return group == null ? Reply.line(404, "this port shows no such group; / lists its groups")
+            : route(exchange, ofGroup.group(2), List.of(group));
+    }
+
+    private Reply route(Exchange exchange, String path, List<Served> nodes) throws IOException, InterruptedException {
+        final Health health = listOf(nodes).health();
+        return switch (path) {
             case "/live" -> health.live() ? Reply.line(200, "live") : Reply.line(503, health.reason());
             case "/ready" -> Reply.line(health.ready() ? 200 : 503, health.reason());
-            default -> node.isEmpty() ? Reply.line(503, "the node is starting; try again") : show(exchange, node.get());
+            default -> nodes.isEmpty() ? Reply.line(503, "the node is starting; try again")
+                : show(exchange, path, nodes);
         };
     }
 
-    private Reply show(Exchange exchange, Served node) throws IOException, InterruptedException {
-        final List<Membership.Member> members = node.monitor.sample().status().members().membership().members();
+    private static GroupList listOf(List<Served> nodes) {
+        return new GroupList(nodes.stream().map(Served::monitor).toList());
+    }
+
+    private Reply show(Exchange exchange, String path, List<Served> nodes) throws IOException, InterruptedException {
+        final List<Membership.Member> members = nodes.stream()
+            .flatMap(node -> node.monitor.sample().status().members().membership().members().stream()).toList();
         if (!addresses.acceptsHost(exchange.header("Host"), members)) {
             return Reply.line(421, "this node does not know the name in the Host header; use its IP address, or add "
                 + "the name to --http-hosts");
@@ -88,12 +116,16 @@ final class Routes {
         if (exchange.method().equals("OPTIONS")) {
             return Reply.line(200, "use GET");
         }
-        final String path = exchange.path();
+        final Served node = nodes.getFirst();
+        final boolean isOfHost = node.monitor.group().isPresent() && path.equals(exchange.path());
         return switch (path) {
-            case "/metrics" -> refusal(exchange, node.access, "Basic").orElseGet(() -> metrics(node.monitor));
+            case "/metrics" -> refusal(exchange, nodes).orElseGet(() -> metrics(nodes));
             // Basic would open the browser's dialog for each member; the page asks once for all of them.
-            case "/state" -> refusal(exchange, node.access, "Form").orElseGet(() -> state(exchange, node.monitor));
-            case "/" -> resource(PAGE + "index.html", "text/html");
+            case "/state" -> isOfHost ? Reply.line(404, "name a group, as in /groups/NAME/state")
+                : refusal(exchange, node.access, "Form").orElseGet(() -> state(exchange, node.monitor));
+            case "/" -> isOfHost
+                ? refusal(exchange, nodes).orElseGet(() -> new Reply(200, "text/html", listOf(nodes).html()))
+                : resource(PAGE + "index.html", "text/html");
             case "/page.css" -> resource(PAGE + "page.css", "text/css");
             case "/page.js", "/cluster.js", "/charts.js", "/format.js" -> resource(PAGE + path.substring(1), SCRIPT);
             case "/uplot.js" -> resource(UPLOT + "uPlot.iife.min.js", SCRIPT);
@@ -102,9 +134,16 @@ final class Routes {
         };
     }
 
-    private static Reply metrics(Monitor monitor) {
+    private Reply metrics(List<Served> nodes) {
         final PrometheusText text = new PrometheusText();
-        monitor.collect(text);
+        for (final Served node : nodes) {
+            try {
+                node.monitor.collect(text);
+            } catch (RuntimeException e) { // one group's source must not hide the other groups
+                final String group = node.monitor.group().orElseThrow(() -> e);
+                warnOnce("a source of metrics of group " + group + " failed, so its metrics are left out", e);
+            }
+        }
         text.addJvm();
         return new Reply(200, PrometheusText.CONTENT_TYPE, text.toString());
     }
@@ -119,6 +158,16 @@ final class Routes {
         try (InputStream bytes = Routes.class.getClassLoader().getResourceAsStream(name)) {
             return new Reply(200, type, new String(Objects.requireNonNull(bytes, name).readAllBytes(), UTF_8));
         }
+    }
+
+    private static Optional<Reply> refusal(Exchange exchange, List<Served> nodes) throws InterruptedException {
+        for (final Access access : nodes.stream().map(Served::access).distinct().toList()) {
+            final Optional<Reply> refusal = refusal(exchange, access, "Basic");
+            if (refusal.isPresent()) {
+                return refusal;
+            }
+        }
+        return Optional.empty();
     }
 
     private static Optional<Reply> refusal(Exchange exchange, Access access, String scheme)

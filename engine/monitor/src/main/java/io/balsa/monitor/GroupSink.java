@@ -1,0 +1,34 @@
+package io.balsa.monitor;
+
+import java.util.stream.Stream;
+
+import io.balsa.raft.spi.Durations;
+
+/** Adds the label {@code group} to each metric that lacks it. */
+record GroupSink(String group, MetricSink sink) implements MetricSink {
+    private static final String LABEL = "group";
+
+    @Override
+    public void gauge(String name, String help, double value, String... labels) {
+        sink.gauge(name, help, value, withGroup(labels));
+    }
+
+    @Override
+    public void counter(String name, String help, double value, String... labels) {
+        sink.counter(name, help, value, withGroup(labels));
+    }
+
+    @Override
+    public void histogram(String name, String help, Durations value, String... labels) {
+        sink.histogram(name, help, value, withGroup(labels));
+    }
+
+    private String[] withGroup(String[] labels) {
+        for (int i = 0; i < labels.length; i += 2) {
+            if (labels[i].equals(LABEL)) {
+                return labels;
+            }
+        }
+        return Stream.concat(Stream.of(LABEL, group), Stream.of(labels)).toArray(String[]::new);
+    }
+}
