@@ -42,6 +42,7 @@ abstract sealed class GroupsPlan {
 
         Rates() {
             super(40);
+            warmUpSeconds = 20;
         }
 
         @Override
@@ -54,10 +55,11 @@ abstract sealed class GroupsPlan {
             requireWithin("--warmup-cap", warmUpCapSeconds, 0, MOST_SECONDS);
         }
 
-        /** Gives all members one heap, and takes its page faults before the warm-up. */
+        /** Lets the compilers run first. Among a peer's hundreds of busy threads they would get little time. */
         @Override
         List<String> jobOptions() {
-            return jvmOptions("-Xms2g", "-Xmx2g", "-XX:+AlwaysPreTouch");
+            return jvmOptions("-Xms2g", "-Xmx2g", "-XX:+AlwaysPreTouch", "-XX:ThreadPriorityPolicy=1",
+                "-XX:CompilerThreadPriority=-19");
         }
 
         @Override

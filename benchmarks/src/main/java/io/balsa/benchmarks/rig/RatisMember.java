@@ -70,7 +70,7 @@ final class RatisMember implements Member {
 
     /** Starts one server for the members of many groups. Priorities spread their leaders. */
     static ManyGroups.Host host(int id, Setting setting, Answers answers) throws IOException {
-        final RaftProperties properties = properties(id, setting, SupportedRpcType.GRPC);
+        final RaftProperties properties = properties(id, setting, SupportedRpcType.NETTY);
         // Each member has a direct buffer for its log, of 8 MB by default, which must exceed an append.
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("256KB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("512KB"));

@@ -6,6 +6,11 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.Closure;
@@ -29,6 +34,8 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.log.RocksDBSegmentLogStorage;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
+import com.alipay.sofa.jraft.util.Utils;
 
 /** A node of SOFAJRaft: pipelined replication, ReadIndex reads; between hosts, the segment log and larger buffers. */
 final class SofaJraftMember implements Member {
@@ -40,6 +47,10 @@ final class SofaJraftMember implements Member {
     private static final int WRITE_BUFFER_BYTES = 64 << 20;
     /** Each member has four rings, of 16,384 slots by default. */
     private static final int HOSTED_RING_SLOTS = 2048;
+    /** The default pool has no queue. With tens of groups it rejects the wake-ups of replicators, which then stall. */
+    private static final ThreadPoolExecutor HOSTED_POOL = new ThreadPoolExecutor(2 * Utils.cpus(), 2 * Utils.cpus(), 0,
+        TimeUnit.SECONDS, new LinkedBlockingQueue<>(Subject.NODES * Caller.MOST_OUTSTANDING));
+    private static final Set<String> POOLED_GROUPS = ConcurrentHashMap.newKeySet();
 
     private final Replica replica = new Replica();
     private final Answers answers;
@@ -72,6 +83,9 @@ final class SofaJraftMember implements Member {
         // The member with the shorter timeout wins the first election.
         options.setElectionTimeoutMs(ManyGroups.PEER_TIMEOUT_MS * (id == ManyGroups.leaderOf(group) ? 1 : 4));
         options.getRaftOptions().setDisruptorBufferSize(HOSTED_RING_SLOTS);
+        if (POOLED_GROUPS.add(ManyGroups.name(group))) {
+            ThreadPoolsFactory.registerThreadPool(ManyGroups.name(group), HOSTED_POOL);
+        }
         service = new RaftGroupService(ManyGroups.name(group), peer(id), options, server, true);
         node = service.start(false);
     }

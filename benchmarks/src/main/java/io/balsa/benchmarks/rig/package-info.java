@@ -94,8 +94,10 @@
  * all three. The load begins when the leaders are even and have stopped moving. One thread replaces each answered
  * command at once; {@code typed} has a virtual thread for each. An election under load fails that start.
  * <li>Balsa has a host's defaults, snapshots included. The peers have one RPC server for each host, election timeouts
- * of 4 s or more, and the settings below. SOFAJRaft shares all its timers, and has rings of 2,048 slots. Ratis has
- * gRPC, as for {@code ratisclient}, and write buffers of 512 KB. Neither shares a log between groups.
+ * of 4 s or more, and the settings below. SOFAJRaft shares all its timers and a pool with a queue, and has rings of
+ * 2,048 slots. Ratis has write buffers of 512 KB. Neither shares a log between groups.
+ * <li>The compilers' threads get a high priority, which needs the rights of root. Without them the peers warm up far
+ * more slowly: raise {@code --warmup} until their rates stay the same.
  * <li>{@code rig group-costs} runs three host processes with a cluster key. Disk and {@code /dev/shm} are the mean of
  * their allocated blocks; all other figures are those of the worst host.
  * <li>A further member's cost is the growth from one group to all, after nine commands in each and a full collection.
