@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Random;
 
 import io.balsa.kv.KvException;
 import io.balsa.raft.spi.Levels;
@@ -37,6 +38,7 @@ final class Faults {
     }
 
     void inject(Schedule.Step step) throws IOException, InterruptedException {
+        group.program().aimAt(new Random(step.choice()).nextInt(Integer.MAX_VALUE)); // independent of the variant
         final Node leader = group.heal();
         final List<Node> followers = group.members().stream().filter(node -> node != leader).toList();
         final Node follower = followers.get(step.choice() % followers.size());
@@ -52,7 +54,7 @@ final class Faults {
             case CLOCK -> String.format(Locale.ROOT, "%+d s at %s", clockStep, who);
             case REPLACE -> (variant % 2 == 0 ? "dead " : "live ") + who;
             default -> who;
-        });
+        } + group.program().target().map(shard -> " (" + shard + ")").orElse(""));
         switch (step.fault()) {
             case KILL -> kill(List.of(victim), step.length());
             case KILL_ALL -> kill(group.members(), Duration.ZERO);

@@ -2,7 +2,6 @@ package io.balsa.benchmarks.drill;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -11,6 +10,7 @@ import io.balsa.raft.LookOutcome;
 
 /** Builds a copy of the service's state from its feed, and compares it with the members' at the same index. */
 final class FeedCopy {
+    private final String group;
     private final Journal journal;
     private final Ledger copy = new Ledger(Bug.NONE);
     private final Deque<Feed.Command<Ledger.Order>> ahead = new ArrayDeque<>();
@@ -19,7 +19,8 @@ final class FeedCopy {
     private final AtomicLong reloads = new AtomicLong();
     private boolean disorderIsReported;
 
-    FeedCopy(Journal journal) {
+    FeedCopy(String group, Journal journal) {
+        this.group = group;
         this.journal = journal;
     }
 
@@ -30,7 +31,7 @@ final class FeedCopy {
     boolean compare(LookOutcome.Seen<Ledger.State> seen, Function<Feed.Position, Feed<Ledger.Order>> feed) {
         if (!seen.value().disorder().isEmpty() && !disorderIsReported) {
             disorderIsReported = true;
-            journal.finding("service: " + seen.value().disorder());
+            journal.finding(group + ": " + seen.value().disorder());
         }
         if (position == null) {
             load(seen);
@@ -60,7 +61,7 @@ final class FeedCopy {
             comparisons.incrementAndGet();
         }
         if (!copy.snapshot().equals(seen.value())) {
-            journal.finding("service: the feed gives another state than a member has at index " + seen.index()
+            journal.finding(group + ": the feed gives another state than a member has at index " + seen.index()
                 + "\nfeed:   " + copy.snapshot() + "\nmember: " + seen.value());
             load(seen);
         }
@@ -78,9 +79,8 @@ final class FeedCopy {
         return comparisons.get();
     }
 
-    @Override
-    public String toString() {
-        return String.format(Locale.ROOT, "%,d comparisons with the feed, %,d reloads after Gone",
-            comparisons.get(), reloads.get());
+    /** Returns how often the feed had lost the commands that the copy needed. */
+    long reloads() {
+        return reloads.get();
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 
 import io.balsa.kv.KvException;
 import io.balsa.raft.spi.RaftException;
@@ -72,30 +73,41 @@ final class Group {
         }
     }
 
-    /** Starts what is down, and waits until all members vote and have caught up. Returns the leader. */
+    /** Starts what is down, and waits until all members vote and have caught up. Returns the target's leader. */
     Node heal() throws IOException, InterruptedException {
         final Node leader = awaitValue("all members to vote and catch up", () -> {
             start();
-            for (Node node : members) {
-                final Program.Status status = program.status(node);
-                if (status.leads() && haveApplied(status.commitIndex())) {
-                    return Optional.of(node);
-                }
-            }
-            return Optional.empty();
+            final List<List<Program.Status>> before = statuses();
+            Thread.sleep(POLL_MS); // followers learn of a commit later than the leader
+            requireHealthy(before, statuses());
+            return members.stream().filter(node -> before.get(members.indexOf(node)).getFirst().leads()).findFirst();
         });
         starts.clear();
         return leader;
     }
 
-    private boolean haveApplied(long index) throws InterruptedException {
-        Thread.sleep(POLL_MS); // followers learn of a commit later than the leader
-        return index > 0 && members.stream().map(program::status)
-            .allMatch(status -> status.votes() && status.appliedIndex() >= index);
+    private List<List<Program.Status>> statuses() {
+        return members.stream().map(program::statuses).toList();
+    }
+
+    /**
+     * Throws unless each shard had a leader, and all its members have since applied that leader's commits and vote.
+     * Both lists hold the statuses of each node.
+     */
+    static void requireHealthy(List<List<Program.Status>> before, List<List<Program.Status>> after) {
+        IntStream.range(0, before.getFirst().size()).forEach(shard -> {
+            final long index = before.stream().map(node -> node.get(shard)).filter(Program.Status::leads)
+                .mapToLong(Program.Status::commitIndex).max().orElse(0);
+            final List<Program.Status> now = after.stream().map(node -> node.get(shard)).toList();
+            if (index == 0 || !now.stream().allMatch(status -> status.votes() && status.appliedIndex() >= index)) {
+                throw new RaftException("the members say " + now);
+            }
+        });
     }
 
     void awaitLevel(int level) throws IOException, InterruptedException {
-        await("level " + level, () -> members.stream().allMatch(node -> program.status(node).level() >= level));
+        await("level " + level,
+            () -> statuses().stream().flatMap(List::stream).allMatch(status -> status.level() >= level));
     }
 
     /** Kills a member and removes its data; its next start rebuilds it. */

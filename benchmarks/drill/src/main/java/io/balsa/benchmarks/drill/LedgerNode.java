@@ -1,40 +1,51 @@
 package io.balsa.benchmarks.drill;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.ClientKeys;
+import io.balsa.aeron.ClusterKey;
 import io.balsa.client.ClientPort;
 import io.balsa.mmap.MmapConfig;
+import io.balsa.node.BalsaHost;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.ExitStatus;
+import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.typed.TypedNode;
 
-/** Runs one member of the typed service, until its input ends. {@link ServiceProgram} gives the arguments. */
+/**
+ * Runs one process of the typed service until its input ends: a single member, or a host with one member of each shard.
+ * {@link ServiceProgram} gives the arguments.
+ */
 public final class LedgerNode {
-    static final String CLUSTER = "drill";
+    static final String CLIENT_KEY = "client.key";
+    static final String HOSTS_KEY = "hosts.key";
 
     private LedgerNode() {
     }
 
-    /** Ends with status 4 if the member fails, as a node of the store does. */
+    /** Ends with status 4 if a member fails, as a node of the store does. */
     public static void main(String[] args) {
         Run.whenInputEnds(() -> Runtime.getRuntime().halt(ExitStatus.OK));
         try {
-            System.err.println("the member has stopped: " + start(List.of(args).iterator()).raft().ended().join());
+            System.err.println("the member has stopped: " + CompletableFuture.anyOf(start(List.of(args).iterator())
+                .stream().map(node -> node.raft().ended()).toArray(CompletableFuture<?>[]::new)).join());
         } catch (RaftException e) {
             System.err.println("the member does not start: " + e);
         }
         System.exit(ExitStatus.FAILED);
     }
 
-    private static TypedNode<Ledger.Order, String> start(Iterator<String> arguments) {
+    private static List<TypedNode<Ledger.Order, String>> start(Iterator<String> arguments) {
         final int id = Integer.parseInt(arguments.next());
         final Program.Start start = Program.Start.valueOf(arguments.next());
         final Map<Integer, String> members = Stream.of(arguments.next().split(",", -1)).map(pair -> pair.split("=", 2))
@@ -42,24 +53,41 @@ public final class LedgerNode {
         final String address = arguments.next();
         final Path data = Path.of(arguments.next());
         final Path buffers = Path.of(arguments.next());
-        final ClientKey key = ClientKey.read(Path.of(arguments.next()));
-        final Ledger ledger = new Ledger(Bug.valueOf(arguments.next()), LedgerNode::sleep);
+        final Path keys = Path.of(arguments.next());
+        final Bug bug = Bug.valueOf(arguments.next());
+        final int shards = Integer.parseInt(arguments.next());
 
-        final BalsaNode member = BalsaNode.of(id, members, data).cluster(CLUSTER)
-            .bootstrap(start == Program.Start.FOUND).rebuild(start == Program.Start.REBUILD)
-            .joining(start == Program.Start.JOIN)
-            .log(new MmapConfig(Program.SEGMENT_BYTES, MmapConfig.defaults().tailBytes()))
-            .network(network -> network.directoryBase(buffers))
-            .raft(raft -> raft.advertise(address).snapshotEveryBytes(Program.SNAPSHOT_EVERY_BYTES)
-                .keepLogBytes(Program.KEEP_LOG_BYTES));
-        final TypedNode<Ledger.Order, String> node = TypedNode.start(member, ledger);
-        ClientPort.on(address).keys(ClientKeys.parse("drill " + key.text() + " query,submit,feed,admin"))
-            .serve(node.raft(), Ledger.ORDERS, Ledger.REPLIES).answer(node.raft(), Ledger.TEXT, ledger::text)
-            .answer(node.raft(), Ledger.STATE, any -> ledger.snapshot())
-            .answer(node.raft(), Ledger.SLOW, ledger::slowly).start();
-        if (start == Program.Start.FOUND && id == 0) {
-            node.enableFeed(Group.TIMEOUT).orElseThrow();
+        final Function<String, BalsaNode> described;
+        if (shards == 1) {
+            described = BalsaNode.of(id, members, data).network(network -> network.directoryBase(buffers))
+                .log(new MmapConfig(Program.SEGMENT_BYTES, MmapConfig.defaults().tailBytes()))::cluster;
+        } else {
+            described = BalsaHost.of(id, members, data).network(network -> network.directoryBase(buffers))
+                .clusterKey(ClusterKey.read(keys.resolve(HOSTS_KEY))).open()::group;
         }
+        final ClientPort.Builder port = ClientPort.on(address).keys(
+            ClientKeys.parse("drill " + ClientKey.read(keys.resolve(CLIENT_KEY)).text() + " query,submit,feed,admin"));
+        final List<TypedNode<Ledger.Order, String>> nodes = new ArrayList<>();
+        for (int shard = 0; shard < shards; shard++) {
+            final BalsaNode member = described.apply(Shard.name(shard, shards)).bootstrap(start == Program.Start.FOUND)
+                .rebuild(start == Program.Start.REBUILD).joining(start == Program.Start.JOIN)
+                // The shards share the padding, and take snapshots as often as a single member.
+                .raft(raft -> raft.advertise(address).snapshotEveryBytes(Program.SNAPSHOT_EVERY_BYTES / shards)
+                    .keepLogBytes(Program.KEEP_LOG_BYTES / shards));
+            nodes.add(serve(member, new Ledger(bug, LedgerNode::sleep), port));
+        }
+        port.start();
+        if (start == Program.Start.FOUND && id == 0) {
+            Parallel.map(nodes, node -> node.enableFeed(Group.TIMEOUT)).forEach(SubmitOutcome::orElseThrow);
+        }
+        return nodes;
+    }
+
+    private static TypedNode<Ledger.Order, String> serve(BalsaNode member, Ledger ledger, ClientPort.Builder port) {
+        final TypedNode<Ledger.Order, String> node = TypedNode.start(member, ledger);
+        port.serve(node.raft(), Ledger.ORDERS, Ledger.REPLIES).answer(node.raft(), Ledger.TEXT, ledger::text)
+            .answer(node.raft(), Ledger.STATE, any -> ledger.snapshot())
+            .answer(node.raft(), Ledger.SLOW, ledger::slowly);
         return node;
     }
 

@@ -8,11 +8,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 
-import io.balsa.client.BalsaClient;
 import io.balsa.kv.KvException;
-import io.balsa.raft.CommandStream;
-import io.balsa.raft.Reading;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.linearizability.KeyValue;
 
@@ -24,34 +22,28 @@ final class Load {
     private static final Duration PAD_PAUSE = Duration.ofMillis(250);
     private static final int PAD_BYTES = 32 << 10;
     private static final int SERVICE_CLIENTS = 2;
+    /** More shards share the load of so many, which leaves the restarts their processors. */
+    private static final int SHARDS_AT_FULL_PACE = 7;
 
     private final Group store;
-    private final Group service;
-    private final BalsaClient client;
+    private final List<ShardChecks> shards;
     private final Journal journal;
     private final Loops loops;
     private final Rounds storeRounds;
-    private final Rounds serviceRounds;
     private final Latencies storeLatencies;
     private final Latencies serviceLatencies;
     private final Tenures tenures = new Tenures();
-    private final FeedCopy feedCopy;
     private final Rounds.Access storeAccess;
-    private final Rounds.Access serviceAccess;
 
-    Load(Group store, Group service, BalsaClient client, Journal journal, Loops loops) {
+    Load(Group store, Group service, List<Shard> shards, Journal journal, Loops loops) {
         this.store = store;
-        this.service = service;
-        this.client = client;
+        this.shards = shards.stream().map(shard -> new ShardChecks(shard, service, journal)).toList();
         this.journal = journal;
         this.loops = loops;
         storeRounds = new Rounds(store.name(), journal);
-        serviceRounds = new Rounds(service.name(), journal);
         storeLatencies = new Latencies(store.name(), journal::nowNs);
         serviceLatencies = new Latencies(service.name(), journal::nowNs);
-        feedCopy = new FeedCopy(journal);
         storeAccess = new StoreAccess();
-        serviceAccess = new ServiceAccess();
     }
 
     /**
@@ -71,18 +63,26 @@ final class Load {
             loops.start("lock client " + id, STORE_PAUSE, contender::step);
         }
         final AtomicInteger streamIds = new AtomicInteger();
-        for (int number = 1; number <= SERVICE_CLIENTS; number++) {
-            final ServiceClient sender = new ServiceClient(number, client, streamIds, serviceRounds, serviceLatencies,
-                journal::nowNs, new Random(seeds.nextLong()));
-            loops.start("service client " + number, SERVICE_PAUSE.dividedBy(pace), sender::step);
-        }
-        for (Group group : List.of(store, service)) {
-            loops.start("the padding of the " + group.name(), PAD_PAUSE,
-                unlessUnavailable(() -> group.program().pad(PAD_BYTES)));
-        }
-        loops.start("the feed's consumer", CHECK_PAUSE, unlessUnavailable(this::compareFeed));
+        shards.forEach(checks -> startShard(checks, streamIds, seeds, pace));
+        loops.start("the padding of the store", PAD_PAUSE, unlessUnavailable(() -> store.program().pad(PAD_BYTES)));
         loops.start("the check of the store", CHECK_PAUSE, () -> storeRounds.judgeOld(storeAccess));
-        loops.start("the check of the service", CHECK_PAUSE, () -> serviceRounds.judgeOld(serviceAccess));
+    }
+
+    /** Each shard gets threads of its own, so one that stalls leaves the others under load. */
+    private void startShard(ShardChecks checks, AtomicInteger streamIds, Random seeds, int pace) {
+        final Shard shard = checks.shard();
+        final int slower = Math.ceilDiv(shards.size(), SHARDS_AT_FULL_PACE);
+        for (int number = 1; number <= SERVICE_CLIENTS; number++) {
+            final ServiceClient sender = new ServiceClient(number, shard, streamIds, checks.rounds(), serviceLatencies,
+                journal::nowNs, new Random(seeds.nextLong()));
+            loops.start(shard.name() + " client " + number, SERVICE_PAUSE.multipliedBy(slower).dividedBy(pace),
+                sender::step);
+        }
+        loops.start("the padding of " + shard.name(), PAD_PAUSE.multipliedBy(shards.size()),
+            unlessUnavailable(() -> shard.pad(PAD_BYTES)));
+        loops.start("the feed's consumer of " + shard.name(), CHECK_PAUSE.multipliedBy(slower),
+            unlessUnavailable(checks::compareFeed));
+        loops.start("the check of " + shard.name(), CHECK_PAUSE, () -> checks.rounds().judgeOld(checks));
     }
 
     private StoreConnection connect(int member, boolean readsHere) {
@@ -99,11 +99,6 @@ final class Load {
         };
     }
 
-    private boolean compareFeed() {
-        return feedCopy.compare(client.look(Ledger.STATE, "", Reading.ANYWHERE, Program.TIMEOUT),
-            position -> client.feed(position, 1 << 20, Program.TIMEOUT).map(Ledger.ORDERS::decode));
-    }
-
     /** Stops the clients. */
     void stop() throws InterruptedException {
         latencies().forEach(Latencies::finish); // the wait for the checks is no outage
@@ -114,10 +109,10 @@ final class Load {
     /** Judges what is left, in healthy groups. A run in which a kind of load never succeeded has shown nothing. */
     void judge() throws IOException, InterruptedException {
         storeRounds.judgeAll(storeAccess);
-        serviceRounds.judgeAll(serviceAccess);
-        service.await("the feed", this::compareFeed);
-        if (tenures.size() == 0 || feedCopy.comparisons() == 0
-            || latencies().stream().anyMatch(group -> group.answered() == 0)) {
+        for (ShardChecks checks : shards) {
+            checks.judgeAll();
+        }
+        if (tenures.size() == 0 || latencies().stream().anyMatch(group -> group.answered() == 0)) {
             journal.finding("a part of the load was never answered: " + this);
         }
     }
@@ -128,8 +123,14 @@ final class Load {
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%s; %s; %,d operations checked; %,d locks granted; %s", storeLatencies,
-            serviceLatencies, storeRounds.checked() + serviceRounds.checked(), tenures.size(), feedCopy);
+        return String.format(Locale.ROOT, "%s; %s; %,d operations checked; %,d locks granted; %,d comparisons with the"
+            + " feed, %,d reloads after Gone", storeLatencies, serviceLatencies,
+            storeRounds.checked() + sum(checks -> checks.rounds().checked()), tenures.size(),
+            sum(checks -> checks.feedCopy().comparisons()), sum(checks -> checks.feedCopy().reloads()));
+    }
+
+    private long sum(ToLongFunction<ShardChecks> count) {
+        return shards.stream().mapToLong(count).sum();
     }
 
     private final class StoreAccess implements Rounds.Access {
@@ -151,26 +152,6 @@ final class Load {
             return store.awaitValue("an answer to " + commands,
                 () -> connection.ask(commands) instanceof StoreConnection.Done(List<String> reply) ? Optional.of(reply)
                     : Optional.empty());
-        }
-    }
-
-    private final class ServiceAccess implements Rounds.Access {
-        private CommandStream<Ledger.Order, String> stream;
-
-        @Override
-        public String read(String key) throws IOException, InterruptedException {
-            return service.awaitValue("a read of " + key,
-                () -> Optional.of(client.query(Ledger.TEXT, key, Reading.ANYWHERE, Program.TIMEOUT)));
-        }
-
-        @Override
-        public void remove(String key) throws IOException, InterruptedException {
-            service.awaitValue("the removal of " + key, () -> {
-                if (stream == null || stream.failure().isPresent()) {
-                    stream = client.stream(Ledger.ORDERS, Ledger.REPLIES, Program.TIMEOUT);
-                }
-                return Optional.of(stream.submitAsync(new Ledger.Remove(key), Program.TIMEOUT).join().orElseThrow());
-            });
         }
     }
 }

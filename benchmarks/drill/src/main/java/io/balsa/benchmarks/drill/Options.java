@@ -16,6 +16,7 @@ import picocli.CommandLine.ParameterException;
     description = "Starts two groups of its own, puts them under load and faults, and judges what the clients saw.")
 final class Options {
     private static final int MOST_MINUTES = 24 * 60;
+    private static final int MOST_SHARDS = 50;
 
     @Option(names = "--minutes", paramLabel = "N", description = "how long the load runs (default: 1)")
     double minutes = 1;
@@ -25,6 +26,10 @@ final class Options {
 
     @Option(names = "--steady", description = "inject no faults; judge memory, descriptors, threads and disk instead")
     boolean steady;
+
+    @Option(names = "--shards", paramLabel = "N",
+        description = "shard the service over so many groups, in three host processes (default: 1, without hosts)")
+    int shards = 1;
 
     @Option(names = "--faults", split = ",", paramLabel = "NAME", converter = FaultName.class,
         description = "inject only these: ${COMPLETION-CANDIDATES}")
@@ -80,6 +85,9 @@ final class Options {
         }
         if (!(options.minutes > 0 && options.minutes <= MOST_MINUTES)) {
             throw new IllegalArgumentException("--minutes must be above 0 and at most " + MOST_MINUTES);
+        }
+        if (options.shards < 1 || options.shards > MOST_SHARDS) {
+            throw new IllegalArgumentException("--shards takes 1 to " + MOST_SHARDS + ", not " + options.shards);
         }
         if (options.steady && options.faults != null) {
             throw new IllegalArgumentException("--steady injects no faults: leave out --faults");

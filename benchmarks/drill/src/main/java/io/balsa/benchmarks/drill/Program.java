@@ -2,6 +2,7 @@ package io.balsa.benchmarks.drill;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Starts and administers the members of one kind of group. A call that the group fails to answer throws. */
@@ -16,17 +17,31 @@ interface Program {
     enum Start { FOUND, AGAIN, REBUILD, JOIN }
 
     /** Holds what a member says of itself. */
-    record Status(boolean leads, boolean votes, int level, long commitIndex, long appliedIndex) {
+    record Status(String group, boolean leads, boolean votes, int level, long commitIndex, long appliedIndex) {
     }
 
     /** Returns the command line of a node. For a newcomer, {@code members} begins with the node that leaves. */
     List<String> command(Node node, Start start, List<Node> members);
 
+    /** Picks the shard that the next fault aims at, by any natural number. The calls for one group then go there. */
+    default void aimAt(int choice) {
+    }
+
+    /** Returns the name of that shard, if there are several. */
+    default Optional<String> target() {
+        return Optional.empty();
+    }
+
     Status status(Node node);
+
+    /** Returns the status of each shard at a node, that of the target first. */
+    default List<Status> statuses(Node node) {
+        return List.of(status(node));
+    }
 
     void handOver(Node to);
 
-    /** Puts a running newcomer in the place of a member, and returns whether that is complete. */
+    /** Puts a running newcomer in the place of a member in every shard, and returns whether that is complete. */
     boolean replace(Node leaving, Node newcomer);
 
     /** Adds about so many bytes to the log. The state keeps at most the last padding. */

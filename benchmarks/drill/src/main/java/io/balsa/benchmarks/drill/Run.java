@@ -52,7 +52,7 @@ public final class Run {
         final List<Site.Place> first = site.places().subList(0, Site.PLACES / 2);
         final List<Site.Place> second = site.places().subList(Site.PLACES / 2, Site.PLACES);
         storeProgram = new StoreProgram(first, work.resolve("cluster.key"), jvmOptions, options.former);
-        serviceProgram = new ServiceProgram(second, work.resolve("client.key"), jvmOptions, options.bug);
+        serviceProgram = new ServiceProgram(second, work, jvmOptions, options.bug, options.shards);
         store = new Group("store", storeProgram, site, first, journal);
         service = new Group("service", serviceProgram, site, second, journal);
     }
@@ -70,8 +70,9 @@ public final class Run {
         try {
             journal.note("starting six nodes " + (isolated ? "in namespaces" : "on loopback") + "; logs in " + dir);
             logTo(dir.resolve("drill.log"));
-            final Site site = new Site(dir, Path.of(args[1]), isolated, faults, journal);
-            final Run run = new Run(Options.parse(arguments), faults, site, dir.resolve(Site.WORK), journal);
+            final Options options = Options.parse(arguments);
+            final Site site = new Site(dir, Path.of(args[1]), isolated, faults, options.shards, journal);
+            final Run run = new Run(options, faults, site, dir.resolve(Site.WORK), journal);
             Runtime.getRuntime().addShutdownHook(new Thread(run::close, "close"));
             final Report report = run.perform("benchmarks/bin/drill " + String.join(" ", arguments));
             final Path page = Files.writeString(dir.resolve("drill.html"), Page.of(report));
@@ -108,7 +109,7 @@ public final class Run {
         found();
         final Random seeds = new Random(options.seed);
         final Loops clients = new Loops(journal, broken::countDown);
-        final Load load = new Load(store, service, serviceProgram.client(), journal, clients);
+        final Load load = new Load(store, service, serviceProgram.shards(), journal, clients);
         load.start(seeds, options.bug, options.steady ? STEADY_PACE : 1, storeProgram::hasMonotonicTime);
         journal.note("the load begins");
 
@@ -206,6 +207,6 @@ public final class Run {
     private void close() {
         journal.close();
         site.close();
-        serviceProgram.client().close();
+        serviceProgram.close();
     }
 }

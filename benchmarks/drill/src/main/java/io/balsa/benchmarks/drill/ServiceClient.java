@@ -8,7 +8,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-import io.balsa.client.BalsaClient;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
@@ -22,7 +21,7 @@ final class ServiceClient {
     private static final int KEYS = 4;
 
     private final int id;
-    private final BalsaClient client;
+    private final Shard shard;
     private final AtomicInteger streamIds;
     private final Rounds rounds;
     private final Latencies latencies;
@@ -32,10 +31,10 @@ final class ServiceClient {
     private int streamId;
     private long sequence;
 
-    ServiceClient(int id, BalsaClient client, AtomicInteger streamIds, Rounds rounds, Latencies latencies,
+    ServiceClient(int id, Shard shard, AtomicInteger streamIds, Rounds rounds, Latencies latencies,
                   LongSupplier clockNs, RandomGenerator random) {
         this.id = id;
-        this.client = client;
+        this.shard = shard;
         this.streamIds = streamIds;
         this.rounds = rounds;
         this.latencies = latencies;
@@ -64,7 +63,7 @@ final class ServiceClient {
         if (stream == null || stream.failure().isPresent()) {
             final long calledNs = clockNs.getAsLong();
             try {
-                stream = client.stream(Ledger.ORDERS, Ledger.REPLIES, TIMEOUT);
+                stream = shard.client().stream(Ledger.ORDERS, Ledger.REPLIES, TIMEOUT);
             } catch (RaftException e) {
                 latencies.record(calledNs, true, false);
                 return false;
@@ -77,7 +76,7 @@ final class ServiceClient {
 
     /** Returns whether the command is part of the stream. */
     private CompletableFuture<Boolean> append(Rounds.Round round) {
-        final String key = round.key("text-" + random.nextInt(KEYS));
+        final String key = round.key(shard.key(random.nextInt(KEYS)));
         final String text = "s" + streamId + "." + ++sequence + ";";
         final long calledNs = clockNs.getAsLong();
         final int operation = round.recorder().invoked(id, KeyValue.append(key, text));
@@ -93,12 +92,12 @@ final class ServiceClient {
     }
 
     private void read(Rounds.Round round) {
-        final String key = round.key("text-" + random.nextInt(KEYS));
+        final String key = round.key(shard.key(random.nextInt(KEYS)));
         final Reading reading = random.nextBoolean() ? Reading.LEADER : Reading.ANYWHERE;
         final long calledNs = clockNs.getAsLong();
         final int operation = round.recorder().invoked(id, KeyValue.get(key));
         try {
-            round.recorder().returned(operation, client.query(Ledger.TEXT, key, reading, TIMEOUT));
+            round.recorder().returned(operation, shard.client().query(Ledger.TEXT, key, reading, TIMEOUT));
             latencies.record(calledNs, false, true);
         } catch (RaftException e) {
             round.recorder().failed(operation);

@@ -2,19 +2,20 @@ package io.balsa.benchmarks.drill;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 import io.balsa.aeron.ClientKey;
+import io.balsa.aeron.ClusterKey;
 import io.balsa.client.BalsaClient;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
-import io.balsa.raft.CommandStream;
-import io.balsa.raft.RaftStatus;
 import io.balsa.raft.Reading;
-import io.balsa.raft.core.Role;
-import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 
 /** Runs the typed service as {@link LedgerNode}s, and reaches it with a remote client. */
@@ -23,24 +24,33 @@ final class ServiceProgram implements Program {
     private final BalsaClient client;
     /** Counts down, since the streams of the usual load count up. */
     private final AtomicInteger floodStreams = new AtomicInteger();
-    private final Path keyFile;
+    private final List<Shard> shards;
+    private final Path work;
     private final List<String> jvmOptions;
     private final Bug bug;
-    private CommandStream<Ledger.Order, String> padding;
+    private volatile int target;
 
-    ServiceProgram(List<Site.Place> places, Path keyFile, List<String> jvmOptions, Bug bug) {
+    /** Writes its keys into {@code work}. The clients of all shards share one link. */
+    ServiceProgram(List<Site.Place> places, Path work, List<String> jvmOptions, Bug bug, int count) {
         final ClientKey key = ClientKey.generate();
-        key.write(keyFile);
-        this.clients = BalsaClient.of(places.stream().map(Site.Place::clientAddress).toList())
-            .cluster(LedgerNode.CLUSTER).key(key);
-        this.client = clients.open();
-        this.keyFile = keyFile;
+        key.write(work.resolve(LedgerNode.CLIENT_KEY));
+        ClusterKey.generate().write(work.resolve(LedgerNode.HOSTS_KEY));
+        this.clients = BalsaClient.of(places.stream().map(Site.Place::clientAddress).toList()).key(key);
+        this.client = clients.cluster(Shard.name(0, count)).open();
+        this.shards = IntStream.range(0, count).mapToObj(
+            number -> new Shard(number, count, number == 0 ? client : client.group(Shard.name(number, count))))
+            .toList();
+        this.work = work;
         this.jvmOptions = jvmOptions;
         this.bug = bug;
     }
 
-    BalsaClient client() {
-        return client;
+    List<Shard> shards() {
+        return shards;
+    }
+
+    void close() {
+        client.close();
     }
 
     @Override
@@ -48,48 +58,61 @@ final class ServiceProgram implements Program {
         final List<String> command = Drill.java(LedgerNode.class, jvmOptions);
         command.add(1, "-Djava.util.logging.SimpleFormatter.format=%5$s%6$s%n");
         command.addAll(List.of("" + node.id(), start.name(), Program.peers(members), node.place().clientAddress(),
-            node.place().data().toString(), node.place().buffers().toString(), keyFile.toString(), bug.name()));
+            node.place().data().toString(), node.place().buffers().toString(), work.toString(), bug.name(),
+            "" + shards.size()));
         return command;
     }
 
     @Override
+    public void aimAt(int choice) {
+        target = choice % shards.size();
+    }
+
+    @Override
+    public Optional<String> target() {
+        return shards.size() == 1 ? Optional.empty() : Optional.of(shards.get(target).name());
+    }
+
+    @Override
     public Status status(Node node) {
-        final RaftStatus status = client.admin().status(node.place().clientAddress(), Duration.ofSeconds(1));
-        final Membership members = status.members().membership();
-        return new Status(status.role() == Role.LEADER,
-            status.voter() && members.find(node.id()).filter(Membership.Member::votes).isPresent(), members.level(),
-            status.commitIndex(), status.appliedIndex());
+        return shards.get(target).status(node);
+    }
+
+    @Override
+    public List<Status> statuses(Node node) {
+        final List<Shard> targetFirst = new ArrayList<>(shards);
+        Collections.swap(targetFirst, 0, target);
+        return Parallel.map(targetFirst, shard -> shard.status(node));
     }
 
     @Override
     public void handOver(Node to) {
-        client.admin().handOver(OptionalInt.of(to.id()), TIMEOUT).ifPresent(refusal -> {
+        shards.get(target).client().admin().handOver(OptionalInt.of(to.id()), TIMEOUT).ifPresent(refusal -> {
             throw new RaftException(refusal);
         });
     }
 
     @Override
     public boolean replace(Node leaving, Node newcomer) {
-        return client.admin().change(Change.replace(leaving.id(), newcomer.id(), newcomer.place().peerAddress()),
-            TIMEOUT) instanceof ChangeOutcome.Done;
+        final Change change = Change.replace(leaving.id(), newcomer.id(), newcomer.place().peerAddress());
+        return Parallel.map(shards, shard -> shard.client().admin().change(change, TIMEOUT)).stream()
+            .allMatch(ChangeOutcome.Done.class::isInstance);
     }
 
     @Override
-    public synchronized void pad(int bytes) {
-        if (padding == null || padding.failure().isPresent()) {
-            padding = client.stream(Ledger.ORDERS, Ledger.REPLIES, TIMEOUT);
-        }
-        padding.submitAsync(new Ledger.Pad(new byte[bytes]), TIMEOUT).join().orElseThrow();
+    public void pad(int bytes) {
+        shards.get(target).pad(bytes);
     }
 
     @Override
     public FloodCount flood(List<Node> members, Duration length, Journal journal) throws InterruptedException {
-        return new ServiceFlood(clients.open(), floodStreams::decrementAndGet).run(length);
+        final BalsaClient own = clients.cluster(shards.get(target).name()).open();
+        return new ServiceFlood(own, floodStreams::decrementAndGet).run(length);
     }
 
     @Override
     public void probe() {
         pad(1);
-        client.query(Ledger.SLOW, 0L, Reading.LEADER, TIMEOUT);
+        shards.get(target).client().query(Ledger.SLOW, 0L, Reading.LEADER, TIMEOUT);
     }
 }

@@ -27,11 +27,12 @@ import io.balsa.raft.testkit.FreePorts;
 final class Site {
     /** The folder of a run that is removed at its end. */
     static final String WORK = "work";
-    /** Three members and a spare place for each of two groups. */
+    /** Three members and a spare place for the store, then the same for the service. */
     static final int PLACES = 8;
 
     private static final int PORTS = 3;
-    private static final String VOLUME_SIZE = "160m";
+    private static final int VOLUME_MIB = 160;
+    private static final int FURTHER_SHARD_MIB = 8;
 
     private final Path dir;
     private final Set<Fault> faults;
@@ -71,7 +72,7 @@ final class Site {
     }
 
     /** Lays out the places. With {@code isolated}, this process must be {@link Hosts#isolated}. */
-    Site(Path dir, Path buffers, boolean isolated, Set<Fault> faults, Journal journal) throws IOException {
+    Site(Path dir, Path buffers, boolean isolated, Set<Fault> faults, int shards, Journal journal) throws IOException {
         this.dir = dir;
         this.journal = journal;
         this.faults = faults;
@@ -88,7 +89,8 @@ final class Site {
                 Files.createDirectories(buffers.resolve("place-" + number)));
             Files.createDirectories(place.volume());
             if (hasVolumes()) {
-                mount(place.volume(), VOLUME_SIZE);
+                final int furtherShards = number < PLACES / 2 ? 0 : shards - 1;
+                mount(place.volume(), (VOLUME_MIB + furtherShards * FURTHER_SHARD_MIB) + "m");
             }
             Clocks.set(place.home(), 0);
             places.add(place);

@@ -94,7 +94,7 @@ final class StoreProgram implements Program {
         if (level >= Levels.MONOTONIC_TIME) {
             hasMonotonicTime = true;
         }
-        return new Status(status.get("role").getAsString().equalsIgnoreCase("leader"),
+        return new Status("store", status.get("role").getAsString().equalsIgnoreCase("leader"),
             status.get("standing").getAsString().equals("voter"), level, status.get("commitIndex").getAsLong(),
             status.get("appliedIndex").getAsLong());
     }

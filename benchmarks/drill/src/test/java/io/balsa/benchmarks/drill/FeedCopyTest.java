@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Compares feeds that are right and wrong with a member's state. */
 final class FeedCopyTest {
     private final Journal journal = new Journal(() -> 0, line -> {});
-    private final FeedCopy copy = new FeedCopy(journal);
+    private final FeedCopy copy = new FeedCopy("service", journal);
     private final Ledger member = new Ledger(Bug.NONE);
 
     @Test
@@ -49,7 +49,8 @@ final class FeedCopyTest {
         copy.compare(new LookOutcome.Seen<>(1, member.snapshot()), position -> new Feed.Gone<>("compacted"));
         copy.compare(new LookOutcome.Seen<>(1, member.snapshot()), position -> new Feed.Gone<>("compacted"));
         assertEquals(List.of(), journal.findings());
-        assertEquals("0 comparisons with the feed, 1 reloads after Gone", copy.toString());
+        assertEquals(0, copy.comparisons());
+        assertEquals(1, copy.reloads());
     }
 
     /** A command's index is its number in the stream. */

@@ -33,7 +33,7 @@ final class OptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--minutes 0", "--minutes NaN", "--minutes 1e9", "--seed x", "--faults fire", "--plant x",
-        "--steady --faults kill", "--upgrade-from main", "--wrong"})
+        "--steady --faults kill", "--upgrade-from main", "--shards 0", "--shards 51", "--wrong"})
     void aMistakeIsRefusedInOneLine(String arguments) {
         final String refusal = assertThrows(IllegalArgumentException.class, () -> parse(arguments)).getMessage();
         assertEquals(1, refusal.lines().count());
