@@ -76,6 +76,9 @@ public final class Run {
             Runtime.getRuntime().addShutdownHook(new Thread(run::close, "close"));
             final Report report = run.perform("benchmarks/bin/drill " + String.join(" ", arguments));
             final Path page = Files.writeString(dir.resolve("drill.html"), Page.of(report));
+            if (!report.findings().isEmpty()) { // the page shows only the first ones
+                Files.write(dir.resolve("findings.log"), report.findings());
+            }
             report.lines().forEach(System.out::println);
             System.out.println(page);
             System.exit(report.findings().isEmpty() ? ExitStatus.OK : ExitStatus.NEGATIVE);
