@@ -684,6 +684,16 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
             runner.parts().levels.ask(level, TimeUnit.NANOSECONDS.convert(timeout), awaitsFounders));
     }
 
+    /**
+     * Returns false if the group is known to stay at level 1 until an upgrade. It serves a leader whose clients wait
+     * for the level themselves, so it waits only for the loop, and for one election timeout at most.
+     *
+     * @hidden
+     */
+    public boolean mayRise() {
+        return runner.await(runner.parts().levels.askWhetherRising(), config().electionTimeout(), () -> true);
+    }
+
     /** Returns the settings that this node was started with. */
     public RaftConfig config() {
         return agent.config();

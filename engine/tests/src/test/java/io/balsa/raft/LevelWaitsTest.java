@@ -51,6 +51,10 @@ class LevelWaitsTest {
         return group.parts(id).levels.ask(Levels.FEED, timeout.toNanos(), awaitsFounders);
     }
 
+    private boolean mayRise(int id) {
+        return await(group.parts(id).levels.askWhetherRising());
+    }
+
     private <T> T await(CompletableFuture<T> outcome) {
         group.runsUntil(outcome::isDone, "an outcome");
         return outcome.join();
@@ -101,6 +105,31 @@ class LevelWaitsTest {
         assertFalse(answer.isDone());
         group.network.heal();
         assertEquals(REACHED, await(answer));
+    }
+
+    @Test
+    void aNewGroupMayRiseWhileAFounderIsAbsentAndUntilItHasRisen() {
+        foundWithoutNode2();
+        final int leader = group.agent(3).leadership().leaderId();
+        assertTrue(mayRise(leader));
+        group.runsFor(20 * timeoutMs);
+        assertTrue(mayRise(leader));
+        group.network.heal();
+        final CompletableFuture<Optional<Reason>> risen = ask(leader, LONG, true);
+        while (!risen.isDone()) {
+            assertTrue(mayRise(leader));
+        }
+        assertEquals(REACHED, risen.join());
+        assertTrue(mayRise(leader), "the caller may have read level 1 just before");
+    }
+
+    @Test
+    void aNewGroupWithAFounderThatKnowsOnlyLevelOneStays() {
+        restartAll(MemoryStorage::foundedToday);
+        group.restarts(2, new Ledger(0), storage -> storage.reopenedAtLevel(Levels.FIRST));
+        group.elect(1);
+        group.runsFor(timeoutMs);
+        assertFalse(mayRise(1));
     }
 
     @Test

@@ -68,7 +68,8 @@ final class Admission {
         }
         final int level = replica.level();
         if (submit.spec().plan().isPresent() && level < Levels.PACKED_JOBS) {
-            return Optional.of((replica.mayRise() ? LowLevel.RISING : LowLevel.STAYING).refusal());
+            final boolean isRising = level == Levels.FIRST && replica.mayRise();
+            return Optional.of((isRising ? LowLevel.RISING : LowLevel.STAYING).refusal());
         }
         if (submit.spec().followsHadoop() && level < Levels.HADOOP_RULES) {
             return Optional.of(LowLevel.FORMER_RULES.refusal());

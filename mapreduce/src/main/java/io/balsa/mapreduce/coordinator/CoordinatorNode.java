@@ -28,7 +28,6 @@ import io.balsa.aeron.SealStatus;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.KeyReport;
 import io.balsa.mmap.MmapConfig.Writer;
-import io.balsa.mmap.MmapStorage;
 import io.balsa.monitor.Monitor;
 import io.balsa.node.OpenNode;
 import io.balsa.raft.RaftMetrics;
@@ -158,7 +157,7 @@ public final class CoordinatorNode implements AutoCloseable {
             node.advertise(opened.advertised); // so that its peers can send clients here
             raft = node.start(around.apply(machine));
         }
-        final RaftReplica replica = new RaftReplica(raft, machine, MmapStorage.upgradesByItself(options.dir()));
+        final RaftReplica replica = new RaftReplica(raft, machine);
         final Coordinator coordinator =
             new Coordinator(replica, options.endsWithJobs(), options.lease(), replica::look, System::nanoTime);
         try {

@@ -23,17 +23,15 @@ final class RaftReplica implements Replica {
     private final JobStateMachine machine;
     private volatile boolean alone;
     private volatile boolean standsAside;
-    private final boolean founder;
+    private volatile boolean mayRise = true;
     private volatile Leadership leadership = new Leadership(false, 0, "");
     /** The last term of its own in which this replica has applied all that was committed before. */
     private volatile long caughtUpIn;
     private volatile long askedIn;
 
-    /** @param founder as {@link io.balsa.raft.spi.Storage#upgradesByItself} of its directory */
-    RaftReplica(RaftNode<Answer> node, JobStateMachine machine, boolean founder) {
+    RaftReplica(RaftNode<Answer> node, JobStateMachine machine) {
         this.node = node;
         this.machine = machine;
-        this.founder = founder;
     }
 
     /**
@@ -46,6 +44,9 @@ final class RaftReplica implements Replica {
         final boolean leads = status.failure().isEmpty() && status.leaderId() == status.nodeId();
         if (leads && caughtUpIn != status.term() && askedIn != status.term()) {
             catchUp(status.term());
+        }
+        if (leads && level() == Levels.FIRST) {
+            mayRise = node.mayRise();
         }
         leadership = new Leadership(leads && caughtUpIn == status.term(), status.term(),
             status.removed() ? "" : address(status, status.leaderId())); // a removed one hears of no other leader
@@ -122,7 +123,7 @@ final class RaftReplica implements Replica {
 
     @Override
     public boolean mayRise() {
-        return level() == Levels.FIRST && (founder || jobs().byOrder().isEmpty());
+        return mayRise;
     }
 
     @Override

@@ -27,7 +27,7 @@ interface Replica extends AutoCloseable {
         return Levels.newest();
     }
 
-    /** Tells whether the group is new, and about to reach the newest level by itself. */
+    /** Tells whether a group at level 1 may leave it by itself, as of a moment ago. */
     default boolean mayRise() {
         return false;
     }

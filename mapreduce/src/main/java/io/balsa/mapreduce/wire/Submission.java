@@ -24,7 +24,10 @@ import io.balsa.raft.spi.RaftLog;
 
 /** Hands one job to the coordinators: with a stored plan, or with a list of splits where that cannot be. */
 final class Submission {
-    /** A job that can do without level 3 waits this long for a new group, whose last founder may never start. */
+    /**
+     * Timeout of a job that can do without level 3. Coordinators of all versions answer {@link LowLevel#RISING} for as
+     * long as a founder is absent.
+     */
     private static final Duration BRIEFLY = Duration.ofSeconds(5);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** What a list in a message can count. */

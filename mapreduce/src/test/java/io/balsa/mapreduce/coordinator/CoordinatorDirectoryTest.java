@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +17,10 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 import io.balsa.aeron.AeronConfig;
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.wire.JobClient;
+import io.balsa.mapreduce.wire.LowLevel;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.node.BalsaNode;
@@ -72,6 +76,20 @@ final class CoordinatorDirectoryTest {
             start(Map.of(0, raft), Optional.empty(), OptionalLong.of(Long.parseUnsignedLong(clusterId, 16)));
              RemoteCoordination remote = connect(node)) {
             assertEquals(Levels.FIRST, remote.group().list().level());
+        }
+    }
+
+    @Test
+    void anOldGroupAtLevelOneAsksASubmitterForTheUpgrade() throws IOException {
+        unpack("f1143fa");
+        try (CoordinatorNode node = start(RECORDED, Optional.of(raft), OptionalLong.empty());
+             RemoteCoordination remote = connect(node)) {
+            final Path input = Files.writeString(dir.resolve("input"), "word");
+            final Job job = Job.named("cat").mapperCommand("cat").reducerCommand("cat").input(input.toString())
+                .output(dir.resolve("output"));
+            final String why =
+                assertThrows(InvalidJobException.class, () -> new JobClient(remote).submit(7, job.spec())).getMessage();
+            assertTrue(why.endsWith(LowLevel.STAYING.refusal().message()), why);
         }
     }
 

@@ -417,7 +417,7 @@ final class SubmissionTest {
 
         @Override
         public boolean mayRise() {
-            return level == Levels.FIRST;
+            return true;
         }
 
         @Override

@@ -50,8 +50,8 @@ public final class LevelWaits {
     private final long retryNs;
     /** Counts the time at level 1 for all requests, so that a group that stays there delays only the first ones. */
     private final Wait firstRise = new Wait(Levels.FIRST + 1);
-    private final Mailbox<Request> asked = new Mailbox<>(request -> request.refuse(Reason.STOPPED));
-    private final List<Request> waiting = new ArrayList<>();
+    private final Mailbox<Question> asked = new Mailbox<>(request -> request.refuse(Reason.STOPPED));
+    private final List<Question> waiting = new ArrayList<>();
 
     /**
      * Makes the waits of one member.
@@ -81,6 +81,13 @@ public final class LevelWaits {
         final Request request = new Request(new Wait(level), timeoutNs, awaitsFounders);
         asked.post(request);
         return request.obstacle;
+    }
+
+    /** Asks whether the group leaves level 1 by itself, as {@link io.balsa.raft.RaftNode#mayRise} does. Any thread. */
+    public CompletableFuture<Boolean> askWhetherRising() {
+        final RiseQuestion question = new RiseQuestion();
+        asked.post(question);
+        return question.mayRise;
     }
 
     /** Answers the requests that have a verdict or whose time is over. Returns how many those were. */
@@ -163,7 +170,30 @@ public final class LevelWaits {
         }
     }
 
-    private final class Request {
+    private interface Question {
+        /** Takes the verdict on level 1, or null above it. Returns whether the question has ended. */
+        boolean answer(Verdict shared, long nowNs);
+
+        void refuse(Reason reason);
+    }
+
+    private final class RiseQuestion implements Question {
+        private final CompletableFuture<Boolean> mayRise = new CompletableFuture<>();
+
+        @Override
+        public boolean answer(Verdict shared, long nowNs) {
+            mayRise.complete(shared == null || shared == Verdict.OPEN
+                || upgrades.awaitsFounders(((Members) configurations.newest()).voters(), nowNs));
+            return true;
+        }
+
+        @Override
+        public void refuse(Reason reason) {
+            mayRise.complete(true);
+        }
+    }
+
+    private final class Request implements Question {
         private final CompletableFuture<Optional<Reason>> obstacle = new CompletableFuture<>();
         private final Wait wait;
         private final long timeoutNs;
@@ -176,8 +206,8 @@ public final class LevelWaits {
             this.awaitsFounders = awaitsFounders;
         }
 
-        /** Takes the verdict on level 1, or null above it. Returns whether the request has ended. */
-        boolean answer(Verdict shared, long nowNs) {
+        @Override
+        public boolean answer(Verdict shared, long nowNs) {
             takenNs = Math.min(takenNs, nowNs);
             final boolean isShared = shared != null && wait.needed > Levels.FIRST;
             final Verdict verdict = isShared ? shared : wait.poll(nowNs);
@@ -191,7 +221,8 @@ public final class LevelWaits {
             return obstacle.isDone();
         }
 
-        void refuse(Reason reason) {
+        @Override
+        public void refuse(Reason reason) {
             obstacle.complete(Optional.of(reason));
         }
     }
