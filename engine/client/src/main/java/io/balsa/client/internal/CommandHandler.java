@@ -64,7 +64,8 @@ public final class CommandHandler<R extends @Nullable Object> {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the action passes every result on
     private CompletableFuture<Result> open(PortRequest request) {
-        if (member.leadership().level() < Levels.ORDERED_COMMANDS) { // a new group is about to rise
+        // The client asks the ports in turn until its timeout. A wait for the level would hold it at a lagging member.
+        if (member.leadership().level() < Levels.ORDERED_COMMANDS) {
             return completedFuture(Result.elsewhere(member.leadership().hasLeader()
                 ? "a stream needs a group of level 5: run this version on all members, then `member upgrade`; a member"
                     + " that still catches up says this too"

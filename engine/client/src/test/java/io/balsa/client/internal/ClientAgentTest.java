@@ -240,6 +240,23 @@ class ClientAgentTest {
     }
 
     @Test
+    void aPortThatKnowsTooLowALevelSendsAStreamOnAtOnce() {
+        b.leadership = new Leadership(0, 1, 1, "a:1", Levels.FIRST);
+        agent = client("b", "a");
+        await(agent.openStream(Codec.STRING, LONG_NS)).join();
+        assertEquals(List.of("b", "a"), asked);
+        assertTrue(schedule.now() < TIMEOUT_NS);
+    }
+
+    @Test
+    void aStreamOpensAfterAnUpgradeWithinItsTimeout() {
+        ports.values().forEach(member -> member.leadership = new Leadership(0, 1, 0, "", Levels.EXACT_RECORDS));
+        schedule.after(LONG_NS * 3 / 4, () -> a.leadership = new Leadership(0, 1, 0, "", Levels.newest()));
+        stream();
+        assertTrue(schedule.now() >= LONG_NS * 3 / 4);
+    }
+
+    @Test
     void aFullWindowLeavesInFewRequests() {
         final StreamAgent<String> stream = usedStream();
         final List<CompletableFuture<SubmitOutcome<String>>> outcomes = new ArrayList<>();
