@@ -29,6 +29,7 @@ import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.PlainDisk;
 import io.balsa.mmap.Seams;
 import io.balsa.mmap.StalledDisk;
+import io.balsa.mmap.internal.directory.FileWatch;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.mmap.internal.segment.SegmentView;
@@ -326,12 +327,16 @@ class SegmentByMappingTest {
                 }
                 Directories.awaitPersisted(log, log.lastIndex());
                 final Place last = Directories.records(dir).getLast();
-                if (Boolean.getBoolean("afterTheCheck")) {
-                    toCut.set(last);
-                } else {
-                    cutBehind(last);
+                final FileWatch watch =
+                    Directories.partOf(Directories.partOf(log, SegmentPreparer.class), FileWatch.class);
+                synchronized (watch) { // or it may report the short file before the writer meets the fault
+                    if (Boolean.getBoolean("afterTheCheck")) {
+                        toCut.set(last);
+                    } else {
+                        cutBehind(last);
+                    }
+                    Directories.appendDurably(log, 1, 1, LENGTH);
                 }
-                Directories.appendDurably(log, 1, 1, LENGTH);
             } catch (StorageException e) {
                 System.out.println(e.getMessage());
             }
