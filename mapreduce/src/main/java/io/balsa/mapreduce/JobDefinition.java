@@ -7,7 +7,7 @@ public interface JobDefinition {
     /**
      * Describes the job, all but input, output and what the command line decides.
      *
-     * @param options the settings from the command line; they become the job's {@link JobSpec#options} as well
+     * @param options the settings from the command line; {@link TaskContext#option} returns them to tasks as well
      */
     Job define(Map<String, String> options);
 }

@@ -196,7 +196,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
     }
 
     /**
-     * As above.
+     * Makes a group whose servers run a service that takes snapshots.
      *
      * @param service what runs on the servers, where it has to do with snapshots
      */
@@ -331,7 +331,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         return offerRead(server, Reading.LEADER, completion);
     }
 
-    /** As above, from a state as new as {@code reading} says. */
+    /** Offers a read at this server, from a state as new as {@code reading} says. */
     public int offerRead(int server, Reading reading, ReadCompletion completion) {
         final SimProcess<R> process = nodes.get(server).process().orElse(null);
         if (process == null) {

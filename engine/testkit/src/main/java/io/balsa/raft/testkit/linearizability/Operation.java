@@ -31,7 +31,7 @@ public record Operation<I, O>(int client, I input, O output, long called, long r
         return returned == NEVER;
     }
 
-    /** The same operation, had nobody seen its answer. */
+    /** Returns this operation as if nobody had seen its answer. */
     Operation<I, O> opened() {
         return new Operation<>(client, input, null, called, NEVER, calledNs, NEVER);
     }
