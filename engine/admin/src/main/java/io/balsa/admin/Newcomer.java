@@ -23,7 +23,7 @@ public record Newcomer(int id, SortedMap<Integer, String> places, OptionalInt re
      */
     public Optional<String> refusal(GroupMembers group, String where, String program) {
         if (group.level() < Levels.MEMBERS) {
-            return Optional.of("the cluster of " + where + " takes no new members yet: when all its nodes run this "
+            return Optional.of("the cluster of " + where + " takes no new members yet: when all members run this "
                 + "program, run '" + program + " member upgrade'");
         }
         if (votesIn(group)) {

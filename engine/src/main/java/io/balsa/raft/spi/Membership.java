@@ -109,8 +109,8 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         public Member {
             require(id >= 0 && id <= 0xFFFF, "member ids are 0 to 65535, not " + id);
             require(holdsAddress(address),
-                "the address of member " + id + " has more than " + LONGEST_ADDRESS + " bytes: " + address);
-            require(priority >= 0 && priority <= 0xFF, "the priority of member " + id + ": 0 to 255, not " + priority);
+                "the address of node " + id + " has more than " + LONGEST_ADDRESS + " bytes: " + address);
+            require(priority >= 0 && priority <= 0xFF, "the priority of node " + id + ": 0 to 255, not " + priority);
         }
 
         /** Describes a member of priority 0. To copy a member, use the {@code with} methods, which keep it. */

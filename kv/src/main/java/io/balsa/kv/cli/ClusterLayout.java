@@ -122,7 +122,7 @@ record ClusterLayout(Path dir, int nodes, int port, int raftPort) {
     void requireSameSize() {
         final int made = nodesIn(dir);
         require(made == 0 || made == nodes, dir + " holds a cluster of " + made + " nodes; give --nodes " + made
-            + ", or another --dir; members come and go while a cluster runs, see 'balsa member --help'");
+            + ", or another --dir; nodes come and go while a cluster runs, see 'balsa member --help'");
     }
 
     /**

@@ -25,7 +25,7 @@ public final class Feeds {
     private static final int MOST_BYTES_PER_CYCLE = 16 << 20;
     /** How often a request that waits for the id of the founding is looked at. */
     private static final long RECHECK_NS = 20_000_000;
-    private static final String STOPPED = "this node has stopped; ask another member";
+    private static final String STOPPED = "this member has stopped; ask another member";
     private static final String RELOAD = "; load the state, and go on after its index";
 
     private final FeedOrigin origin;

@@ -279,7 +279,7 @@ public final class Changes {
             return;
         }
         refuseIf(newest.level() < Levels.MEMBERS, "the group is at level " + newest.level()
-            + ", which knows no change of members; upgrade it first, when all nodes run the newest program");
+            + ", which knows no change of members; upgrade it first, when all members run the newest program");
         final boolean waits = newest.next().length > 0;
         refuseIf(waits && one.change.kind() != ChangeKind.CANCEL && !sameEnd(one.change, newest),
             "another change is under way, from voters " + Arrays.toString(newest.voters()) + " to "
@@ -329,7 +329,7 @@ public final class Changes {
             final boolean isNew = member.id() != core.leaderId() && ((Members) configurations.newest()).membership()
                 .find(member.id()).filter(before -> before.address().equals(member.address())).isEmpty();
             refuseIf(isNew && !transport.locate(member.id(), member.address()), // throws at what is no address
-                "the transport of this node takes no new members or addresses");
+                "the transport here takes no new members or addresses");
         }
         final long index = core.administration().change(wanted, nowNs);
         refuseIf(index == Administration.AT_RISK,

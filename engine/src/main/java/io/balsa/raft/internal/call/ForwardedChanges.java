@@ -71,7 +71,7 @@ public final class ForwardedChanges {
             outcome.complete(new ChangeOutcome.Refused(NEEDS_UPGRADE));
         } else if (!fields.isPolicy() && !Membership.holdsAddress(fields.address())) {
             outcome.complete(new ChangeOutcome.Refused(
-                "the address of member " + fields.member() + " is too long: " + fields.address()));
+                "the address of node " + fields.member() + " is too long: " + fields.address()));
         } else {
             open.put(++lastTicket, new Request(fields, outcome, core.leaderId(), core.currentTerm()));
         }

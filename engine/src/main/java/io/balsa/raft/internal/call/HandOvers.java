@@ -83,7 +83,7 @@ public final class HandOvers {
             return !one.begun && one.outcome.complete(Optional.of(whyNot(one)));
         }
         return core.administration().successor() < 0 && one.outcome.complete(Optional.of(
-            "the other member did not take over in time, and this node still leads: try again when it has caught up"));
+            "the other member did not take over in time, and this one still leads: try again when it has caught up"));
     }
 
     private String whyNot(Request one) {
