@@ -17,32 +17,33 @@ import io.balsa.kv.resp.RespConnection;
 /** Asks the leader of a group about its members or users. Requests are idempotent, so they are repeated freely. */
 public final class GroupCalls {
     /** A node with the default request deadline answers within this time, or says that it is not done. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(10);
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final List<HostPort> nodes;
     private final Duration timeout;
     private final Connector connector;
-    private final long firstPatienceNs;
+    private final long firstAttemptNs;
     /** A group that has no leader for so long will hardly have one soon. */
     private final long leaderlessNs;
     private final LongSupplier clockNs;
 
     public GroupCalls(List<HostPort> nodes, Duration timeout, Connector connector) {
-        this(nodes, timeout, connector, PATIENCE, System::nanoTime);
+        this(nodes, timeout, connector, FIRST_ATTEMPT, System::nanoTime);
     }
 
     /**
-     * @param patience how long the first attempt waits for its answer
-     * @param clockNs  measures the time without a leader; sockets and the timeout go by real time
+     * @param firstAttempt how long the first attempt waits for its answer
+     * @param clockNs      measures the time without a leader; sockets and the timeout go by real time
      */
-    GroupCalls(List<HostPort> nodes, Duration timeout, Connector connector, Duration patience, LongSupplier clockNs) {
+    GroupCalls(List<HostPort> nodes, Duration timeout, Connector connector, Duration firstAttempt,
+               LongSupplier clockNs) {
         this.nodes = nodes;
         this.timeout = timeout;
         this.connector = connector;
-        this.firstPatienceNs = patience.toNanos();
-        this.leaderlessNs = firstPatienceNs * 3 / 2;
+        this.firstAttemptNs = firstAttempt.toNanos();
+        this.leaderlessNs = firstAttemptNs * 3 / 2;
         this.clockNs = clockNs;
     }
 
@@ -64,7 +65,7 @@ public final class GroupCalls {
         private final Class<? extends KvReply> expected;
         private final long deadlineNs = System.nanoTime() + timeout.toNanos();
         private long giveUpNs = clockNs.getAsLong() + leaderlessNs;
-        private long patienceNs = firstPatienceNs;
+        private long attemptNs = firstAttemptNs;
 
         Attempts(Route route, List<byte[]> words, boolean changes, Class<? extends KvReply> expected) {
             super(route, changes);
@@ -83,7 +84,7 @@ public final class GroupCalls {
         KvReply ask(HostPort node) throws IOException {
             route.prefer(null);
             final long nowNs = System.nanoTime();
-            final long untilNs = Math.min(deadlineNs, nowNs + patienceNs);
+            final long untilNs = Math.min(deadlineNs, nowNs + attemptNs);
             try (RespConnection connection =
                 connector.openAtLeader(node, Math.min(deadlineNs, nowNs + CONNECT_NS), untilNs)) {
                 sending();
@@ -98,7 +99,7 @@ public final class GroupCalls {
             try {
                 return connection.receive(untilNs);
             } catch (SocketTimeoutException e) {
-                patienceNs *= 2;
+                attemptNs *= 2;
                 keepTrying();
                 throw e;
             }

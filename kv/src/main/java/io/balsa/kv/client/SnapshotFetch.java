@@ -70,13 +70,13 @@ public final class SnapshotFetch implements AutoCloseable {
     }
 
     /** What goes wrong here is the network's or the node's fault, and no {@link IOException}: that is the disk's. */
-    private KvReply ask(Duration patience, String... words) {
+    private KvReply ask(Duration replyTimeout, String... words) {
         final KvReply reply;
         try {
             connection.startProbes(PROBE_SECONDS);
             connection.send(List.of(words).stream().map(word -> word.getBytes(StandardCharsets.US_ASCII)).toList());
             connection.flush();
-            reply = connection.receive(deadline(patience));
+            reply = connection.receive(deadline(replyTimeout));
         } catch (IOException e) {
             throw new CallException(Fate.UNAVAILABLE, node + " did not send the snapshot to its end ("
                 + ClientCalls.reason(e) + "); run it again, perhaps with another node");

@@ -28,7 +28,7 @@ final class Submission {
      * Timeout of a job that can do without level 3. Coordinators of all versions answer {@link LowLevel#RISING} for as
      * long as a founder is absent.
      */
-    private static final Duration BRIEFLY = Duration.ofSeconds(5);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(5);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** What a list in a message can count. */
     private static final int MOST_RUNS = 65_534;
@@ -52,10 +52,10 @@ final class Submission {
     /**
      * Returns once the job is accepted.
      *
-     * @param patience how long a service may take to reach its level; zero for a coordinator in this process
+     * @param timeout how long a service may take to reach its level; zero for a coordinator in this process
      * @throws InvalidJobException if it is refused
      */
-    void send(Duration patience) {
+    void send(Duration timeout) {
         if (plan.maps().size() > StoredPlan.MOST_MAPS) {
             throw new InvalidJobException("job " + spec.name() + " would have " + plan.maps().size() + " maps, and "
                 + StoredPlan.MOST_MAPS + " can be; "
@@ -65,7 +65,7 @@ final class Submission {
             throw new InvalidJobException("job " + spec.name() + " asks for " + spec.reduces()
                 + " reduces; with --lab give 1 to " + MOST_RUNS);
         }
-        final boolean service = !patience.isZero();
+        final boolean service = !timeout.isZero();
         final String need = needOfLevelThree(plan.splits());
         final Optional<String> unwritable = service ? folder.make() : Optional.empty();
         if (unwritable.isPresent()) {
@@ -74,7 +74,7 @@ final class Submission {
         }
         final JobSpec frozen = FrozenFiles.freeze(spec, id);
         final StoredPlan stored = store(service);
-        final Duration longest = need.isEmpty() && BRIEFLY.compareTo(patience) < 0 ? BRIEFLY : patience;
+        final Duration longest = need.isEmpty() && SHORT_TIMEOUT.compareTo(timeout) < 0 ? SHORT_TIMEOUT : timeout;
         final Answer first = askWhileRising(planned(frozen, stored), longest);
         final boolean formerRules = LowLevel.FORMER_RULES.isSaidBy(first);
         final String below = LowLevel.FORMER_RULES.refusal().message();

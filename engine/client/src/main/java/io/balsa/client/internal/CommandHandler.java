@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Submits the commands of clients' streams at a member. The group's state keeps their order. */
 public final class CommandHandler<R extends @Nullable Object> {
     /** In election timeouts: an election and the repetition after it fit, and the client has asked others by then. */
-    private static final int PATIENCE = 4;
+    private static final int UNWATCHED_TIMEOUTS = 4;
     /** A request about a session outlives its caller, so that the session is given back. */
     private static final Duration FOR_A_SESSION = Duration.ofSeconds(10);
     private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
@@ -41,7 +41,7 @@ public final class CommandHandler<R extends @Nullable Object> {
         this.member = member;
         this.commands = commands;
         this.replies = replies;
-        timeout = member.config().electionTimeout().multipliedBy(PATIENCE);
+        timeout = member.config().electionTimeout().multipliedBy(UNWATCHED_TIMEOUTS);
         maxCommandBytes = member.config().maxCommandBytes() - ExactlyOnce.HEADER_BYTES;
         window = member.streamWindow();
         underWay = new Quota(Math.max(1, member.config().maxPending() / 2));
@@ -127,9 +127,9 @@ public final class CommandHandler<R extends @Nullable Object> {
             batch.commands().subList(0, taken), request.isWatched() ? FOREVER : timeout), expected).begin());
     }
 
-    private List<CompletableFuture<SubmitOutcome<R>>> submit(CommandId first, List<byte[]> batch, Duration patience) {
+    private List<CompletableFuture<SubmitOutcome<R>>> submit(CommandId first, List<byte[]> batch, Duration limit) {
         try {
-            return member.submitInOrder(first, batch, patience);
+            return member.submitInOrder(first, batch, limit);
         } catch (IllegalArgumentException refusal) { // of the node's own guard
             throw new RaftException("a command cannot be read, which ends the stream: " + refusal.getMessage(),
                 refusal);

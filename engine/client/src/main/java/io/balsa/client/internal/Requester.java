@@ -220,9 +220,9 @@ public final class Requester {
             for (int place = 0; place < owed.size(); place++) {
                 vouchedNs = Math.max(vouchedNs, owed.get(place).vouchedNs(nowNs));
             }
-            final long patienceNs = operation.equals(PortOperation.SUBMIT)
+            final long limitNs = operation.equals(PortOperation.SUBMIT)
                 ? TIMEOUTS_OF_A_BATCH * ports.electionTimeoutNs() : timeoutNs - timeoutNs / 4;
-            return askedNs - startNs < patienceNs ? Math.min(vouchedNs, patienceNs - (nowNs - startNs)) : vouchedNs;
+            return askedNs - startNs < limitNs ? Math.min(vouchedNs, limitNs - (nowNs - startNs)) : vouchedNs;
         }
 
         private long leftNs(long nowNs) {
