@@ -1,16 +1,17 @@
 # Alert rules for Prometheus. They take the label job for the cluster: scrape each cluster as a job of its own.
+# The label group tells the groups of a host apart.
 groups:
   - name: balsa
     rules:
       - alert: BalsaMembersDown
-        expr: max by (job, peer) (raft_peer_connected) == 0
+        expr: max by (job, group, peer) (raft_peer_connected) == 0
         for: 3m
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.peer }} of {{ $labels.job }} does not answer its leader. Read its log, then start or replace it."
       - alert: BalsaInsufficientMembers
         expr: >-
-          sum by (job) (raft_live * (1 - raft_is_learner)) <= max by (job) (raft_voters) / 2
+          sum by (job, group) (raft_live * (1 - raft_is_learner)) <= max by (job, group) (raft_voters) / 2
           or (max by (job) (up) == 0 and max by (job) (max_over_time(raft_voters[1d])))
         for: 1m
         labels: {severity: critical}
@@ -23,7 +24,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no leader. Check the other members and the network."
       - alert: BalsaHighNumberOfLeaderChanges
-        expr: max by (job) (increase(raft_leader_changes_total[15m])) >= 4
+        expr: max by (job, group) (increase(raft_leader_changes_total[15m])) >= 4
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -114,7 +115,7 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.instance }} ends within two weeks. Renew it."
       - alert: BalsaFewDescriptors
-        expr: process_open_fds / process_max_fds > 0.9 and raft_live
+        expr: process_open_fds / process_max_fds > 0.9 and ignoring (group) raft_live
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -178,3 +178,36 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{alertname="BalsaFewDescriptors"}', value: 1}]
+  # On hosts, a healthy group must not hide another's fault.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_peer_connected{group="a",peer="2"}', values: 1x9 0x40}
+      - {series: 'raft_peer_connected{group="b",peer="2"}', values: 1x50}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaMembersDown",group="a"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'raft_live{group="a"}', values: 1x9 0x40}
+      - {series: 'raft_is_learner{group="a"}', values: 0x50}
+      - {series: 'raft_voters{group="a"}', values: 1x50}
+      - {series: 'raft_live{group="b"}', values: 1x50}
+      - {series: 'raft_is_learner{group="b"}', values: 0x50}
+      - {series: 'raft_voters{group="b"}', values: 1x50}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaInsufficientMembers",group="a"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'process_open_fds', values: 100x9 1000x40}
+      - {series: 'process_max_fds', values: 1024x50}
+      - {series: 'raft_live{group="a"}', values: 1x50}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="BalsaFewDescriptors"}', value: 1}]
