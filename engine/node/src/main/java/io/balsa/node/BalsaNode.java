@@ -382,7 +382,9 @@ public final class BalsaNode {
         final Optional<StateMark> mark = state.flatMap(StateMark::of);
         final OpenNode.Preparation preparation =
             rebuild ? directory.rebuild(state.isPresent(), mark) : directory.formatIfEmpty(standingOfNew(), mark);
-        final MmapStorage storage = MmapStorage.open(dir, log, groupName, logThread);
+        final MmapStorage storage = hosting.map(Hosting::host)
+            .map(host -> MmapStorage.open(dir, log, groupName, host.forces(), host.chores()))
+            .orElseGet(() -> MmapStorage.open(dir, log, groupName, logThread));
         try {
             final boolean clears = rebuild && mark.filter(found -> found.storeId() != storage.identity().storeId()
                 || found.term() > storage.votes().currentTerm()).isPresent();
