@@ -124,6 +124,16 @@ public interface Transport extends AutoCloseable {
         return true;
     }
 
+    /**
+     * Returns whether other groups use the same addresses. The engine then points no peer's id at a directory that is
+     * out, as it otherwise does for a moment to tell that directory.
+     *
+     * @hidden
+     */
+    default boolean isShared() {
+        return false;
+    }
+
     /** Removes a peer; no more frames are offered to it. */
     default void forget(int peer) {
     }

@@ -165,6 +165,11 @@ public final class GroupTransport implements Transport {
     }
 
     @Override
+    public boolean isShared() {
+        return true;
+    }
+
+    @Override
     public boolean hasPeer(int member) {
         return routeTo(member) != null;
     }

@@ -108,7 +108,7 @@ public final class PeerAddresses {
      */
     void lend(int peer, String address, long nowNs) {
         final String own = transport.addressOf(peer);
-        if (lent == NONE && !own.isEmpty() && canLocate(peer, address)) {
+        if (lent == NONE && !own.isEmpty() && !transport.isShared() && canLocate(peer, address)) {
             lent = peer;
             loan = new Move(own, transport.addressOf(peer));
             lentNs = nowNs;
