@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 public final class HostRunner {
     /** A visit that the watcher finds twice loses the loop, so it holds up the others for twice this at most. */
     private static final long WATCH_NS = 8_000_000;
+    /** Groups often block together, on one lock. After two passes in a row, all visits run beside the loop so long. */
+    private static final int POLLS_BESIDE_LOOP = 12;
     private static final int POLLS_PER_LOGGING = 32;
     private static final long POOL_END_NS = 1_000_000_000;
     private static final long NO_VISIT = 0;
@@ -54,6 +56,7 @@ public final class HostRunner {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Runnable drive = this::drive;
     private long visitCount;
+    private volatile boolean visitsAllBesideLoop;
     private volatile boolean closing;
     private volatile boolean running = true;
     private volatile boolean loopHasEnded;
@@ -165,7 +168,7 @@ public final class HostRunner {
 
         @Override
         public boolean test(HostedRunner<?> member) {
-            if (member.needsOwnThread()) {
+            if (visitsAllBesideLoop || member.needsOwnThread()) {
                 visitBesideLoop(member);
                 return true;
             }
@@ -193,11 +196,19 @@ public final class HostRunner {
     private void watch() {
         pools.loops.execute(drive);
         long lastVisit = NO_VISIT;
+        long lastPass = Long.MIN_VALUE;
+        long besideUntil = 0;
         for (long polls = 1; !loopHasEnded || (running && !loop.members().isEmpty()); polls++) {
             Thread.interrupted(); // with the mark no park lasts
             LockSupport.parkNanos(this, WATCH_NS);
             try {
+                if (lastVisit != NO_VISIT && lastVisit == visitOnLoop.get()) {
+                    besideUntil = polls <= lastPass + 2 ? polls + POLLS_BESIDE_LOOP : besideUntil;
+                    lastPass = polls;
+                }
+                visitsAllBesideLoop = polls < besideUntil;
                 passLoopOn(lastVisit);
+                pools.loops.callThread(); // again, if a thread could not start before
                 lastVisit = visitOnLoop.get();
                 watchMembers(polls % POLLS_PER_LOGGING == 0);
             } catch (OutOfMemoryError e) {

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> implements HostedMember {
     private static final long POLL_NS = 5_000_000;
+    /** An end that found no memory is tried again after this. */
+    private static final long END_AGAIN_NS = 1_000_000_000;
 
     private final Host host;
     private final Visits visits;
@@ -84,9 +86,16 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
             failure = e;
         }
         running = false;
-        attempt(NodeThread::leaveSharedLoop);
-        end(failure); // the visit stays under way, so that no other begins
+        try {
+            NodeThread.leaveSharedLoop();
+            end(failure);
+        } catch (Throwable noMemory) {
+            failure = failure == null ? noMemory : failure;
+        }
         leave();
+        if (!ended) { // otherwise the visit stays under way, so that no other begins
+            visits.end(host.clock.getAsLong(), END_AGAIN_NS);
+        }
     }
 
     /** Returns false if the member was closed meanwhile, and the calling thread is to end it. */

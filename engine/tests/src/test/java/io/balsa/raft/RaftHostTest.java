@@ -1,5 +1,8 @@
 package io.balsa.raft;
 
+import io.balsa.raft.internal.thread.NodeThread;
+import java.util.SplittableRandom;
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -97,6 +100,20 @@ class RaftHostTest {
     }
 
     @Test
+    void aCycleLeavesTheSharedLoopBeforeItForcesAVote() throws InterruptedException {
+        final MemoryStorage storage = new MemoryStorage(1, new RingLog(1 << 10, 64));
+        final RaftAgent<Long> agent = new RaftAgent<>(RaftConfig.builder(1, List.of(1)).maxCommandBytes(64).build(),
+            storage, new Loopback(1, 8 << 10).port(1), INDEXES, Runnable::run, new SplittableRandom(1), 0);
+        final List<Long> termsAtLeaving = new ArrayList<>();
+        final NodeThread loop = new NodeThread(this, "loop", () -> agent.doWork(1));
+        loop.leaveSharedLoopBy(() -> termsAtLeaving.add(storage.votes().currentTerm()));
+        loop.start();
+        loop.thread().join();
+        assertEquals(List.of(0L), termsAtLeaving);
+        assertEquals(1, storage.votes().currentTerm());
+    }
+
+    @Test
     void aFailedTransportStopsAllMembersAndRefusesNewOnes() {
         final List<RaftNode<Long>> nodes = List.of(leader("a", INDEXES), leader("b", INDEXES));
         transportFails = true;
@@ -108,7 +125,14 @@ class RaftHostTest {
 
     @Test
     void aCloseInterruptsTheCallOfItsOwnMemberOnly() {
+        final CompletableFuture<Void> quietEntered = new CompletableFuture<>();
         final RaftNode<Long> quiet = leader("quiet", INDEXES);
+        final CompletableFuture<LookOutcome<Boolean>> wasInterrupted = quiet.lookAsync(() -> {
+            quietEntered.complete(null);
+            released.join();
+            return Thread.interrupted();
+        }, Reading.LEADER);
+        quietEntered.join();
         final RaftNode<Long> hung = leader("hung", (index, term, command, offset, length) -> {
             entered.complete(null);
             assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
@@ -120,6 +144,6 @@ class RaftHostTest {
         hung.close(Duration.ofMillis(100).toNanos());
         released.join();
         assertEquals(Optional.empty(), hung.ended().join());
-        assertCommits(quiet);
+        assertEquals(false, assertInstanceOf(LookOutcome.Seen.class, wasInterrupted.join()).value());
     }
 }

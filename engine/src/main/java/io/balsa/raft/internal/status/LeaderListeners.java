@@ -12,7 +12,7 @@ import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.Stop;
 
 /**
- * Tells the {@link LeaderListener}s of one node in which term it is a ready leader. Each has a thread that follows the
+ * Tells the {@link LeaderListener}s of one node in which term it is a ready leader. Each follows the
  * present value, so nothing is queued, and the lock is never held while a listener runs.
  */
 public final class LeaderListeners {

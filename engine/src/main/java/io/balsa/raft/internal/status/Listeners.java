@@ -17,8 +17,8 @@ import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.Stop;
 
 /**
- * Carries events from the loop to the listeners of one node. Each listener has a bounded queue and a thread; the lock
- * is never held while a listener runs, so the loop waits for none of them.
+ * Carries events from the loop to the listeners of one node. Each listener has a bounded queue and a
+ * {@link ListenerThread}; the lock is never held while a listener runs, so the loop waits for none of them.
  */
 public final class Listeners {
     public static final int MOST_QUEUED = 1_024;

@@ -90,8 +90,8 @@ public final class FutureThreads implements Executor {
         }
     }
 
-    /** Returns false if tasks wait and no thread could be started. */
-    private boolean callThread() {
+    /** Sends a thread to the tasks that wait, unless one is on its way. Returns false if none could be started. */
+    public boolean callThread() {
         if (called.get() || tasks.isEmpty() || !called.compareAndSet(false, true)) {
             return true;
         }

@@ -58,6 +58,9 @@ public final class ListenerThread {
         }
         isRunning = isSignalled;
         isSignalled = false;
+        if (!isRunning && pool.isPresent()) {
+            thread = null; // it goes on to other tasks
+        }
         notifyAll();
         return isRunning;
     }

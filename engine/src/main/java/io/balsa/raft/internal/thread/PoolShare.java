@@ -4,7 +4,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -18,7 +17,7 @@ public final class PoolShare implements Executor {
     private final Executor pool;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isQueued = new AtomicBoolean();
-    private final AtomicInteger turns = new AtomicInteger();
+    private final Queue<Thread> inTurn = new ConcurrentLinkedQueue<>();
     private final Runnable turn = this::turn;
 
     public PoolShare(Executor pool) {
@@ -44,8 +43,8 @@ public final class PoolShare implements Executor {
     }
 
     private void turn() {
-        turns.incrementAndGet();
         isQueued.set(false);
+        inTurn.add(Thread.currentThread());
         try {
             int left = TASKS_PER_TURN;
             for (Runnable task = tasks.poll(); task != null; task = --left > 0 ? tasks.poll() : null) {
@@ -54,14 +53,15 @@ public final class PoolShare implements Executor {
                 Thread.interrupted(); // one caller's mark must not reach the next
             }
         } finally {
-            turns.decrementAndGet();
+            inTurn.remove(Thread.currentThread());
         }
     }
 
-    /** Waits until all tasks have run, and no longer than this. */
+    /** Waits until all tasks but the calling one have run, and no longer than this. */
     public void await(long timeoutNs) {
         final long deadlineNs = System.nanoTime() + timeoutNs;
-        while ((!tasks.isEmpty() || turns.get() > 0) && System.nanoTime() - deadlineNs < 0) {
+        while ((!tasks.isEmpty() || inTurn.stream().anyMatch(thread -> thread != Thread.currentThread()))
+            && System.nanoTime() - deadlineNs < 0) {
             LockSupport.parkNanos(this, POLL_NS);
         }
     }

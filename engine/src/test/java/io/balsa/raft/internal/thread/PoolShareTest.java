@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.thread;
 
+import org.junit.jupiter.api.Timeout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayDeque;
@@ -26,6 +27,17 @@ class PoolShareTest {
         }
         assertEquals(-1, ran.remove(64));
         assertEquals(IntStream.range(0, 1_000).boxed().toList(), ran);
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aTaskDoesNotWaitForItself() {
+        busy.execute(() -> {
+            busy.await(Long.MAX_VALUE);
+            ran.add(1);
+        });
+        pool.remove().run();
+        assertEquals(List.of(1), ran);
     }
 
     @Test
