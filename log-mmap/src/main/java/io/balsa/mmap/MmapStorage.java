@@ -178,7 +178,7 @@ public final class MmapStorage implements Storage {
     }
 
     /**
-     * As {@link #prepareRebuild}, unless the directory is sound: its log, and its newest snapshot to the end. What
+     * Prepares a rebuild, unless the directory is sound: its log, and its newest snapshot to the end. What
      * cannot be read counts as damaged, but not what this process has no right to read.
      *
      * @return the standing; empty when the directory is sound, and was left as it is
@@ -189,7 +189,7 @@ public final class MmapStorage implements Storage {
     }
 
     /**
-     * As above.
+     * Prepares the rebuild of a damaged directory whose group has this durability.
      *
      * @param durability the group's mode, in case the directory has lost it
      */
@@ -198,8 +198,8 @@ public final class MmapStorage implements Storage {
     }
 
     /**
-     * As above, for a node whose state is on disk. Afterwards the caller clears a state whose mark is of another store
-     * or of a later term.
+     * Prepares the rebuild of a damaged directory whose state is on disk. Afterwards the caller clears a state whose
+     * mark is of another store or of a later term.
      *
      * @param mark stands for the front of the log, as a snapshot does; the directory counts as damaged, and its votes
      *             as lost, when the mark is of another store or of a later term

@@ -193,7 +193,7 @@ class BetweenHostsTest {
         relay.back.shape = new Shape(1_000, 0, 1_000, 100);
         final String line = "does not answer on UDP port " + relay.address.port() + ", though its host sends";
         awaitLine(line);
-        final long endNs = nowNs + 2 * SilentPort.PATIENCE_NS;
+        final long endNs = nowNs + 2 * SilentPort.TIMEOUT_NS;
         turnUntil(() -> nowNs > endNs);
         assertEquals(1, count(line));
     }

@@ -13,7 +13,7 @@ import io.balsa.raft.spi.RaftException;
 
 /** Waits for members of this JVM to elect a leader. */
 final class Elections {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long POLL_NS = 5_000_000;
 
     private Elections() {
@@ -21,7 +21,7 @@ final class Elections {
 
     /** Returns the id of the leader, once all these members follow it and a new group has left level 1. */
     static int awaitLeader(Collection<RaftNode<?>> nodes) {
-        final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+        final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             final List<RaftStatus> all = nodes.stream().map(RaftNode::status).toList();
             for (final RaftStatus one : all) {
@@ -37,7 +37,7 @@ final class Elections {
             }
             if (System.nanoTime() - deadlineNs >= 0) {
                 throw new RaftException("nodes " + all.stream().map(RaftStatus::nodeId).toList() + " have no leader"
-                    + " after " + PATIENCE.toSeconds() + " s; start a majority of the members");
+                    + " after " + TIMEOUT.toSeconds() + " s; start a majority of the members");
             }
             LockSupport.parkNanos(POLL_NS);
         }

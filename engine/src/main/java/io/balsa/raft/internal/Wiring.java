@@ -158,7 +158,7 @@ public final class Wiring<R> {
     /** Returns the submissions, for a caller that needs them. Any thread. */
     public Submissions submissions() {
         if (sessions == null) {
-            throw new IllegalStateException("this node's state machine has no sessions: start all members with"
+            throw new IllegalStateException("this member's state machine has no sessions: start all members with"
                 + " ExactlyOnce.of(machine, codec), or call propose at the leader");
         }
         return sessions.submissions;

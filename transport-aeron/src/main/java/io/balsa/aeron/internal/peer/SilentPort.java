@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 /** Decides when a port that should answer and does not is worth a log line: after some seconds, once an outage. */
 public final class SilentPort {
     /** Longer than a living peer takes to drop a broken connection and to accept it anew. */
-    public static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(6);
+    public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(6);
     /** Signs of life come several times a second, and some are lost. */
     private static final long SIGN_LASTS_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -30,7 +30,7 @@ public final class SilentPort {
             isSuspect = true;
             sinceNs = nowNs;
         }
-        told = nowNs - sinceNs >= PATIENCE_NS;
+        told = nowNs - sinceNs >= TIMEOUT_NS;
         return told;
     }
 }
