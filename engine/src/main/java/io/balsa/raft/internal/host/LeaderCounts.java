@@ -9,7 +9,10 @@ import io.balsa.raft.wire.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Tells the other hosts how many groups this one leads, and keeps what they tell. Belongs to the loop. */
+/**
+ * Tells the other hosts how many groups this one leads, and its surplus as {@link LeaderSpread} defines it. Keeps what
+ * they tell. Belongs to the loop.
+ */
 final class LeaderCounts {
     /** The count of a host that closes, and takes no leadership. */
     static final int CLOSING = -1;
@@ -18,7 +21,7 @@ final class LeaderCounts {
     /** A host is forgotten when it was silent for so many ticks. */
     private static final int SILENT_TICKS = 4;
     /** A host counts when it was heard for so many ticks, so one that keeps failing is given nothing. */
-    private static final int STEADY_TICKS = 12;
+    private static final int STEADY_TICKS = 8;
 
     private final int selfId;
     private final PeerHosts hosts;
@@ -29,7 +32,7 @@ final class LeaderCounts {
     private final LeaderCountDecoder decoder = new LeaderCountDecoder();
     private long tick;
 
-    private record Report(int count, long firstTick, long lastTick) {
+    private record Report(int count, long surplus, long firstTick, long lastTick) {
     }
 
     LeaderCounts(int selfId, PeerHosts hosts) {
@@ -37,12 +40,15 @@ final class LeaderCounts {
         this.hosts = hosts;
     }
 
-    /** Sends this host's count to all others. Called once in each tick. */
-    void tell(int count) {
+    /**
+     * Sends this host's figures to all others. Called once in each tick. A new incarnation first says that it closes,
+     * so the others notice a restart that was too quick for a silence.
+     */
+    void tell(int count, int surplus) {
         tick++;
         reports.values().removeIf(report -> tick - report.lastTick > SILENT_TICKS);
         for (final PeerHost host : hosts.all()) {
-            encoder.groups(count).envelope().from(selfId).to(host.id);
+            encoder.groups(tick > SILENT_TICKS ? count : CLOSING).envelope().from(selfId).to(host.id).reserved(surplus);
             host.ownFrames.offer(frame, 0, FRAME_BYTES);
         }
     }
@@ -55,9 +61,15 @@ final class LeaderCounts {
             && hosts.all().stream().anyMatch(host -> host.id == from)) {
             final Report last = reports.remove(from);
             if (decoder.groups() >= 0) {
-                reports.put(from, new Report(decoder.groups(), last == null ? tick : last.firstTick, tick));
+                reports.put(from, new Report(decoder.groups(), decoder.envelope().reserved(),
+                    last == null ? tick : last.firstTick, tick));
             }
         }
+    }
+
+    /** Returns the largest surplus of another host. */
+    long largestSurplus() {
+        return reports.values().stream().mapToLong(Report::surplus).max().orElse(0);
     }
 
     /** Returns a new map of the counts of those hosts that may be given leaderships. */

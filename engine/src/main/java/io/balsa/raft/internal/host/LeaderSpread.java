@@ -1,12 +1,13 @@
 package io.balsa.raft.internal.host;
 
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import io.balsa.raft.spi.Membership;
 
@@ -14,23 +15,27 @@ import io.balsa.raft.spi.Membership;
  * Hands leaderships to hosts that lead at least two groups fewer. Each such move lowers the sum of the squared counts,
  * so the moves come to an end. A group with priorities counts, and is left where they put it. Belongs to the loop.
  *
- * <p>Once the counts are even, the spread rests until a group starts, a host comes or goes, or the counts differ by
- * four. So one group's failure or hand-over moves no other group's leader.
+ * <p>A host's <i>surplus</i> is how many more groups it leads than a host to which one of them could move. Once each
+ * surplus is below two, the spread rests until a new group elects, a host comes or goes, or a surplus reaches four. So
+ * one group's failure, restart or hand-over moves no other group's leader.
  */
 final class LeaderSpread {
     /** Lets a round's hand-overs show in the counts before the next round. */
     private static final int TICKS_PER_ROUND = 4;
     /** Several hosts may give to the same one at once, so each gives few. */
     private static final int MOVES_PER_ROUND = 4;
-    private static final int WAKING_DIFFERENCE = 4;
+    private static final int WAKING_SURPLUS = 4;
     private static final int EVEN_ROUNDS = 2;
     private static final int LONGEST_WAIT_ROUNDS = 64;
+    /** A group counts as new after ten minutes without a leader. */
+    private static final int KNOWN_TICKS = 2_400;
 
     private final LeaderCounts counts;
     /** The members that lead, longest first, so a leadership that an operator has just moved here stays. */
     private final Map<HostedMember, Attempts> leaders = new LinkedHashMap<>();
+    /** The last tick in which each group was seen to have a leader. */
+    private final Map<String, Long> knownGroups = new HashMap<>();
     private Set<Integer> knownHosts = Set.of();
-    private Set<HostedMember> knownMembers = Set.of();
     private long tick;
     private int evenRounds;
     private volatile boolean isClosing;
@@ -55,28 +60,35 @@ final class LeaderSpread {
         final List<? extends HostedMember> leading = members.stream().filter(one -> one.leadership().leads()).toList();
         leaders.keySet().retainAll(Set.copyOf(leading));
         leading.forEach(member -> leaders.computeIfAbsent(member, any -> new Attempts()));
-        counts.tell(isClosing ? LeaderCounts.CLOSING : leaders.size());
+        final Map<Integer, Integer> others = counts.ofSteadyHosts();
+        final int own = leaders.size();
+        final int surplus = leading.stream().flatMap(LeaderSpread::candidatesOf)
+            .mapToInt(id -> Math.max(0, own - others.getOrDefault(id, own))).max().orElse(0);
+        // A surplus that this host bears at rest would keep the others awake for good.
+        final boolean isBorne = evenRounds == EVEN_ROUNDS && surplus < WAKING_SURPLUS;
+        counts.tell(isClosing ? LeaderCounts.CLOSING : own, isBorne ? 0 : surplus);
         if (++tick % TICKS_PER_ROUND == 0) {
-            final Map<Integer, Integer> others = counts.ofSteadyHosts();
-            if (isAwake(members, others) && !isClosing) {
+            if (isAwake(members, others.keySet(), Math.max(surplus, counts.largestSurplus())) && !isClosing) {
                 move(others);
             }
             members.forEach(member -> member.transport().heard.clear());
         }
     }
 
-    private boolean isAwake(List<? extends HostedMember> members, Map<Integer, Integer> others) {
-        final int difference = others.isEmpty() ? 0 : Math.max(leaders.size(), Collections.max(others.values()))
-            - Math.min(leaders.size(), Collections.min(others.values()));
-        if (!others.keySet().equals(knownHosts) || !knownMembers.containsAll(members)
-            || difference >= WAKING_DIFFERENCE) {
+    private boolean isAwake(List<? extends HostedMember> members, Set<Integer> hosts, long surplus) {
+        boolean hasNewGroup = false;
+        for (final HostedMember member : members) {
+            if (member.leadership().hasLeader()) {
+                hasNewGroup |= knownGroups.put(member.transport().group, tick) == null;
+            }
+        }
+        knownGroups.values().removeIf(lastTick -> tick - lastTick > KNOWN_TICKS);
+        if (hasNewGroup || !hosts.equals(knownHosts) || surplus >= WAKING_SURPLUS) {
             evenRounds = 0;
         } else if (evenRounds < EVEN_ROUNDS) {
-            final boolean isEven = difference <= 1 && members.stream().allMatch(one -> one.leadership().hasLeader());
-            evenRounds = isEven ? evenRounds + 1 : 0;
+            evenRounds = surplus <= 1 ? evenRounds + 1 : 0;
         }
-        knownHosts = others.keySet();
-        knownMembers = Set.copyOf(members);
+        knownHosts = hosts;
         return evenRounds < EVEN_ROUNDS;
     }
 
@@ -98,12 +110,17 @@ final class LeaderSpread {
 
     /** Returns the voter that answers and whose host leads least, if a move there makes the counts more even. */
     private static Optional<Integer> successorOf(HostedMember leader, Map<Integer, Integer> others, int own) {
-        final List<Membership.Member> members = leader.membership().members();
-        if (members.stream().anyMatch(member -> member.priority() != 0 || member.voted() || member.willVote())) {
-            return Optional.empty();
-        }
-        return members.stream().filter(Membership.Member::votes).map(Membership.Member::id)
+        return candidatesOf(leader)
             .filter(id -> others.getOrDefault(id, own) <= own - 2 && leader.transport().heard.contains(id))
             .min(Comparator.comparingInt(id -> others.getOrDefault(id, own)));
+    }
+
+    /** Returns the group's voters; none if it has priorities or changes its members. */
+    private static Stream<Integer> candidatesOf(HostedMember leader) {
+        final List<Membership.Member> members = leader.membership().members();
+        if (members.stream().anyMatch(member -> member.priority() != 0 || member.voted() || member.willVote())) {
+            return Stream.empty();
+        }
+        return members.stream().filter(Membership.Member::votes).map(Membership.Member::id);
     }
 }
