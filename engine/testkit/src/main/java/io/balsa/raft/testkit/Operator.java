@@ -51,7 +51,8 @@ final class Operator<R> {
     void start() {
         world.schedule().after(1 + random.nextLong(2 * meanGapNs), () -> {
             if (!stopped) {
-                if (isAsking() || outsiders.isAbout() || !outsiders.start(1 + random.nextLong(6 * timeoutNs()))) {
+                if (isAsking() || isHosted() || outsiders.isAbout()
+                    || !outsiders.start(1 + random.nextLong(6 * timeoutNs()))) {
                     act(cluster.draw(random, 0.7));
                 }
                 start();
@@ -67,6 +68,11 @@ final class Operator<R> {
     /** Starts removed founders with their first command line, once the world is sound. */
     void foundAgain() {
         outsiders.requireSecondFoundingToStop(timeoutNs());
+    }
+
+    /** A hosted member has no address of its own, which could move or be taken by an outsider. */
+    private boolean isHosted() {
+        return cluster.hosting().isPresent();
     }
 
     private long timeoutNs() {
@@ -290,7 +296,7 @@ final class Operator<R> {
     void beforeStart(SimNode<R> node) {
         jointEntries.onDown(node.id(), world.schedule().now());
         outsiders.remember(node);
-        if (!stopped && random.nextInt(6) == 0) {
+        if (!stopped && !isHosted() && random.nextInt(6) == 0) {
             world.note(node.id(), "moves to ", world.network().move(node.id()));
         }
     }

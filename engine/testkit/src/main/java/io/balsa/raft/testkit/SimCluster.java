@@ -31,6 +31,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     private static final SimLink HEALTHY_LINK = SimLink.of(10_000, 256, 1);
 
     private final Simulation<R> simulation;
+    private final Optional<SimHosting> hosting;
     private final Plan plan;
     private final Transcript transcript;
     private final SimWorld<R> world;
@@ -52,10 +53,21 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     }
 
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed, boolean mayHaveLink) {
+        this(simulation, seed, transcribed, mayHaveLink, Optional.empty());
+    }
+
+    /** Makes one of several groups on hosts. The caller takes it through the steps of {@link #run}. */
+    SimCluster(Simulation<R> simulation, SimHosting hosting, boolean transcribed) {
+        this(simulation, hosting.plan().seed(), transcribed, false, Optional.of(hosting));
+    }
+
+    private SimCluster(Simulation<R> simulation, long seed, boolean transcribed, boolean mayHaveLink,
+                       Optional<SimHosting> hosting) {
+        this.hosting = hosting;
         this.simulation = simulation;
         final SplittableRandom random = new SplittableRandom(seed);
-        final Plan drawn = Plan.draw(seed, random.split(), simulation.groupSizes(), simulation.durability(),
-            simulation.newcomers(), mayHaveLink);
+        final Plan drawn = hosting.map(SimHosting::plan).orElseGet(() -> Plan.draw(seed, random.split(),
+            simulation.groupSizes(), simulation.durability(), simulation.newcomers(), mayHaveLink));
         final Plan adapted = simulation.commands() instanceof SimWorkload.Source source ? source.adapt(drawn) : drawn;
         this.plan = isOverloaded() ? adapted.roomy() : adapted;
         this.transcript = new Transcript(transcribed);
@@ -111,17 +123,12 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             final WallClocks<R> clocks = new WallClocks<>(world, plan);
             clocks.turnOne();
             plan.link().ifPresent(world.network()::setLink);
-            leases.ifPresent(all -> all.start(clients::readByLease, this::cutOff));
-            world.startWithin(plan.timeoutNs());
-            clients.start();
-            workloads.forEach(SimWorkload::start);
-            overload.ifPresent(SimOverload::start);
-            nemesis.start();
-            operator.ifPresent(Operator::start);
+            start();
             clocks.planSteps();
             world.runUntil(plan.chaosNs());
-            final long recovery = recover();
-            workloads.forEach(workload -> workload.requireService(this::members));
+            endFaults();
+            final long recovery = recover(schedule.now());
+            requireService();
             leases.ifPresent(all -> all.requireBestToLead(this::members));
             clocks.correctAndAwaitTimers(this::members);
             overload.ifPresent(all -> all.requireService(this::members));
@@ -134,18 +141,37 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         }
     }
 
-    /** Faults end. A leader must be elected, commit a new command, and all must agree. */
-    private long recover() {
+    /** Schedules the nodes, the clients and the faults. */
+    void start() {
+        leases.ifPresent(all -> all.start(clients::readByLease, this::cutOff));
+        world.startWithin(plan.timeoutNs());
+        clients.start();
+        workloads.forEach(SimWorkload::start);
+        overload.ifPresent(SimOverload::start);
+        nemesis.start();
+        operator.ifPresent(Operator::start);
+    }
+
+    /** Checks that the recovered group serves the clients of its features. */
+    void requireService() {
+        workloads.forEach(workload -> workload.requireService(this::members));
+    }
+
+    /** Stops the clients, and heals the world. */
+    void endFaults() {
         world.mark(Recording.NONE, Note.ACTION, "the world is healthy from here on");
         clients.stop();
         workloads.forEach(SimWorkload::stop);
         overload.ifPresent(SimOverload::stop);
         operator.ifPresent(Operator::stop);
         leases.ifPresent(SimLeases::stop);
-        final long start = schedule.now();
         world.setFaults(Faults.none());
         plan.link().ifPresent(narrow -> world.network().setLink(HEALTHY_LINK));
         nemesis.calm();
+    }
+
+    /** A leader must be elected, commit a new command, and all must agree. The faults have ended at {@code start}. */
+    long recover(long start) {
         final long before = committed.lastIndex();
         final long acknowledgedBefore = clients.acknowledged();
         while (!hasRecovered(before, acknowledgedBefore)) {
@@ -348,6 +374,20 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     @Override
     public boolean mayFail(SimNode<R> node) {
         return !nemesis.isCalm() || node.disk().hasFailed();
+    }
+
+    @Override
+    public boolean mayStop(SimNode<R> node, RuntimeException words) {
+        return hosting.filter(hosts -> hosts.hasThrown(node.id())).isPresent();
+    }
+
+    @Override
+    public Optional<SimHosting> hosting() {
+        return hosting;
+    }
+
+    SimClients<R> clients() {
+        return clients;
     }
 
     Optional<SimLeases<R>> leases() {

@@ -110,7 +110,8 @@ final class SimNode<R> {
     }
 
     void start() {
-        if (process == null && outsider == null) {
+        if (process == null && outsider == null
+            && world.story().hosting().map(hosts -> hosts.mayStart(id)).orElse(true)) {
             lives++;
             world.note(id, "starts, life ", lives);
             try {
@@ -126,7 +127,7 @@ final class SimNode<R> {
                 world.story().onCorrupt(this);
                 return;
             } catch (KillSwitch.Killed killed) {
-                world.network().disconnect(id);
+                world.disconnect(id);
                 disk.crash();
                 world.story().onDown(this);
                 return;
@@ -141,7 +142,7 @@ final class SimNode<R> {
     }
 
     private void giveUpStart() {
-        world.network().disconnect(id);
+        world.disconnect(id);
         disk.openLog().close();
         disk.closed();
     }

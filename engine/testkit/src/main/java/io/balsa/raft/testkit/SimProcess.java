@@ -15,6 +15,7 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Timed;
+import io.balsa.raft.spi.Transport;
 import io.balsa.raft.testkit.checks.NodeProgress;
 import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.DirectBuffer;
@@ -32,7 +33,8 @@ final class SimProcess<R> implements StateMachine<R> {
     private final StateMachine<R> machine;
     private final NodeProgress progress;
     private final SimLog log;
-    private final SimNetwork.Endpoint endpoint;
+    private final Optional<SimHosting> hosting;
+    private final Transport transport;
     private final SlowCalls slowCalls;
     private final RaftAgent<R> agent;
     private final Runnable onTick = this::tick;
@@ -58,17 +60,18 @@ final class SimProcess<R> implements StateMachine<R> {
         this.world = world;
         this.node = node;
         this.life = life;
+        this.hosting = world.story().hosting();
         this.killSwitch = new KillSwitch(() -> world.story().mayDie(node));
         this.machine = world.newMachine(node.disk(), killSwitch);
         this.progress = new NodeProgress(node.id(), node.disk());
         final Storage storage = node.disk().open(killSwitch, this::wake, this::hold);
         this.log = node.disk().openLog();
-        this.endpoint = world.network().connect(node.id(), killSwitch, this::wake);
+        this.transport = world.connect(node.id(), killSwitch, this::wake);
         this.slowCalls = new SlowCalls(world, node, this::runOffLoop, this::wake);
         this.agent = new RaftAgent<>(node.config().toBuilder().unsafeRecovery(node.disk().recoversUnsafely()).build(),
-            storage, endpoint,
+            storage, transport,
             world.story().wrap(machine instanceof Timed timed ? new TimedProcess<>(this, timed, node) : this),
-            world.story().isOverloaded() ? slowCalls : this::runOffLoop, random, node.clock());
+            world.story().isOverloaded() || hosting.isPresent() ? slowCalls : this::runOffLoop, random, node.clock());
         this.status = agent.status();
         lastApplied = status.appliedIndex();
         if (lastApplied > 0) { // by its mark
@@ -79,7 +82,9 @@ final class SimProcess<R> implements StateMachine<R> {
 
     /** Runs a duty cycle now and again and again. */
     void tick() {
-        if (sleeps()) {
+        if (hosting.isPresent()) {
+            wake();
+        } else if (sleeps()) {
             dutyCycle();
         } else if (!gone) {
             world.schedule().after(world.drawTick(), onTick);
@@ -87,8 +92,21 @@ final class SimProcess<R> implements StateMachine<R> {
         }
     }
 
+    /** Runs one duty cycle for its host, and returns how long it may be left alone. */
+    long visit() {
+        restsUntilNs = Long.MIN_VALUE; // frames wake the host, unseen by this process
+        dutyCycle();
+        return restsUntilNs == Long.MIN_VALUE ? 0 : restsUntilNs + LATE_NS - node.clock();
+    }
+
+    /** Returns how much longer it is paused, or waits for its disk. */
+    long busyNs() {
+        return Math.max(0, busyUntil - world.schedule().now());
+    }
+
+    /** Whether it has a thread of its own, which sleeps between the cycles. */
     private boolean sleeps() {
-        return world.setup().tickNs() == 0;
+        return world.setup().tickNs() == 0 && hosting.isEmpty();
     }
 
     /** Has a process that sleeps run again by this time. */
@@ -107,7 +125,9 @@ final class SimProcess<R> implements StateMachine<R> {
     /** Something has arrived: run soon, as a thread would that is woken or comes round. */
     void wake() {
         restsUntilNs = Long.MIN_VALUE;
-        if (!wakeScheduled && !gone) {
+        if (hosting.isPresent() && !gone) {
+            hosting.get().wake(node.id());
+        } else if (!wakeScheduled && !gone) {
             wakeScheduled = true;
             world.schedule().after(world.drawWake(), () -> {
                 wakeScheduled = false;
@@ -119,7 +139,7 @@ final class SimProcess<R> implements StateMachine<R> {
     /** Something was handed over, for which a thread that sleeps would be woken. */
     void rouse() {
         restsUntilNs = Long.MIN_VALUE;
-        if (sleeps()) {
+        if (sleeps() || hosting.isPresent()) {
             wake();
         }
     }
@@ -127,7 +147,9 @@ final class SimProcess<R> implements StateMachine<R> {
     /** The process waits for its disk; what it does next it does later. */
     private void hold(long ns) {
         busyUntil = Math.max(busyUntil, world.schedule().now()) + ns;
-        endpoint.holdUntil(busyUntil);
+        if (transport instanceof SimNetwork.Endpoint endpoint) {
+            endpoint.holdUntil(busyUntil);
+        }
     }
 
     /** Not scheduled for a while: a collector's pause, a stopped virtual machine, SIGSTOP. */
@@ -259,7 +281,7 @@ final class SimProcess<R> implements StateMachine<R> {
     /** The process ends without a word. */
     void vanish() {
         gone = true;
-        world.network().disconnect(node.id());
+        world.disconnect(node.id());
     }
 
     /** Stops in good order: everybody who waits must be told. */
@@ -293,7 +315,7 @@ final class SimProcess<R> implements StateMachine<R> {
         lastApplied = index;
         world.afterApply(node, index, term, content, stateHash(), reply);
         timed().ifPresent(timed -> world.afterTimed(node, index, timed));
-        spend(world.story().commandNs());
+        spend(hosting.isPresent() ? hosting.get().commandNs(node.id()) : world.story().commandNs());
         return reply;
     }
 

@@ -19,6 +19,7 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
+import io.balsa.raft.spi.Transport;
 import io.balsa.raft.testkit.checks.CommittedLog;
 import io.balsa.raft.testkit.checks.Deciders;
 import io.balsa.raft.testkit.checks.ElectionSafety;
@@ -53,6 +54,11 @@ final class SimWorld<R> {
 
     /** What happens to the world, as far as the world asks or tells. */
     interface Story<R> {
+        /** Returns the hosts that run the nodes; empty where each node is a process of its own. */
+        default Optional<SimHosting> hosting() {
+            return Optional.empty();
+        }
+
         /** The process of this node has ended, whatever the reason. */
         default void onDown(SimNode<R> node) {
         }
@@ -133,7 +139,9 @@ final class SimWorld<R> {
     private final RandomGenerator jitter;
     private final RandomGenerator offLoopJitter;
     private final Story<R> story;
-    private final Schedule schedule = new Schedule();
+    private final Schedule schedule;
+    private final Wire wire = new Wire();
+    private final long clusterId;
     private final Transcript transcript;
     /** Null unless the run is transcribed. */
     private final WorldRecorder recorder;
@@ -144,7 +152,7 @@ final class SimWorld<R> {
     private final VoteSafety voteSafety = new VoteSafety();
     private final StateMachineSafety stateMachineSafety = new StateMachineSafety();
     private final TimeSafety timeSafety = new TimeSafety();
-    private final TrueTime trueTime = new TrueTime(schedule);
+    private final TrueTime trueTime;
     /** Time that former voters have set ahead runs on from there. */
     private long timeAheadMs;
     private final CommittedLog committed;
@@ -172,12 +180,14 @@ final class SimWorld<R> {
         this.jitter = random.split();
         this.transcript = transcript;
         this.story = story;
-        this.network = new SimNetwork(setup.nodes(),
+        this.schedule = story.hosting().map(SimHosting::schedule).orElseGet(Schedule::new);
+        this.trueTime = new TrueTime(schedule);
+        this.network = story.hosting().map(SimHosting::network).orElseGet(() -> new SimNetwork(setup.nodes(),
             new int[] {setup.controlFrame(), setup.appendFrame(), setup.appendFrame()},
             new int[] {setup.controlWindow(), setup.appendWindow(), setup.appendWindow()}, schedule, random.split(),
-            faults.network(), new Wire());
+            faults.network(), wire));
         final Disks disks = new Disks();
-        final long clusterId = random.nextLong();
+        this.clusterId = random.nextLong();
         for (int id = 0; id < setup.nodes(); id++) {
             final SimDisk disk = new SimDisk(id, clusterId, setup.maxCommandBytes(), setup.pendingBytes(), schedule,
                 random.split(), faults.disk(), disks);
@@ -472,6 +482,16 @@ final class SimWorld<R> {
 
     SimNetwork network() {
         return network;
+    }
+
+    /** Returns the transport of a process that starts on this node. */
+    Transport connect(int node, KillSwitch killSwitch, Runnable wake) {
+        return story.hosting().map(hosts -> hosts.connect(node, clusterId, killSwitch, wire))
+            .orElseGet(() -> network.connect(node, killSwitch, wake));
+    }
+
+    void disconnect(int node) {
+        story.hosting().ifPresentOrElse(hosts -> hosts.disconnect(node), () -> network.disconnect(node));
     }
 
     List<SimNode<R>> nodes() {

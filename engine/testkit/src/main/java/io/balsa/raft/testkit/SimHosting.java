@@ -1,0 +1,34 @@
+package io.balsa.raft.testkit;
+
+import io.balsa.raft.spi.Transport;
+
+/**
+ * Puts a simulated group on hosts that it shares with other groups. The hosts own the time and the network, and run
+ * the members' cycles. They are made of the engine's internals, so the engine's tests implement this.
+ */
+interface SimHosting {
+    Plan plan();
+
+    Schedule schedule();
+
+    /** Returns the network between the hosts. A member has the id of its host. */
+    SimNetwork network();
+
+    /** Whether this member's host is up, and its program wants the group to run. */
+    boolean mayStart(int node);
+
+    /** Adds a starting process to its host. The transport shows {@code wire} each frame that it accepts. */
+    Transport connect(int node, long clusterId, KillSwitch killSwitch, SimNetwork.Observer wire);
+
+    /** Removes this member's process from its host, if it has one. */
+    void disconnect(int node);
+
+    /** Asks the host for a {@link SimProcess#visit}. */
+    void wake(int node);
+
+    /** Returns how long the command that this member applies now takes, or throws as its state machine. */
+    long commandNs(int node);
+
+    /** Whether {@link #commandNs} has thrown in this member's process. */
+    boolean hasThrown(int node);
+}

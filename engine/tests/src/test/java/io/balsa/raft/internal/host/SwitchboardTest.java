@@ -1,0 +1,268 @@
+package io.balsa.raft.internal.host;
+
+import static io.balsa.raft.spi.Transport.ACCEPTED;
+import static io.balsa.raft.spi.Transport.APPEND;
+import static io.balsa.raft.spi.Transport.BACK_PRESSURED;
+import static io.balsa.raft.spi.Transport.CONTROL;
+import static io.balsa.raft.spi.Transport.NOT_CONNECTED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.wire.HelloEncoder;
+import io.balsa.raft.wire.LeaderCountEncoder;
+import io.balsa.raft.wire.MessageHeaderEncoder;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Checks the rules by which two groups share the transport of host 0. A frame is known by its length. */
+class SwitchboardTest {
+    private static final int PEER = 1;
+    private static final int LONGEST = 4096;
+
+    private final Wire wire = new Wire();
+    private final PeerHosts hosts = new PeerHosts(wire, List.of(PEER), UnaryOperator.identity(), () -> {});
+    private final LeaderCounts counts = new LeaderCounts(0, hosts);
+    private final Switchboard switchboard = new Switchboard(0, wire, hosts, counts);
+    private final List<String> woken = new ArrayList<>();
+    private final GroupTransport first = switchboard.open("first", 1, () -> woken.add("first"));
+    private final GroupTransport second = switchboard.open("second", 2, () -> woken.add("second"));
+
+    private static final class Wire implements Transport {
+        final Map<Integer, String> addresses = new HashMap<>(Map.of(PEER, "old"));
+        final List<Integer> sent = new ArrayList<>();
+        final List<byte[]> arrived = new ArrayList<>();
+        int answer = ACCEPTED;
+        long undelivered;
+
+        @Override
+        public int maxFrameLength(int stream) {
+            return LONGEST;
+        }
+
+        @Override
+        public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
+            if (answer == ACCEPTED) {
+                sent.add(length);
+                undelivered += length;
+            }
+            return answer;
+        }
+
+        @Override
+        public int poll(FrameHandler handler, int limit) {
+            final int frames = arrived.size();
+            arrived.forEach(frame -> handler.onFrame(new UnsafeBuffer(frame), 0, frame.length));
+            arrived.clear();
+            return frames;
+        }
+
+        @Override
+        public int doWork() {
+            return 0;
+        }
+
+        @Override
+        public long undeliveredBytes(int peer, int stream) {
+            return undelivered;
+        }
+
+        @Override
+        public String addressOf(int member) {
+            return addresses.getOrDefault(member, "");
+        }
+
+        @Override
+        public boolean locate(int peer, String address) {
+            addresses.put(peer, address);
+            return true;
+        }
+
+        @Override
+        public void forget(int peer) {
+            addresses.remove(peer);
+        }
+
+        @Override
+        public void close() {
+            throw new AssertionError("a group closes the host's transport");
+        }
+    }
+
+    @Test
+    void groupsSendInTurn() {
+        List.of(11, 12, 13).forEach(length -> offer(first, length));
+        List.of(21, 22).forEach(length -> offer(second, length));
+        switchboard.doWork(0);
+        assertEquals(List.of(11, 21, 12, 22, 13), wire.sent);
+    }
+
+    @Test
+    void aFullQueueRefusesOnlyItsGroupAndWakesItLater() {
+        for (int bytes = 0; bytes < Lane.QUEUE_BYTES; bytes += LONGEST) {
+            assertEquals(ACCEPTED, offer(first, LONGEST));
+        }
+        wire.answer = BACK_PRESSURED;
+        switchboard.doWork(0);
+        assertTrue(switchboard.isBackPressured());
+        assertEquals(BACK_PRESSURED, offer(first, 1));
+        assertEquals(ACCEPTED, offer(second, 1));
+        wire.answer = ACCEPTED;
+        switchboard.doWork(0);
+        assertEquals(Lane.QUEUE_BYTES + 1, wire.undelivered);
+        assertEquals(List.of("first"), woken);
+    }
+
+    @Test
+    void aFrameThatIsTooLongFailsInItsGroup() {
+        assertThrows(IllegalArgumentException.class, () -> offer(first, LONGEST + 1));
+        assertEquals(0, switchboard.doWork(0));
+    }
+
+    @Test
+    void framesWaitOnlyBrieflyForAConnection() {
+        wire.answer = NOT_CONNECTED;
+        offer(first, 11);
+        switchboard.doWork(0);
+        assertEquals(NOT_CONNECTED, offer(first, 12));
+        switchboard.doWork(Lane.CONNECT_NS);
+        offer(first, 13);
+        switchboard.doWork(Lane.CONNECT_NS);
+        wire.answer = ACCEPTED;
+        switchboard.doWork(Lane.CONNECT_NS + 1);
+        assertEquals(List.of(13), wire.sent);
+    }
+
+    @Test
+    void undeliveredBytesEndAtTheGroupsLastFrame() {
+        offer(first, 100);
+        offer(second, 1_000);
+        switchboard.doWork(0);
+        assertEquals(100, first.undeliveredBytes(PEER, APPEND));
+        wire.undelivered -= 100;
+        switchboard.doWork(0);
+        assertEquals(0, first.undeliveredBytes(PEER, APPEND));
+        assertEquals(1_000, second.undeliveredBytes(PEER, APPEND));
+    }
+
+    @Test
+    void aFrameReachesOnlyItsRunningGroup() {
+        assertThrows(RaftException.class, () -> switchboard.open("twin", 1, () -> {}));
+        first.close();
+        List.of(1, 2, 3).forEach(clusterId -> receive(handshake(clusterId)));
+        assertEquals(List.of("second"), woken);
+        assertEquals(1, drain(second));
+        assertEquals(0, drain(switchboard.open("third", 3, () -> {})));
+    }
+
+    @Test
+    void shortAndGarbledFramesAreDropped() {
+        receive(Arrays.copyOf(handshake(1), MessageHeaderEncoder.ENCODED_LENGTH + Long.BYTES));
+        final byte[] garbled = handshake(1);
+        new MessageHeaderEncoder().wrap(new UnsafeBuffer(garbled), 0).schemaId(MessageHeaderEncoder.SCHEMA_ID + 1);
+        receive(garbled);
+        assertEquals(0, drain(first));
+        for (int length = 0; length < count(PEER, 5).length; length++) {
+            receive(Arrays.copyOf(count(PEER, 5), length));
+        }
+        assertEquals(0, counts.largestSurplus());
+    }
+
+    @Test
+    void aMemberThatStandsStillLosesFrames() {
+        final int fitting = FrameQueue.MOST_BYTES / LONGEST;
+        for (int i = 0; i < 2 * fitting; i++) {
+            receive(handshake(1));
+        }
+        final int kept = drain(first);
+        assertTrue(kept > fitting / 2 && kept <= fitting, kept + " frames");
+        receive(handshake(1));
+        assertEquals(1, drain(first));
+    }
+
+    @Test
+    void onlyAKnownHostThatIsSteadyAndOpenTakesLeaderships() {
+        receive(count(PEER, 5));
+        assertEquals(Map.of(), counts.ofSteadyHosts());
+        for (int tick = 0; tick < 12; tick++) {
+            counts.tell(0, 0);
+            receive(count(PEER, 5));
+            receive(count(9, 5));
+        }
+        assertEquals(Map.of(PEER, 5), counts.ofSteadyHosts());
+        receive(count(PEER, LeaderCounts.CLOSING));
+        assertEquals(Map.of(), counts.ofSteadyHosts());
+    }
+
+    @Test
+    void aNamedHostIsMovedOnlyByItsOwnHandshake() {
+        assertThrows(IllegalArgumentException.class, () -> first.locate(PEER, "stale"));
+        assertEquals("new", addressAfterHandshakeFrom("new"));
+        assertEquals("new", second.addressOf(PEER));
+    }
+
+    @Test
+    void aConnectedHostKeepsItsAddress() {
+        first.offer(PEER, CONTROL, new UnsafeBuffer(new byte[1]), 0, 1);
+        assertEquals("old", addressAfterHandshakeFrom("new"));
+    }
+
+    @Test
+    void anIntroducedHostStaysWhileAGroupKnowsIt() {
+        first.locate(2, "here");
+        second.locate(2, "there");
+        switchboard.doWork(0);
+        first.forget(2);
+        hosts.poll();
+        assertEquals("there", wire.addressOf(2));
+        second.close();
+        hosts.poll();
+        assertEquals(Map.of(PEER, "old"), wire.addresses);
+        assertFalse(first.hasPeer(2));
+    }
+
+    private String addressAfterHandshakeFrom(String address) {
+        receive(handshake(1));
+        first.poll((buffer, offset, length) -> first.locate(PEER, address), 1);
+        switchboard.doWork(0);
+        return wire.addressOf(PEER);
+    }
+
+    private static int offer(GroupTransport group, int length) {
+        return group.offer(PEER, APPEND, new UnsafeBuffer(new byte[length]), 0, length);
+    }
+
+    private static int drain(GroupTransport group) {
+        return group.poll((buffer, offset, length) -> {}, Integer.MAX_VALUE);
+    }
+
+    private void receive(byte[] frame) {
+        wire.arrived.add(frame);
+        switchboard.doWork(0);
+    }
+
+    private static byte[] handshake(int clusterId) {
+        final byte[] frame = new byte[LONGEST];
+        new HelloEncoder().wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderEncoder()).envelope()
+            .clusterId(clusterId).from(PEER);
+        return frame;
+    }
+
+    private static byte[] count(int from, int groups) {
+        final byte[] frame = new byte[MessageHeaderEncoder.ENCODED_LENGTH + LeaderCountEncoder.BLOCK_LENGTH];
+        new LeaderCountEncoder().wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderEncoder())
+            .groups(groups).envelope().from(from).reserved(1);
+        return frame;
+    }
+}

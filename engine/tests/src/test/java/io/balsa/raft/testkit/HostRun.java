@@ -1,0 +1,206 @@
+package io.balsa.raft.testkit;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+
+import io.balsa.raft.testkit.checks.Violation;
+
+/**
+ * Plays one seed of hosts that run several groups over one network. After the faults each group must recover, the
+ * leaders must become even, and the healthy groups must be unharmed by their neighbours.
+ */
+final class HostRun {
+    final Schedule schedule = new Schedule();
+    final SplittableRandom random;
+    final HostPlan plan;
+    final SimNetwork network;
+    /** The newest incarnation of each host. */
+    final List<SimHost> hosts = new ArrayList<>();
+    final List<SimGroup> groups = new ArrayList<>();
+    /** Runs when a host asks for a hand-over. */
+    Runnable onSpread = () -> {};
+
+    private final long seed;
+    private final boolean transcribed;
+    private final Map<HostEvent, Long> counts = new EnumMap<>(HostEvent.class);
+    private String step = "the first load";
+
+    HostRun(long seed, boolean transcribed) {
+        this.seed = seed;
+        this.transcribed = transcribed;
+        random = new SplittableRandom(seed);
+        plan = HostPlan.draw(random);
+        network = new SimNetwork(plan.hosts(), new int[] {4096, plan.frameBytes(), plan.frameBytes()},
+            new int[] {plan.windowBytes(), plan.windowBytes(), plan.windowBytes()}, schedule, random.split(),
+            plan.hasFaults() ? Faults.draw(random, plan.timeoutNs() / 4).network() : plan.healthyNetwork(),
+            SimNetwork.Observer.NONE);
+    }
+
+    /** Plays the seed, and throws a {@link Violation} with the command that replays it. */
+    HostRun play() {
+        try {
+            final SpreadTrial spread = start();
+            pass(plan.chaosNs());
+            endFaults();
+            recover();
+            for (final SimGroup group : groups) {
+                step = "the service of " + group.name;
+                group.cluster.requireService();
+            }
+            step = "the spread";
+            spread.requireEven();
+            if (!plan.hasFaults()) {
+                step = "a host's return";
+                final long downNs = random.nextLong(5 * plan.timeoutNs());
+                crash(random.nextInt(HostPlan.FOUNDERS), downNs);
+                pass(downNs);
+                spread.requireEven();
+                count(HostEvent.RETURN_TO_EVEN_HOSTS, 1);
+            }
+            step = "the trial of neighbours";
+            new NeighbourTrial(this, spread).play();
+            recover();
+            pass(0);
+            addUp();
+            return this;
+        } catch (AssertionError | RuntimeException broken) {
+            Throwable first = broken;
+            for (final SimGroup group : groups) {
+                first = group.cluster.world().firstOf(first);
+            }
+            throw new Violation(first.getMessage() + " [seed " + seed + ", in " + step + ", "
+                + schedule.now() / 1_000_000 + " ms]; replay: mvn -q -pl engine/tests -am verify -Dtest=HostSeedsTest"
+                + " -Dseed=" + seed, broken);
+        }
+    }
+
+    private SpreadTrial start() {
+        plan.link().ifPresent(network::setLink);
+        while (hosts.size() < plan.hosts()) {
+            hosts.add(new SimHost(this, hosts.size()));
+        }
+        for (final HostPlan.Kind kind : plan.groups()) {
+            final SimGroup group =
+                new SimGroup(this, kind.name().toLowerCase(Locale.ROOT) + "-" + groups.size(), kind, transcribed);
+            groups.add(group);
+            group.start();
+            schedule.after(random.nextLong(6 * plan.timeoutNs()),
+                () -> group.actUntil(plan.chaosNs() - 2 * plan.timeoutNs()));
+        }
+        for (int left = plan.hasFaults() ? random.nextInt(1, 8) : 0; left > 0; left--) {
+            schedule.after(random.nextLong(plan.chaosNs()), this::strike);
+        }
+        final SpreadTrial spread = new SpreadTrial(this);
+        spread.watch();
+        return spread;
+    }
+
+    private void strike() {
+        final int host = random.nextInt(hosts.size());
+        final long lastsNs = Math.min(random.nextLong(5 * plan.timeoutNs()), plan.chaosNs() - schedule.now());
+        switch (random.nextInt(5)) {
+            case 0 -> {
+                note(host, "its host pauses for ns " + lastsNs / 2);
+                count(HostEvent.HOST_PAUSE, 1);
+                hosts.get(host).spend(lastsNs / 2);
+            }
+            case 1, 2 -> cutOff(host, lastsNs);
+            default -> crash(host, lastsNs);
+        }
+    }
+
+    /** Cuts the wires from this host, those to it, or both. */
+    private void cutOff(int host, long lastsNs) {
+        note(host, "its host is cut off for ns " + lastsNs);
+        count(HostEvent.PARTITION, 1);
+        final int way = random.nextInt(4);
+        for (int peer = 0; peer < hosts.size(); peer++) {
+            if (way != 0) {
+                network.cut(host, peer);
+            }
+            if (way != 1) {
+                network.cut(peer, host);
+            }
+        }
+        schedule.after(lastsNs, network::heal);
+    }
+
+    private void crash(int host, long downNs) {
+        if (hosts.get(host).isUp()) {
+            count(HostEvent.HOST_CRASH, 1);
+            hosts.get(host).crash();
+            if (random.nextInt(6) == 0) {
+                note(host, "its host moves to " + network.move(host));
+                count(HostEvent.HOST_MOVE, 1);
+            }
+            schedule.after(downNs, () -> {
+                hosts.set(host, new SimHost(this, host));
+                groups.stream().filter(group -> host < group.nodes().size()).forEach(
+                    group -> schedule.after(random.nextLong(plan.timeoutNs() / 4), group.nodes().get(host)::start));
+            });
+        }
+    }
+
+    private void note(int host, String what) {
+        groups.forEach(group -> group.cluster.transcript().line(schedule.now(), host, what));
+    }
+
+    private void endFaults() {
+        for (final SimGroup group : groups) {
+            group.cluster.endFaults();
+            group.nodes().forEach(node -> node.process().ifPresent(SimProcess::spare));
+        }
+        network.setFaults(plan.healthyNetwork());
+    }
+
+    private void recover() {
+        final long healthyNs = schedule.now();
+        for (final SimGroup group : groups) {
+            step = "the recovery of " + group.name;
+            group.cluster.recover(healthyNs);
+        }
+    }
+
+    /** Lets so much time pass. The first world runs the events of all, and each throws what its checks have found. */
+    void pass(long ns) {
+        final long endNs = schedule.now() + ns;
+        groups.forEach(group -> group.cluster.world().runUntil(endNs));
+    }
+
+    private void addUp() {
+        count(HostEvent.LOST_FRAME, network.lost());
+        for (final SimGroup group : groups) {
+            final SimWorld<Long> world = group.cluster.world();
+            count(HostEvent.SLOW_CALL, world.counted(Milestone.SLOW_CALL));
+            count(HostEvent.CHANGE_OF_MEMBERS, world.counted(Milestone.CHANGE_OF_MEMBERS));
+            count(HostEvent.STREAM_COMMAND, world.counted(Milestone.ORDERED_AT_MEMBER));
+            world.nodes().forEach(node -> count(HostEvent.SNAPSHOT_INSTALLED, node.disk().snapshots().installed()));
+        }
+    }
+
+    void count(HostEvent what, long times) {
+        if (times > 0) {
+            counts.merge(what, times, Long::sum);
+        }
+    }
+
+    Map<HostEvent, Long> counts() {
+        return counts;
+    }
+
+    /** Returns a digest of each group's frames and their times. */
+    List<Long> fingerprints() {
+        return groups.stream().map(group -> group.cluster.world().fingerprint()).toList();
+    }
+
+    /** Returns the last events of each group. */
+    String transcript() {
+        return groups.stream().flatMap(group -> group.cluster.transcript().toString().lines()
+            .map(line -> group.name + " " + line)).collect(Collectors.joining("\n", "", "\n" + plan));
+    }
+}

@@ -1,0 +1,115 @@
+package io.balsa.raft.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+
+import io.balsa.raft.testkit.checks.Violation;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs hosts with hot, idle, slow and throwing groups: see {@link HostRun}.
+ *
+ * <p>{@code -Dseed=N} plays one seed and tells the last events of each group. {@code -Dseeds=N} plays that many, from
+ * {@code -Dseeds.first=N} on.
+ */
+class HostSeedsTest {
+    private static final int USUAL_SEEDS = 32;
+    private static final int MOST_FAILURES = 20;
+    private static final int REPORT_EVERY = 1_000;
+
+    private final Map<HostEvent, Long> totals = new EnumMap<>(HostEvent.class);
+    private final Map<Long, String> failures = new TreeMap<>();
+    private long played;
+
+    @Test
+    void groupsShareTheirHosts() throws InterruptedException {
+        final Long seed = Long.getLong("seed");
+        if (seed == null) {
+            play(1, USUAL_SEEDS);
+            return;
+        }
+        final HostRun run = new HostRun(seed, true);
+        try {
+            run.play();
+        } finally {
+            System.out.println(run.transcript());
+        }
+    }
+
+    @Test
+    void aReplayIsTheSameRun() {
+        assertEquals(new HostRun(1, false).play().fingerprints(), new HostRun(1, true).play().fingerprints());
+    }
+
+    @Test
+    void aHostThatRestartsQuicklyGetsLeadersAgain() {
+        LongStream.of(1, 34, 40).forEach(seed -> new HostRun(seed, false).play());
+    }
+
+    @Test
+    void aRestartedGroupMovesNoOtherLeader() {
+        LongStream.of(10, 15, 37, 89, 158).forEach(seed -> new HostRun(seed, false).play());
+    }
+
+    @Test
+    void theSpreadRestsBesideASpareHost() {
+        LongStream.of(5, 13, 36, 43, 44).forEach(seed -> new HostRun(seed, false).play());
+    }
+
+    @Test
+    void theSpreadRestsBesideAMemberWithoutALeader() {
+        LongStream.of(62, 129, 137).forEach(seed -> new HostRun(seed, false).play());
+    }
+
+    @Test
+    void aBriefSurplusOfFourMayWakeTheSpread() {
+        new HostRun(1_482, false).play();
+    }
+
+    /** More: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=20000}. */
+    @Test
+    @Tag("soak")
+    void soak() throws InterruptedException {
+        play(1_000_000, 1_000);
+    }
+
+    /** Goes on after a failure, so that a long run names several seeds. */
+    private void play(long usualFirst, int usualCount) throws InterruptedException {
+        final int count = Integer.getInteger("seeds", usualCount);
+        ParallelSeeds.play(Long.getLong("seeds.first", usualFirst), count, seed -> {
+            final HostRun run = new HostRun(seed, false);
+            try {
+                run.play();
+            } catch (Violation broken) {
+                fail(seed, broken);
+            }
+            add(run, count);
+            return seed;
+        });
+        assertEquals(Map.of(), failures, "seeds that broke");
+        for (final HostEvent event : HostEvent.values()) {
+            assertTrue(totals.getOrDefault(event, 0L) >= count / USUAL_SEEDS, event + " is hardly exercised");
+        }
+    }
+
+    private synchronized void fail(long seed, Violation broken) {
+        System.out.println(broken.getMessage());
+        failures.put(seed, broken.toString());
+        if (failures.size() >= MOST_FAILURES) {
+            throw new Violation("seeds that broke: " + failures, broken);
+        }
+    }
+
+    private synchronized void add(HostRun run, int count) {
+        run.counts().forEach((event, times) -> totals.merge(event, times, Long::sum));
+        if (++played % REPORT_EVERY == 0 || played == count) {
+            System.out.println(played + " played, " + failures.size() + " broke, " + totals);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.balsa.raft.testkit;
+
+import java.util.Arrays;
+
+import io.balsa.raft.spi.Membership;
+import io.balsa.raft.testkit.checks.Violation;
+
+/**
+ * Checks that the leaders become even and stay where they are. They are even when no group could move to a host that
+ * leads two groups fewer. An election or a change of members long after the last start of a host may find the spread
+ * at rest, which then bears a difference of three.
+ */
+final class SpreadTrial {
+    static final int WAKING_DIFFERENCE = 4;
+
+    private static final long SECOND = 1_000_000_000;
+    private static final long POLL_NS = SECOND / 10;
+    /** The hosts take three seconds to trust a new one, and two rounds to come to rest. */
+    private static final long AWAKE_NS = 4 * SECOND;
+    private static final long TRUSTED_NS = 7 * SECOND / 2;
+    private static final long STILL_NS = 7 * SECOND / 2;
+    private static final long PATIENCE_NS = 40 * SECOND;
+
+    private final HostRun run;
+    private final int[] elections;
+    private final long[] memberships;
+    /** When a group last had a new leader or new members, and when that was without a host's request. */
+    private long changedNs;
+    private long unaskedNs;
+
+    SpreadTrial(HostRun run) {
+        this.run = run;
+        elections = new int[run.groups.size()];
+        memberships = new long[elections.length];
+    }
+
+    /** Notes the changes from now on. */
+    void watch() {
+        for (int i = 0; i < elections.length; i++) {
+            final SimGroup group = run.groups.get(i);
+            if (elections[i] != group.cluster.world().elections()) {
+                elections[i] = group.cluster.world().elections();
+                changedNs = run.schedule.now();
+                unaskedNs = group.spreadNs() < changedNs - SECOND ? changedNs : unaskedNs;
+            }
+            final long membership =
+                group.leader().flatMap(SimNode::process).map(leader -> leader.status().members().index()).orElse(0L);
+            if (membership != 0 && membership != memberships[i]) {
+                memberships[i] = membership;
+                changedNs = run.schedule.now();
+                unaskedNs = changedNs;
+            }
+        }
+        run.schedule.after(POLL_NS, this::watch);
+    }
+
+    /** Runs the hosts until the leaders are even, and have stayed for long enough that the spread rests. */
+    void requireEven() {
+        final long startedNs = run.hosts.stream().mapToLong(SimHost::startedNs).max().orElseThrow();
+        final long trustedNs = Math.max(startedNs + TRUSTED_NS,
+            run.plan.chaosNs() + (run.plan.hasFaults() ? TRUSTED_NS : 0));
+        final long endNs = run.schedule.now() + PATIENCE_NS;
+        while (run.schedule.now() < Math.max(trustedNs, changedNs) + STILL_NS
+            || !isEven(mayRest(startedNs) ? WAKING_DIFFERENCE : 2)) {
+            if (run.schedule.now() > endNs) {
+                throw new Violation("Spread: the hosts lead " + Arrays.toString(counts()) + " groups, and the last"
+                    + " change was at " + changedNs / 1_000_000 + " ms");
+            }
+            run.pass(POLL_NS - run.schedule.now() % POLL_NS);
+        }
+        run.count(HostEvent.EVEN_LEADERS, isEven(2) ? 1 : 0);
+        run.count(HostEvent.GROUP_WITH_PRIORITIES, run.groups.stream()
+            .filter(group -> SimGroup.hasPriorities(membershipAt(group.leader().orElseThrow()))).count());
+    }
+
+    /** A spread that is awake may be waiting to repeat a hand-over, so only a long stillness shows its rest. */
+    private boolean mayRest(long startedNs) {
+        return unaskedNs >= startedNs + AWAKE_NS
+            && run.groups.stream().allMatch(group -> group.spreadNs() < run.schedule.now() - PATIENCE_NS / 2);
+    }
+
+    private boolean isEven(int tooMany) {
+        final int[] counts = counts();
+        return run.groups.stream().map(SimGroup::leader)
+            .allMatch(leader -> leader.isPresent() && isInPlace(leader.get(), counts, tooMany));
+    }
+
+    private static boolean isInPlace(SimNode<Long> leader, int[] counts, int tooMany) {
+        final Membership membership = membershipAt(leader);
+        if (SimGroup.hasPriorities(membership)) {
+            return membership.find(leader.id()).orElseThrow().priority() > 0;
+        }
+        return membership.members().stream().filter(Membership.Member::votes)
+            .allMatch(voter -> counts[leader.id()] - counts[voter.id()] < tooMany);
+    }
+
+    private static Membership membershipAt(SimNode<Long> node) {
+        return node.process().orElseThrow().status().members().membership();
+    }
+
+    /** Returns how many groups each host leads, as far as it knows. */
+    int[] counts() {
+        return run.hosts.stream()
+            .mapToInt(host -> (int) host.loop.members().stream().filter(one -> one.leadership().leads()).count())
+            .toArray();
+    }
+}
