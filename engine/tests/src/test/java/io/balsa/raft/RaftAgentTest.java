@@ -1,6 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.internal.Resources;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.Resources;
 import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;

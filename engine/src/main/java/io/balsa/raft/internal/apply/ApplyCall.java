@@ -1,7 +1,5 @@
 package io.balsa.raft.internal.apply;
 
-import io.balsa.raft.spi.Storage;
-import io.balsa.raft.internal.thread.NodeLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -13,6 +11,7 @@ import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.internal.snapshot.StateStreams;
 import io.balsa.raft.internal.thread.LoopOwner;
+import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.spi.GuardedLogger;
@@ -22,6 +21,7 @@ import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
 
 /**
  * One call of the state machine, with a command, for a view of its state, with a snapshot to take its state from, or

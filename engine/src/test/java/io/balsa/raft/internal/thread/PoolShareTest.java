@@ -1,6 +1,5 @@
 package io.balsa.raft.internal.thread;
 
-import org.junit.jupiter.api.Timeout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayDeque;
@@ -10,6 +9,7 @@ import java.util.Queue;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Groups take turns in a shared pool. */
 class PoolShareTest {
