@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.mmap.internal.directory.LogLevel;
+import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.mmap.internal.writer.ForcePause;
 import io.balsa.raft.spi.Durability;
@@ -27,6 +29,7 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,6 +162,42 @@ class PooledLogTest {
             log.read(1, log.lastIndex(),
                 (index, term, kind, buffer, offset, length) -> buffer.getLong(offset) == index && found.add(length));
             assertEquals(lengths, found);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(MmapConfig.Writer.class)
+    @Tag("slow")
+    void acceptedEntriesAreWrittenWithoutFurtherDirectMemory(MmapConfig.Writer writer) throws Exception {
+        final Path dir = Directories.formatted(temp.resolve(writer.name()));
+        ChildJvm.of(Cramped.class, dir, "-XX:MaxDirectMemorySize=8m").run().expect(0);
+        Directories.use(dir, storage -> assertEquals(4, Directories.terms(storage.log()).size()));
+    }
+
+    /** Uses up the direct memory, and appends long entries. The directory is named after its writer. */
+    static final class Cramped {
+        private Cramped() {
+        }
+
+        public static void main(String[] args) {
+            final Path dir = Path.of(args[0]);
+            final MmapConfig config = HOSTED.withWriter(MmapConfig.Writer.valueOf(dir.getFileName().toString()));
+            try (MmapStorage storage = Seams.openPooled(dir, config, RealDisk.REAL)) {
+                final RaftLog log = storage.log();
+                Directories.await("room", () -> log.roomFor(100_000) == RaftLog.Room.YES);
+                final List<ByteBuffer> taken = new ArrayList<>();
+                try {
+                    while (true) {
+                        taken.add(ByteBuffer.allocateDirect(32 << 10));
+                    }
+                } catch (OutOfMemoryError full) {
+                    log.beginBatch();
+                    List.of(100, 100_000, 100, 20_000).forEach(length -> Directories.append(log, 1, length));
+                    log.endBatch();
+                    Directories.awaitPersisted(log, 4);
+                }
+                taken.clear();
+            }
         }
     }
 

@@ -20,6 +20,7 @@ final class RecordBatch {
     private final Journal journal;
     private final ActiveSegment active;
     private ByteBuffer staged;
+    private boolean mayGrow;
 
     // Where the first word that is staged belongs.
     private int stagedFrom;
@@ -29,6 +30,7 @@ final class RecordBatch {
         this.journal = journal;
         this.active = active;
         this.staged = allocate(startsSmall ? SMALL_BYTES : active.stepBytes());
+        this.mayGrow = startsSmall;
     }
 
     private static ByteBuffer allocate(int bytes) {
@@ -55,8 +57,8 @@ final class RecordBatch {
      */
     int add(ByteBuffer bytes, int offset, int length) throws IOException {
         final int footprint = SegmentSpace.footprint(length);
-        if (staged.remaining() < footprint && staged.capacity() < active.stepBytes()) {
-            staged = allocate(Math.min(active.stepBytes(), 2 * (staged.position() + footprint))).put(staged.flip());
+        if (mayGrow && staged.remaining() < footprint) {
+            grow(Math.min(active.stepBytes(), 2 * (staged.position() + footprint)));
         }
         if (footprint > staged.remaining()) {
             writeStaged();
@@ -76,6 +78,20 @@ final class RecordBatch {
             }
         }
         return payload;
+    }
+
+    /** The records are accepted, so they are written even when other groups have used up the direct memory. */
+    private void grow(int bytes) {
+        try {
+            staged = allocate(bytes).put(staged.flip());
+            mayGrow = bytes < active.stepBytes();
+        } catch (OutOfMemoryError refused) {
+            mayGrow = false; // each refusal takes half a second
+            // The appender needs whole records. Calls take parts, and would copy the heap to direct memory.
+            if (active instanceof SegmentByMapping) {
+                staged = ByteBuffer.allocate(active.stepBytes()).order(staged.order()).put(staged.flip());
+            }
+        }
     }
 
     private void writeStaged() throws IOException {
