@@ -111,20 +111,22 @@ public final class CommandHandler<R extends @Nullable Object> {
 
     /** Takes the first commands of a batch, as many as there is room for. The client repeats the rest. */
     private CompletableFuture<Result> submit(PortRequest request) {
-        final StreamMessages.Batch batch = StreamMessages.readBatch(request.body());
-        batch.commands().forEach(this::check);
         final long left = underWay.left();
         if (left <= 0) {
             return completedFuture(Result.overloaded(BUSY));
         }
+        final StreamMessages.Batch batch = StreamMessages.readBatch(request.body());
         final ReplySizes.Expected expected = sizes.of(batch.first().session());
         final int taken = Math.clamp(Math.min(left, expected.allowedFrom(batch.first())), 0, batch.commands().size());
         if (taken == 0) { // another member would take no more
             final StreamMessages.Replies none = new StreamMessages.Replies(List.of(), false);
             return completedFuture(Result.done(0, StreamMessages.replies(none)));
         }
-        return underWay.hold(taken, () -> new BatchAnswer<>(member, replies, submit(batch.first(),
-            batch.commands().subList(0, taken), request.isWatched() ? FOREVER : timeout), expected).begin());
+        // Only these are decoded, since the port's thread serves other groups too.
+        final List<byte[]> admitted = batch.commands().subList(0, taken);
+        admitted.forEach(this::check);
+        return underWay.hold(taken, () -> new BatchAnswer<>(member, replies,
+            submit(batch.first(), admitted, request.isWatched() ? FOREVER : timeout), expected).begin());
     }
 
     private List<CompletableFuture<SubmitOutcome<R>>> submit(CommandId first, List<byte[]> batch, Duration limit) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,6 +35,8 @@ public final class Dispatcher implements ClientHandler {
     /** All groups have the same operations. */
     private final Map<Integer, ClientGrant.Right> rights = new ConcurrentHashMap<>();
     private final SequencedSet<String> ended = new LinkedHashSet<>();
+    /** Of groups that were replaced. Their clients fall silent there, so each empties in a few election timeouts. */
+    private final Set<WatchedRequests> replaced = ConcurrentHashMap.newKeySet();
     private final RequestBytes bytesOfAll = new RequestBytes();
 
     /** Begins with these groups; their names differ. */
@@ -44,7 +47,10 @@ public final class Dispatcher implements ClientHandler {
     /** Serves a group, in place of one with its name. Any thread. */
     public void add(ServedGroup group) {
         group.offers().forEach(offer -> rights.put(offer.operation().number(), offer.operation().right()));
-        groups.put(group.name(), group);
+        final ServedGroup earlier = groups.put(group.name(), group);
+        if (earlier != null && !earlier.equals(group)) {
+            replaced.add(earlier.watched());
+        }
     }
 
     /** Drops a group whose member has ended. Its clients go on asking, since a successor may come. Any thread. */
@@ -107,6 +113,10 @@ public final class Dispatcher implements ClientHandler {
     @Override
     public void onTime() {
         groups.forEach((name, group) -> group.watched().sweep());
+        if (!replaced.isEmpty()) {
+            replaced.forEach(WatchedRequests::sweep);
+            replaced.removeIf(WatchedRequests::isEmpty);
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the ending answers both kinds of result

@@ -117,6 +117,10 @@ final class WatchedRequests {
         clients.values().removeIf(client -> client.requests.isEmpty());
     }
 
+    boolean isEmpty() {
+        return clients.isEmpty();
+    }
+
     private Client heard(ClientGrant grant, PortRequest request) {
         final Client client =
             clients.computeIfAbsent(new ClientName(grant.name(), request.ticket().client()), name -> new Client());

@@ -23,9 +23,10 @@ class CommandHandlerTest {
     private final ScriptedMember member = new ScriptedMember(5, Codec.STRING);
     private final ServedGroup group =
         new ServedGroup(ScriptedMember.GROUP, 5, Duration.ofMillis(300), member::leadership, true, () -> 0, () -> 0);
+    private int decoded;
 
     CommandHandlerTest() {
-        CommandHandler.serve(group, member, Codec.STRING, Codec.STRING);
+        CommandHandler.serve(group, member, Codec.<Integer>of(count -> new byte[0], bytes -> ++decoded), Codec.STRING);
     }
 
     private CompletableFuture<Result> ask(PortOperation operation, byte[] body) {
@@ -51,6 +52,16 @@ class CommandHandlerTest {
         assertEquals(8 + 20, member.submitted.size());
         assertEquals(0, answered(submit(500, 19, 100)));
         assertEquals(8 + 20, member.submitted.size());
+    }
+
+    @Test
+    void commandsThatFindNoRoomAreLeftUndecoded() {
+        member.commandsHang = true;
+        while (member.submitted.size() < member.config().maxPending() / 2) {
+            assertFalse(submit(1, 1, 10).isDone());
+        }
+        assertTrue(submit(1, 1, 10).resultNow().isOverloaded());
+        assertEquals(member.submitted.size(), decoded);
     }
 
     @Test

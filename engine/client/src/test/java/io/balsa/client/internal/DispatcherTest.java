@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 import io.balsa.aeron.ClientGrant;
@@ -107,6 +109,24 @@ class DispatcherTest {
             }
         }
         assertEquals("[16, 8, 4, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2]", Arrays.toString(taken));
+    }
+
+    @Test
+    void theWorkOfAReplacedGroupEndsWhenItsCallerHasLeft() {
+        final AtomicLong nowNs = new AtomicLong();
+        final CompletableFuture<Result> work = new CompletableFuture<>();
+        final Supplier<ServedGroup> group =
+            () -> new ServedGroup("g", 5, Duration.ofSeconds(1), member::leadership, true, nowNs::get, () -> 0)
+                .on(PortOperation.QUERY, request -> work);
+        final Dispatcher port = new Dispatcher(List.of(group.get()));
+        port.onRequest(ClientGrant.WITHOUT_KEYS, new PortRequest(PortOperation.QUERY.number(), "g", OptionalLong.of(5),
+            9, new byte[0], new Ticket(1, 1, Long.MAX_VALUE)).encode(), answer -> {});
+        port.add(group.get());
+        port.onTime();
+        assertFalse(work.isDone());
+        nowNs.set(Duration.ofSeconds(WatchedRequests.SILENT_TIMEOUTS).toNanos());
+        port.onTime();
+        assertTrue(work.isCancelled());
     }
 
     @Test
