@@ -1,6 +1,5 @@
 package io.balsa.cli.remote;
 
-import io.balsa.client.BalsaClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -14,11 +13,12 @@ final class GroupSnapshotCommand implements Runnable {
 
     @Override
     public void run() {
-        try (BalsaClient client = options.open()) {
+        options.administer(admin -> {
             for (final String port : options.ports()) {
-                System.out.println(port + " snapshot " + client.admin().takeSnapshot(port, options.timeout()));
+                System.out.println(port + " snapshot " + admin.takeSnapshot(port, options.timeout()));
                 System.out.flush();
             }
-        }
+            return null;
+        });
     }
 }

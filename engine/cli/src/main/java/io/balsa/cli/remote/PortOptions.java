@@ -4,14 +4,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 import io.balsa.admin.Group;
 import io.balsa.aeron.ClientKey;
 import io.balsa.cli.GroupOptions;
 import io.balsa.cli.UsageException;
 import io.balsa.client.Admin;
+import io.balsa.client.AdminException;
 import io.balsa.client.BalsaClient;
 import io.balsa.node.GroupMembers;
+import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage;
 import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
@@ -64,13 +67,24 @@ final class PortOptions implements GroupOptions {
         }
     }
 
-    /** Opens a client for the time of one call. */
+    /** Opens a client for the time of one call. Its failures name the group, since a port may serve many. */
     <T> T administer(Function<Admin, T> call) {
         try (BalsaClient client = open()) {
             return call.apply(client.admin());
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(e.getMessage());
+        } catch (IllegalArgumentException | UsageException e) {
+            throw new UsageException(withGroup(e));
+        } catch (AdminException e) {
+            throw new AdminException(withGroup(e), e.isRefusal());
+        } catch (RaftException e) { // a subclass is about this host's files or sockets
+            throw e.getClass() == RaftException.class ? new RaftException(withGroup(e), e) : e;
         }
+    }
+
+    private String withGroup(RuntimeException failure) {
+        final String line = String.valueOf(failure.getMessage());
+        final boolean isClear = name.equals(Storage.DEFAULT_GROUP_NAME)
+            || Pattern.compile("(group|no member of) " + Pattern.quote(name) + "\\b").matcher(line).find();
+        return isClear ? line : "group " + name + ": " + line;
     }
 
     @Override

@@ -60,6 +60,16 @@ final class HostedGroupCommandTest {
         return run(line + " --cluster " + address(4) + "," + address(5) + " --timeout 1m --cluster-name " + group);
     }
 
+    private String failure(String group, String line) {
+        final StringBuilder message = new StringBuilder();
+        GroupCommand.commandLine().registerConverter(Duration.class, new AmountConverters.Time())
+            .setExecutionExceptionHandler((thrown, command, parsed) -> {
+                message.append(thrown.getMessage());
+                return 1;
+            }).execute((line + " --cluster " + address(4) + " --timeout 1m --cluster-name " + group).split(" "));
+        return message.toString();
+    }
+
     private static RaftNode<Long> serve(ClientPort port, BalsaNode member, Registers state) {
         final RaftNode<Long> node = member.start(state);
         port.add(more -> more.serve(node));
@@ -86,6 +96,8 @@ final class HostedGroupCommandTest {
             assertTrue(ask("a", "status").lines().anyMatch(line -> line.matches("1 +leader .*")));
             assertEquals("node 1 voter " + address(2) + " leads\n", ask("a", "member remove 0"));
             assertEquals("node 0 voter " + address(0) + " leads\n", ask("b", "member list"));
+            assertTrue(failure("b", "leader move 1").startsWith("group b: node 0 still leads"));
+            assertTrue(failure("c", "snapshot").startsWith("the port serves no group c;"));
 
             ask("b", "backup save @backup");
             b.close();
