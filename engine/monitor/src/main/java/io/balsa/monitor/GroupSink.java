@@ -4,7 +4,10 @@ import java.util.stream.Stream;
 
 import io.balsa.raft.spi.Durations;
 
-/** Adds the label {@code group} to each metric that lacks it. */
+/**
+ * Adds the label {@code group} to each metric. A source's own label of that name is renamed as Prometheus does it, or
+ * two groups could give the same series.
+ */
 record GroupSink(String group, MetricSink sink) implements MetricSink {
     private static final String LABEL = "group";
 
@@ -24,11 +27,12 @@ record GroupSink(String group, MetricSink sink) implements MetricSink {
     }
 
     private String[] withGroup(String[] labels) {
-        for (int i = 0; i < labels.length; i += 2) {
-            if (labels[i].equals(LABEL)) {
-                return labels;
+        final String[] all = Stream.concat(Stream.of(LABEL, group), Stream.of(labels)).toArray(String[]::new);
+        for (int i = 2; i < all.length; i += 2) {
+            if (all[i].equals(LABEL)) {
+                all[i] = "exported_" + LABEL;
             }
         }
-        return Stream.concat(Stream.of(LABEL, group), Stream.of(labels)).toArray(String[]::new);
+        return all;
     }
 }

@@ -2,6 +2,8 @@ package io.balsa.monitor;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -19,6 +21,8 @@ public final class MicrometerMetrics implements MeterBinder, AutoCloseable {
     private final Tags tags;
     private final List<RegistrySink> sinks = new ArrayList<>();
     private final Runnable update = this::update;
+    /** Under {@code synchronized}, a virtual thread of JDK 21 would keep its carrier while a source waits. */
+    private final Lock lock = new ReentrantLock();
 
     /**
      * Takes tags for all meters, as names and values in turn. Several nodes in one registry need different ones; a
@@ -30,23 +34,36 @@ public final class MicrometerMetrics implements MeterBinder, AutoCloseable {
     }
 
     @Override
-    public synchronized void bindTo(MeterRegistry registry) {
-        if (sinks.isEmpty()) {
-            monitor.subscribers().add(update);
-        }
-        sinks.add(new RegistrySink(registry, tags));
-        update();
+    public void bindTo(MeterRegistry registry) {
+        locked(() -> {
+            if (sinks.isEmpty()) {
+                monitor.subscribers().add(update);
+            }
+            sinks.add(new RegistrySink(registry, tags));
+            update();
+        });
     }
 
-    private synchronized void update() {
-        sinks.forEach(sink -> sink.update(monitor::collect));
+    private void update() {
+        locked(() -> sinks.forEach(sink -> sink.update(monitor::collect)));
+    }
+
+    private void locked(Runnable step) {
+        lock.lock();
+        try {
+            step.run();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Removes the meters from all registries. */
     @Override
-    public synchronized void close() {
-        monitor.subscribers().remove(update);
-        sinks.forEach(sink -> sink.update(nothing -> {}));
-        sinks.clear();
+    public void close() {
+        locked(() -> {
+            monitor.subscribers().remove(update);
+            sinks.forEach(sink -> sink.update(nothing -> {}));
+            sinks.clear();
+        });
     }
 }

@@ -29,7 +29,7 @@ final class Routes {
     private static final Pattern OF_GROUP = Pattern.compile("/groups/([^/]+)(/.*)");
     private static final String BASIC = "Basic ";
 
-    private record Served(Monitor monitor, Access access) {
+    private record Served(Monitor monitor, Access access, AtomicBoolean warned) {
     }
 
     private final Addresses addresses;
@@ -43,7 +43,7 @@ final class Routes {
 
     void serve(Monitor monitor, Access access) {
         dropClosed();
-        served.put(monitor.group().orElse(""), new Served(monitor, access));
+        served.put(monitor.group().orElse(""), new Served(monitor, access, new AtomicBoolean()));
     }
 
     private void dropClosed() {
@@ -61,12 +61,12 @@ final class Routes {
             Thread.currentThread().interrupt();
             throw new IOException("the request was abandoned", e);
         } catch (RuntimeException e) {
-            warnOnce("an HTTP request failed and got status 500", e);
+            warnOnce(warned, "an HTTP request failed and got status 500", e);
             return Reply.line(500, "the request failed; see the node's log");
         }
     }
 
-    private void warnOnce(String event, RuntimeException cause) {
+    private static void warnOnce(AtomicBoolean warned, String event, Throwable cause) {
         if (!warned.getAndSet(true)) {
             GuardedLogger.of(Monitor.class).log(System.Logger.Level.WARNING, event + "; this is logged once", cause);
         }
@@ -134,14 +134,17 @@ final class Routes {
         };
     }
 
-    private Reply metrics(List<Served> nodes) {
+    private static Reply metrics(List<Served> nodes) {
         final PrometheusText text = new PrometheusText();
         for (final Served node : nodes) {
             try {
                 node.monitor.collect(text);
-            } catch (RuntimeException e) { // one group's source must not hide the other groups
-                final String group = node.monitor.group().orElseThrow(() -> e);
-                warnOnce("a source of metrics of group " + group + " failed, so its metrics are left out", e);
+            } catch (RuntimeException | Error e) { // one group's source must not hide the other groups
+                if (node.monitor.group().isEmpty()) {
+                    throw e;
+                }
+                warnOnce(node.warned, "a source of metrics of group " + node.monitor.group().orElseThrow()
+                    + " failed, so its metrics are left out", e);
             }
         }
         text.addJvm();

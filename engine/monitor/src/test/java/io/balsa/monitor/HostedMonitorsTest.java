@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.logging.Logger;
 
 import io.balsa.node.BalsaHost;
 import io.balsa.raft.RaftNode;
@@ -102,16 +104,51 @@ class HostedMonitorsTest {
     }
 
     @Test
+    void aSourcesOwnLabelGroupKeepsTheSeriesApart() throws IOException {
+        for (final String name : List.of("a", "b")) {
+            http.serve(Monitor.of(start(name)).metrics(sink -> sink.gauge("lag", "", 1, "group", "mail")).start(),
+                Access.OPEN);
+        }
+        assertAnswers("/metrics", 200, """
+            lag{group="a",exported_group="mail"} 1
+            lag{group="b",exported_group="mail"} 1
+            """);
+    }
+
+    @Test
+    void eachGroupWhoseSourceThrowsAnErrorIsLoggedOnce() throws IOException {
+        final List<String> causes = new CopyOnWriteArrayList<>();
+        final Logger logger = Logger.getLogger(Monitor.class.getName());
+        logger.setFilter(line -> !(line.getThrown() instanceof LinkageError e && causes.add(e.getMessage())));
+        try {
+            for (final String name : List.of("a", "b")) {
+                http.serve(Monitor.of(start(name)).metrics(sink -> {
+                    throw new NoClassDefFoundError(name);
+                }).start(), Access.OPEN);
+                assertAnswers("/metrics", 200, "raft_live{group=\"" + name);
+            }
+            Watched.await(() -> causes.contains("b"));
+            assertEquals(List.of("a", "b"), causes);
+        } finally {
+            logger.setFilter(null);
+        }
+    }
+
+    @Test
     void readingsThatHangTakeNoThreadsAndHoldUpNoOther() throws InterruptedException {
         final RaftNode<Long> node = start("hung");
+        final Thread binder = Thread.currentThread();
         final CountDownLatch hanging = new CountDownLatch(100);
         final CompletableFuture<Boolean> released = new CompletableFuture<>();
         try {
             for (int i = 0; i < 100; i++) {
-                show(node, "hung").subscribers().add(() -> {
-                    hanging.countDown();
-                    released.join();
-                });
+                final Monitor monitor = Monitor.of(node).directory(dir).metrics(sink -> {
+                    if (!Thread.currentThread().equals(binder)) {
+                        hanging.countDown();
+                        released.join();
+                    }
+                }).start();
+                new MicrometerMetrics(monitor).bindTo(new SimpleMeterRegistry());
             }
             hanging.await();
             assertEquals(List.of(), Thread.getAllStackTraces().keySet().stream().map(Thread::getName)
