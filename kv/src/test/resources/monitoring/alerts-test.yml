@@ -211,3 +211,16 @@ tests:
       - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{alertname="BalsaFewDescriptors"}', value: 1}]
+  # A summary names a hosted group.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_has_leader{instance="host",group="a"}', values: 1x9 0x40}
+      - {series: 'raft_has_leader{instance="single"}', values: 1x9 0x40}
+    alert_rule_test:
+      - alertname: BalsaNoLeader
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: host, group: a}
+            exp_annotations: {summary: "Group a: host has no leader. Check the other members and the network."}
+          - exp_labels: {severity: critical, instance: single}
+            exp_annotations: {summary: "single has no leader. Check the other members and the network."}
