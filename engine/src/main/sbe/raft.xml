@@ -252,6 +252,8 @@
 
   <sbe:message name="LeaderCount" id="19" description="From host to host, outside any group: the envelope has only from and to">
     <field name="envelope" id="1" type="Envelope"/>
-    <field name="groups" id="2" type="int32" description="how many the sender leads; negative while it closes"/>
+    <field name="groups" id="2" type="int32" description="how many the sender leads; negative in its first second, and while it closes"/>
+    <field name="surplus" id="3" type="int32" description="see LeaderSpread"/>
+    <field name="unheard" id="4" type="uint8" description="1: the sender has had no LeaderCount of the receiver for two seconds"/>
   </sbe:message>
 </sbe:messageSchema>

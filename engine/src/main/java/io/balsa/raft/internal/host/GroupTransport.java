@@ -1,7 +1,6 @@
 package io.balsa.raft.internal.host;
 
 import io.balsa.raft.spi.Transport;
-import io.balsa.raft.wire.EnvelopeDecoder;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
@@ -15,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * queues.
  */
 public final class GroupTransport implements Transport {
-    private static final int NOBODY = -1;
-
     final String group;
     /** The hosts from which frames have come since the loop last cleared it. Belongs to the loop. */
     final IntHashSet heard = new IntHashSet();
@@ -27,13 +24,12 @@ public final class GroupTransport implements Transport {
     private final FrameQueue received = new FrameQueue();
     private final Int2ObjectHashMap<Route> routes = new Int2ObjectHashMap<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final EnvelopeDecoder envelope = new EnvelopeDecoder();
     private final ExpandableRingBuffer.MessageConsumer deliver =
         (buffer, offset, length, head) -> deliver(buffer, offset, length);
     private FrameHandler handler = (buffer, offset, length) -> {};
     private int delivered;
-    /** The sender of the handshake that the member handles now. */
-    private int handshakeFrom = NOBODY;
+    /** Whether the frame that the member handles now is a handshake. */
+    private boolean isInHandshake;
     private boolean closed;
 
     /** What all groups of a host have in common. */
@@ -104,11 +100,9 @@ public final class GroupTransport implements Transport {
 
     private boolean deliver(DirectBuffer buffer, int offset, int length) {
         delivered++;
-        if (header.wrap(buffer, offset).templateId() == HelloDecoder.TEMPLATE_ID) {
-            handshakeFrom = envelope.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH).from();
-        }
+        isInHandshake = header.wrap(buffer, offset).templateId() == HelloDecoder.TEMPLATE_ID;
         handler.onFrame(buffer, offset, length);
-        handshakeFrom = NOBODY;
+        isInHandshake = false;
         return true;
     }
 
@@ -157,7 +151,7 @@ public final class GroupTransport implements Transport {
         }
         final Route known = routeTo(peer);
         final PeerHost host = (known == null ? add(shared.hosts.introduce(peer, address)) : known).host;
-        if (!shared.hosts.move(host, address, peer == handshakeFrom) && handshakeFrom == NOBODY) {
+        if (!shared.hosts.move(host, address, isInHandshake) && !isInHandshake) {
             throw new IllegalArgumentException("host " + peer + " is at " + host.address + " for all groups, and "
                 + group + " cannot put it at " + address + "; give that address, or start the host at the new one");
         }

@@ -48,7 +48,8 @@ final class LeaderCounts {
         tick++;
         reports.values().removeIf(report -> tick - report.lastTick > SILENT_TICKS);
         for (final PeerHost host : hosts.all()) {
-            encoder.groups(tick > SILENT_TICKS ? count : CLOSING).envelope().from(selfId).to(host.id).reserved(surplus);
+            encoder.groups(tick > SILENT_TICKS ? count : CLOSING).surplus(surplus);
+            encoder.unheard((short) (++host.silentTicks > STEADY_TICKS ? 1 : 0)).envelope().from(selfId).to(host.id);
             host.ownFrames.offer(frame, 0, FRAME_BYTES);
         }
     }
@@ -57,11 +58,13 @@ final class LeaderCounts {
         decoder.wrap(buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH, LeaderCountDecoder.BLOCK_LENGTH,
             LeaderCountDecoder.SCHEMA_VERSION);
         final int from = decoder.envelope().from();
-        if (length >= FRAME_BYTES && decoder.envelope().to() == selfId
-            && hosts.all().stream().anyMatch(host -> host.id == from)) {
+        final PeerHost sender = hosts.all().stream().filter(host -> host.id == from).findAny().orElse(null);
+        if (length >= FRAME_BYTES && decoder.envelope().to() == selfId && sender != null) {
+            sender.silentTicks = 0;
+            sender.hearsNothing = decoder.unheard() != 0;
             final Report last = reports.remove(from);
             if (decoder.groups() >= 0) {
-                reports.put(from, new Report(decoder.groups(), decoder.envelope().reserved(),
+                reports.put(from, new Report(decoder.groups(), decoder.surplus(),
                     last == null ? tick : last.firstTick, tick));
             }
         }

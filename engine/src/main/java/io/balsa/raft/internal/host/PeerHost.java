@@ -14,6 +14,10 @@ final class PeerHost {
     volatile long roundTripNs;
     /** Whether a member has asked to resolve the name again. */
     volatile boolean isMissed;
+    /** Whether it has last said that nothing comes from here: its address may lead to another process. */
+    volatile boolean hearsNothing;
+    /** The ticks since its last count. Belongs to the loop. */
+    long silentTicks;
     /** How many groups know it; guarded by the table of hosts. */
     int users;
 
@@ -33,8 +37,8 @@ final class PeerHost {
         ownFrames = lanes[Transport.CONTROL].new Queue(() -> {});
     }
 
-    boolean isConnected() {
-        return lanes[Transport.CONTROL].isConnected();
+    boolean isReached() {
+        return lanes[Transport.CONTROL].isConnected() && !hearsNothing;
     }
 
     /** Sends what the groups have queued, and returns the number of frames. For the loop. */

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  * <li>Any group may introduce a host. It stays while a group knows it.
- * <li>A host that is connected keeps its address.
- * <li>Otherwise its own handshake moves it. So does a membership, unless the program has named the host.
+ * <li>A host that is connected keeps its address, unless it says that it hears nothing from here.
+ * <li>Otherwise a handshake moves it: its own, or one that names it as the leader.
+ * So does a membership, unless the program has named the host.
  * </ul>
  */
 final class PeerHosts {
@@ -70,9 +71,9 @@ final class PeerHosts {
     }
 
     /** Moves a host if the rules allow it, and returns whether it is at this address now. */
-    boolean move(PeerHost host, String address, boolean isOwnWord) {
+    boolean move(PeerHost host, String address, boolean isFromHandshake) {
         final String checked = addressCheck.apply(address);
-        if (!host.isConnected() && (isOwnWord || !host.isConfigured)) {
+        if (!host.isReached() && (isFromHandshake || !host.isConfigured)) {
             host.address = checked;
         }
         return checked.equals(host.address);

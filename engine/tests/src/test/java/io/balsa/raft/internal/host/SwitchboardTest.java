@@ -206,7 +206,7 @@ class SwitchboardTest {
     }
 
     @Test
-    void aNamedHostIsMovedOnlyByItsOwnHandshake() {
+    void aNamedHostIsMovedOnlyByAHandshake() {
         assertThrows(IllegalArgumentException.class, () -> first.locate(PEER, "stale"));
         assertEquals("new", addressAfterHandshakeFrom("new"));
         assertEquals("new", second.addressOf(PEER));
@@ -216,6 +216,27 @@ class SwitchboardTest {
     void aConnectedHostKeepsItsAddress() {
         first.offer(PEER, CONTROL, new UnsafeBuffer(new byte[1]), 0, 1);
         assertEquals("old", addressAfterHandshakeFrom("new"));
+    }
+
+    @Test
+    void aHostMovesWhenAnotherProcessHasItsOldAddress() {
+        first.offer(PEER, CONTROL, new UnsafeBuffer(new byte[1]), 0, 1);
+        final byte[] complaint = count(PEER, 0);
+        new LeaderCountEncoder().wrap(new UnsafeBuffer(complaint), MessageHeaderEncoder.ENCODED_LENGTH)
+            .unheard((short) 1);
+        receive(complaint);
+        assertEquals("new", addressAfterHandshakeFrom("new"));
+        receive(count(PEER, 0));
+        assertEquals("new", addressAfterHandshakeFrom("stale"));
+    }
+
+    @Test
+    void anotherPeerMayPassOnWhereTheLeaderIs() {
+        final byte[] ofThird = handshake(1);
+        new HelloEncoder().wrap(new UnsafeBuffer(ofThird), MessageHeaderEncoder.ENCODED_LENGTH).envelope().from(2);
+        receive(ofThird);
+        first.poll((buffer, offset, length) -> first.locate(PEER, "new"), 1);
+        assertEquals("new", second.addressOf(PEER));
     }
 
     @Test
@@ -262,7 +283,7 @@ class SwitchboardTest {
     private static byte[] count(int from, int groups) {
         final byte[] frame = new byte[MessageHeaderEncoder.ENCODED_LENGTH + LeaderCountEncoder.BLOCK_LENGTH];
         new LeaderCountEncoder().wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderEncoder())
-            .groups(groups).envelope().from(from).reserved(1);
+            .groups(groups).surplus(1).envelope().from(from);
         return frame;
     }
 }
