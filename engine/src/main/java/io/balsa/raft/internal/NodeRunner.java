@@ -295,8 +295,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         wake();
         final long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STATUS_TIMEOUT_MS);
         final boolean mayWait = !holdsUpLoop();
+        long pollNs = STATUS_POLL_NS;
         while (statusAnswered < asked && !ended && mayWait && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(this, STATUS_POLL_NS);
+            LockSupport.parkNanos(this, pollNs);
+            pollNs += pollNs / 8; // a loop that hangs must not keep its monitor busy
         }
         return status;
     }
