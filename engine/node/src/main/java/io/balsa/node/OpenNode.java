@@ -1,9 +1,8 @@
 package io.balsa.node;
 
-import io.balsa.raft.RaftHost;
-import java.util.Optional;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -12,6 +11,7 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.WriterChoice;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.GuardedLogger;

@@ -8,51 +8,27 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.Optional;
-import java.util.ArrayList;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import java.util.stream.IntStream;
-import io.balsa.aeron.ClusterKey;
-import io.balsa.mmap.MmapConfig;
+
 import io.balsa.node.BalsaHost;
-import io.balsa.node.BalsaNode;
-import io.balsa.node.Restore;
-import io.balsa.raft.Change;
-import io.balsa.raft.ChangeOutcome;
-import io.balsa.raft.CommandStream;
-import io.balsa.raft.Feed;
-import io.balsa.raft.RaftConfig;
-import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.LeaderListener;
+import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.Reading;
-import io.balsa.raft.Outcome;
-import io.balsa.raft.RaftNode;
-import io.balsa.raft.LeaderListener;
-import io.balsa.raft.spi.RaftException;
-import io.balsa.raft.spi.Trees;
-import io.balsa.raft.spi.ThreadOptions;
-import io.balsa.raft.spi.Membership;
+import io.balsa.raft.SubmitOutcome;
 import io.balsa.typed.Hosts.Add;
 import io.balsa.typed.Hosts.Member;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.function.Executable;
 
 /** A group goes on while its neighbour on the host throws or hangs. The benchmarks measure the delays. */
 @Timeout(300)
