@@ -1,5 +1,6 @@
 package io.balsa.mmap;
 
+import java.lang.ref.Reference;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -196,6 +197,7 @@ class PooledLogTest {
                     log.endBatch();
                     Directories.awaitPersisted(log, 4);
                 }
+                Reference.reachabilityFence(taken);
                 taken.clear();
             }
         }

@@ -25,7 +25,7 @@ class PoolShareTest {
         while (!pool.isEmpty()) {
             pool.remove().run();
         }
-        assertEquals(-1, ran.remove(64));
+        assertEquals(-1, ran.remove(/* index */ 64));
         assertEquals(IntStream.range(0, 1_000).boxed().toList(), ran);
     }
 
