@@ -121,6 +121,9 @@ public final class BalsaHost implements AutoCloseable {
             final AeronConfig config = network.build();
             LibraryVersions.require();
             MmapStorage.requireJvmFlags();
+            if (Files.isRegularFile(dir)) {
+                throw new RaftException(dir + " is a file; give host " + id + " a directory for its groups");
+            }
             if (Files.isRegularFile(dir.resolve("vote"))) { // a folder of that name is a group
                 throw new RaftException("directory " + dir + " is a member's, and a host needs the one above its"
                     + " members; move it into a new directory under the group's name, and give the host that one");

@@ -293,6 +293,9 @@ public final class BalsaNode {
             if (node.preparation() == OpenNode.Preparation.FORMATTED && !bootstrap && !joining) {
                 warn("directory " + dir + " was empty: node " + id + " follows but does not vote, since it may have "
                     + "forgotten votes; start with bootstrap(true) only when the whole group is new");
+            } else if (bootstrap && node.storage().identity().standing() == Storage.Standing.FOLLOWER) {
+                warn("directory " + dir + " was first started without bootstrap: node " + id + " still does not vote;"
+                    + " if the group has never had a leader, delete all its directories and start it again");
             }
             return started(node.start(machine));
         }

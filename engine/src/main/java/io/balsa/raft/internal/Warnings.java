@@ -77,7 +77,7 @@ final class Warnings {
             if (notice.kind() == Attendance.Kind.BACK) {
                 log.info(notice.describe());
             } else if (!parts.drain.hasBegun()) { // the last member of a group that stops misses the others
-                warn(notice.describe());
+                warn(notice.describe() + (parts.transport.isShared() ? ", and that the group is started there" : ""));
             }
         }
     }

@@ -121,6 +121,8 @@ class HostedMembersTest {
             .forEach(call -> assertRefused(IllegalArgumentException.class, "group c runs on a host", call));
         assertRefused(RaftException.class, "is a member's",
             () -> BalsaHost.of(1, hosts.addresses, hosts.dirOf(0).resolve("a")).open());
+        assertRefused(RaftException.class, "is a file",
+            () -> BalsaHost.of(1, hosts.addresses, hosts.dirOf(0).resolve("a/vote")).open());
         assertEquals(1, running.addOne());
         final BalsaNode late = alone("late");
         hosts.close(0);

@@ -23,7 +23,8 @@ import io.balsa.raft.spi.RaftException;
  */
 public final class Dispatcher implements ClientHandler {
     private static final String NAME_THE_GROUP =
-        "; name the group with BalsaClient.Builder.cluster or --cluster-name, as its members do with BalsaNode.cluster";
+        "; name the group with BalsaClient.Builder.cluster or --cluster-name, as its members do with BalsaNode.cluster"
+            + " (on hosts: BalsaClient.group and BalsaHost.group)";
     /** The port remembers the names of so many groups whose members have ended. */
     private static final int MOST_ENDED = 4096;
     /** What a request under way counts beside its own bytes. */
