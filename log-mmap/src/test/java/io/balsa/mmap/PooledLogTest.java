@@ -1,6 +1,5 @@
 package io.balsa.mmap;
 
-import java.lang.ref.Reference;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -196,8 +196,9 @@ class PooledLogTest {
                     List.of(100, 100_000, 100, 20_000).forEach(length -> Directories.append(log, 1, length));
                     log.endBatch();
                     Directories.awaitPersisted(log, 4);
+                } finally {
+                    Reference.reachabilityFence(taken);
                 }
-                Reference.reachabilityFence(taken);
                 taken.clear();
             }
         }
