@@ -72,6 +72,11 @@ class HostSeedsTest {
         new HostRun(1_482, false).play();
     }
 
+    @Test
+    void aWipedMemberIsOwedNoLeadership() {
+        new HostRun(2_001_387, false).play();
+    }
+
     /** More: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=20000}. */
     @Test
     @Tag("soak")

@@ -19,7 +19,7 @@ final class SpreadTrial {
     private static final long AWAKE_NS = 4 * SECOND;
     private static final long TRUSTED_NS = 7 * SECOND / 2;
     private static final long STILL_NS = 7 * SECOND / 2;
-    private static final long PATIENCE_NS = 40 * SECOND;
+    private static final long TIMEOUT_NS = 40 * SECOND;
 
     private final HostRun run;
     private final int[] elections;
@@ -59,7 +59,7 @@ final class SpreadTrial {
         final long startedNs = run.hosts.stream().mapToLong(SimHost::startedNs).max().orElseThrow();
         final long trustedNs = Math.max(startedNs + TRUSTED_NS,
             run.plan.chaosNs() + (run.plan.hasFaults() ? TRUSTED_NS : 0));
-        final long endNs = run.schedule.now() + PATIENCE_NS;
+        final long endNs = run.schedule.now() + TIMEOUT_NS;
         while (run.schedule.now() < Math.max(trustedNs, changedNs) + STILL_NS
             || !isEven(mayRest(startedNs) ? WAKING_DIFFERENCE : 2)) {
             if (run.schedule.now() > endNs) {
@@ -76,22 +76,28 @@ final class SpreadTrial {
     /** A spread that is awake may be waiting to repeat a hand-over, so only a long stillness shows its rest. */
     private boolean mayRest(long startedNs) {
         return unaskedNs >= startedNs + AWAKE_NS
-            && run.groups.stream().allMatch(group -> group.spreadNs() < run.schedule.now() - PATIENCE_NS / 2);
+            && run.groups.stream().allMatch(group -> group.spreadNs() < run.schedule.now() - TIMEOUT_NS / 2);
     }
 
     private boolean isEven(int tooMany) {
         final int[] counts = counts();
-        return run.groups.stream().map(SimGroup::leader)
-            .allMatch(leader -> leader.isPresent() && isInPlace(leader.get(), counts, tooMany));
+        return run.groups.stream()
+            .allMatch(group -> group.leader().filter(leader -> isInPlace(group, leader, counts, tooMany)).isPresent());
     }
 
-    private static boolean isInPlace(SimNode<Long> leader, int[] counts, int tooMany) {
+    private static boolean isInPlace(SimGroup group, SimNode<Long> leader, int[] counts, int tooMany) {
         final Membership membership = membershipAt(leader);
         if (SimGroup.hasPriorities(membership)) {
             return membership.find(leader.id()).orElseThrow().priority() > 0;
         }
         return membership.members().stream().filter(Membership.Member::votes)
+            .filter(voter -> mayLead(group.nodes().get(voter.id())))
             .allMatch(voter -> counts[leader.id()] - counts[voter.id()] < tooMany);
+    }
+
+    /** A wiped member that was started without a rebuild stays listed as a voter, and never leads. */
+    private static boolean mayLead(SimNode<Long> node) {
+        return node.process().map(process -> process.status().voter()).orElse(true);
     }
 
     private static Membership membershipAt(SimNode<Long> node) {
