@@ -24,6 +24,8 @@ final class HostRun {
     final List<SimGroup> groups = new ArrayList<>();
     /** Runs when a host asks for a hand-over. */
     Runnable onSpread = () -> {};
+    /** When a host last learned where another one is. That one then counts as newly come, which wakes the spread. */
+    long locatedNs;
 
     private final long seed;
     private final boolean transcribed;

@@ -77,6 +77,11 @@ class HostSeedsTest {
         new HostRun(2_001_387, false).play();
     }
 
+    @Test
+    void aHostThatIsFoundLateWakesTheSpreadOnce() {
+        LongStream.of(2_005_794, 2_008_907).forEach(seed -> new HostRun(seed, false).play());
+    }
+
     /** More: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=20000}. */
     @Test
     @Tag("soak")

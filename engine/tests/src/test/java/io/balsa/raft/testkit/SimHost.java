@@ -39,6 +39,12 @@ final class SimHost {
                 run.count(HostEvent.FULL_TRANSPORT, answer == BACK_PRESSURED ? 1 : 0);
                 return answer;
             }
+
+            @Override
+            public boolean locate(int peer, String address) {
+                run.locatedNs = run.schedule.now();
+                return super.locate(peer, address);
+            }
         };
         IntStream.range(HostPlan.FOUNDERS, run.plan.hosts()).filter(peer -> peer != id).forEach(transport::forget);
         final List<Integer> peers = IntStream.range(0, HostPlan.FOUNDERS).filter(peer -> peer != id).boxed().toList();

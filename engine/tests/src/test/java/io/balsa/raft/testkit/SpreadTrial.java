@@ -60,7 +60,7 @@ final class SpreadTrial {
         final long trustedNs = Math.max(startedNs + TRUSTED_NS,
             run.plan.chaosNs() + (run.plan.hasFaults() ? TRUSTED_NS : 0));
         final long endNs = run.schedule.now() + TIMEOUT_NS;
-        while (run.schedule.now() < Math.max(trustedNs, changedNs) + STILL_NS
+        while (run.schedule.now() < Math.max(Math.max(trustedNs, run.locatedNs + TRUSTED_NS), changedNs) + STILL_NS
             || !isEven(mayRest(startedNs) ? WAKING_DIFFERENCE : 2)) {
             if (run.schedule.now() > endNs) {
                 throw new Violation("Spread: the hosts lead " + Arrays.toString(counts()) + " groups, and the last"
