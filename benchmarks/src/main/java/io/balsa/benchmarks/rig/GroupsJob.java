@@ -40,6 +40,7 @@ final class GroupsJob {
     }
 
     /** Arguments: the directory on disk, the one in memory, the system, and the rig's command line. */
+    @SuppressWarnings("CatchAndPrintStackTrace") // the process halts before a handler would print it
     public static void main(String[] args) {
         Logger.getLogger("").setLevel(Level.SEVERE); // of libraries
         int status = 1;

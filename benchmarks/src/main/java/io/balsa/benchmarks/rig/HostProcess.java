@@ -71,6 +71,7 @@ final class HostProcess {
     }
 
     /** Arguments: the id, whether it is a host or else a single member, and a {@link Setting}. */
+    @SuppressWarnings("CatchAndPrintStackTrace") // the process halts before a handler would print it
     public static void main(String[] args) {
         Logger.getLogger("").setLevel(Level.SEVERE);
         final int id = Integer.parseInt(args[0]);
