@@ -74,12 +74,12 @@ class HostSeedsTest {
 
     @Test
     void aWipedMemberIsOwedNoLeadership() {
-        new HostRun(2_001_387, false).play();
+        LongStream.of(2_001_387, 2_014_397).forEach(seed -> new HostRun(seed, false).play());
     }
 
     @Test
     void aHostThatIsFoundLateWakesTheSpreadOnce() {
-        LongStream.of(2_005_794, 2_008_907).forEach(seed -> new HostRun(seed, false).play());
+        LongStream.of(2_005_794, 2_008_907, 2_014_694).forEach(seed -> new HostRun(seed, false).play());
     }
 
     /** More: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=20000}. */
