@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.balsa</groupId>
   <artifactId>balsa</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
   <name>balsa</name>
   <description>A low-latency Raft engine that a Java service embeds.</description>
