@@ -1,40 +1,20 @@
 /**
  * Provides a replicated key/value store: the node ({@link io.balsa.kv.KvNode}) and its client
- * ({@link io.balsa.kv.KvClient}). docs/kv.md has the commands, errors and limits. This page has what the protocol adds
- * to RESP for authors of clients and tools.
+ * ({@link io.balsa.kv.KvClient}). docs/kv.md has the commands, sessions, errors and limits. This page has the commands
+ * that Balsa's own tools and nodes use.
  *
  * <p>{@code KvClient} runs on its caller's thread and waits by parking; a platform thread writes its requests above
  * 32 KiB.
  *
- * <h2>Exactly once</h2>
- * A plain write runs under a session that the node keeps for the connection, and is retried under the same number until
- * its outcome is known or the request deadline (5 s by default) has passed. A client that wants to retry by itself,
- * over several nodes, opens its own session:
- * <pre>
- * BALSA.OPEN                    a client id, never used twice
- * BALSA.DO client seq ack CMD arguments...
- *                               executes CMD (a command on keys, or EVAL) once, whichever node it
- *                               is sent to and however often; answers as CMD does.
- *                               seq: 1, 2, 3, ... within the session.
- *                               ack: the highest seq such that this client has its reply and all before it
- * BALSA.CLOSE client            1, or 0: not known
- * </pre>
- * A session keeps the replies above {@code ack}: at most 1,024 of them, about 1 MiB, 64 MiB for all sessions. The group
- * knows 16,384 sessions; beyond that the least recently used expires. A session belongs to the user that opened it.
- * <pre>
- * -STALE           executed before; its reply is no longer kept
- * -SEQUENCE        not the next number; not executed
- * -SESSIONEXPIRED  unknown session; this attempt was not executed, an earlier one may have been
- * -UNKNOWN         may be executed, once. A plain connection continues under another session
- * -DISKFULL        also refuses the later writes of the pipeline, while they continue after -OOM
- * -NOTLEADER       followed by host:port, or by ? without a leader
- * </pre>
+ * <p>A plain write runs under a session that the node keeps for the connection, and is retried under the same number.
+ * After {@code -UNKNOWN} the connection continues under another session. The ids of sessions are never used twice.
+ * {@code -NOTLEADER} is followed by host:port, or by ? without a leader.
  *
  * <h2>For tools and other nodes</h2>
  * <pre>
  * BALSA.DIRECT                  OK; from now on requests on this connection are not passed on
  * BALSA.SHARED                  OK; from now on writes of different sessions on this connection keep no order
- * BALSA.NODES                   host:port at which clients reach the other members; none at level 1
+ * BALSA.NODES                   host:port at which clients reach the other members
  * BALSA.KEY [proof]             a challenge; with the proof that the client holds the cluster key, OK and all rights
  * BALSA.AS user password        after BALSA.KEY: the next requests are passed on for the client with these two numbers
  * BALSA.USERS [change]          how often the users were changed; after BALSA.KEY, with a change: 1, or 0 if outdated

@@ -8,41 +8,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.balsa.mapreduce.example.CountWords;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the jobs that docs/mapreduce.md quotes. */
-public final class ExampleJobTest {
-    public static final class Words implements Mapper<String, Long> {
-        @Override
-        public void map(InputRecord record, MapOutput<String, Long> output) {
-            for (String word : record.text().split(" ", -1)) {
-                output.emit(word, 1L);
-            }
-        }
-    }
-
-    public static final class CountWords implements JobDefinition {
-        @Override
-        public Job define(Map<String, String> options) {
-            return Job.named("words").mapper(Words.class).combiner(LongSum.class).reducer(SumReducer.class)
-                .values(LongCodec.class).reduces(4);
-        }
-    }
-
+/** Runs the job that docs/mapreduce.md quotes. */
+final class ExampleJobTest {
     @Test
-    void aDefinitionNeedsOnlyInputAndOutput(@TempDir Path books, @TempDir Path out) throws Exception {
+    void theProgramCountsWords(@TempDir Path books, @TempDir Path out) throws Exception {
         Files.writeString(books.resolve("one.txt"), "raft raft\n");
-        MapReduce.run(new CountWords().define(Map.of()).input(books.toString()).output(out));
+        CountWords.main(new String[] {books.toString(), out.toString()});
         assertEquals("raft 2\n", String.join("", Texts.contents(out).values()));
     }
 
     @Test
-    void countsWords(@TempDir Path books, @TempDir Path out) throws Exception {
+    void theResultNamesTheOutputs(@TempDir Path books, @TempDir Path out) throws Exception {
         Files.writeString(books.resolve("one.txt"), "raft log\nraft\n");
-        JobResult result = MapReduce.run(Job.named("words")
-            .mapper(Words.class).combiner(LongSum.class).reducer(SumReducer.class).values(LongCodec.class)
-            .input(books + "/*.txt").reduces(10).output(out));
+        final JobResult result = MapReduce.run(new CountWords().define(Map.of()).input(books + "/*.txt").output(out));
         final List<String> lines = new ArrayList<>();
         for (final Path file : result.outputs()) {
             lines.addAll(Files.readAllLines(file));

@@ -17,24 +17,8 @@
  * earlier entry may be lost, repeated or overtaken, and the content covers all these cases without any further
  * replicated state.
  *
- * <h2>What a script costs</h2>
- * A script takes effect only if all that it has read still holds at its place in the log. Otherwise the leader runs it
- * again, and holds plain writes back meanwhile. Scripts share a commit, within a pipeline too, except:
- * <table class="striped">
- * <tr><th>a script that <th>costs
- * <tr><td>lists or counts keys, or reads a revision or a lifetime that a write under way sets <td>a wait for that
- * commit, which holds back other writes
- * <tr><td>reads over 1 MiB of strings that writes under way set, or follows writes that replace more than one request
- * may take <td>the same
- * <tr><td>reads a key that a write under way sets, below level 4 <td>the same, so scripts on one key run one per commit
- * <tr><td>reads the time after 10 ms without a write <td>a second commit
- * <tr><td>reads a key that expires before the script's entry <td>a second commit; {@code -UNAVAILABLE} after six in a
- * row
- * </table>
- *
- * <p>A script sees the time of the last commit. That time lies within the script's request, or is at most 100 ms older
- * than its entry; where commits are slow, at most three commits older, up to 1 s. {@code SCRIPT} waits for the writes
- * before it in its pipeline. {@code COPY}, {@code RESTORE}, {@code SETRANGE} and the {@code *STORE} commands run like
- * scripts, since the memory they need depends on the keys.
+ * <p>If that check fails, the leader runs the script again, and holds plain writes back meanwhile. {@code SCRIPT} waits
+ * for the writes before it in its pipeline. Commands whose memory depends on the keys, such as {@code COPY}, run like
+ * scripts. docs/kv.md says which scripts cost a further commit.
  */
 package io.balsa.kv.server.script;
