@@ -23,8 +23,11 @@ record Results(List<Cell> cells) {
         }
 
         String title() {
-            return String.format(Locale.ROOT, "%s, %d B, %s, %s", what(), bytes,
-                forced ? "forced to disk on a majority" : "in the memory of a majority", layout.words());
+            return String.format(Locale.ROOT, "%s, %d B, %s, %s", what(), bytes, durability(), layout.words());
+        }
+
+        String durability() {
+            return forced ? "forced to disk on a majority" : "in the memory of a majority";
         }
 
         private String what() {

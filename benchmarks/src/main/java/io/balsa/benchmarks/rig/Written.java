@@ -5,10 +5,12 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.stream.Stream;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -17,7 +19,9 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
 import io.balsa.benchmarks.rig.Results.Topic;
+import io.balsa.harness.report.Bars;
 import io.balsa.harness.report.Chart;
+import io.balsa.harness.report.Spread;
 
 /** The results as files: every cell as JSON, and charts of the medians as SVG. */
 final class Written {
@@ -42,6 +46,9 @@ final class Written {
                     writeCharts(layout, forced, bytes, files);
                 }
             }
+            for (int bytes : plan.sizes()) {
+                writeDurabilities(layout, bytes, files);
+            }
         }
         return files;
     }
@@ -56,6 +63,29 @@ final class Written {
         for (TailReport tails : TailReport.all(plan, results, new Topic(layout, forced, Cell.Kind.RATE, bytes))) {
             files.add(Files.writeString(Path.of(name + "-at-" + tails.rate() + ".svg"), tails.chart()));
         }
+    }
+
+    /** Sets the rates of both durabilities side by side, under the widest load, if both were measured. */
+    private void writeDurabilities(Layout layout, int bytes, List<Path> files) throws IOException {
+        final List<Bars.Section> sections =
+            Stream.of(true, false).map(forced -> rates(new Topic(layout, forced, Cell.Kind.WRITE, bytes))).toList();
+        if (sections.stream().noneMatch(section -> section.bars().isEmpty())) {
+            final Path file = Path.of(plan.out() + "-" + layout + "-" + bytes + ".svg");
+            files.add(Files.writeString(file, Bars.draw(sections)));
+        }
+    }
+
+    private Bars.Section rates(Topic topic) {
+        final int load = Collections.max(plan.outstanding());
+        final List<Bars.Bar> bars = new ArrayList<>();
+        for (Contender system : plan.systems()) {
+            final double[] repeats = results.values(topic, system, load, "opsPerSecond");
+            if (!system.isFloor() && repeats.length > 0) {
+                bars.add(new Bars.Bar(system.label(), system.colour(), Spread.of(repeats)));
+            }
+        }
+        return new Bars.Section(String.format(Locale.ROOT, "writes a second, %d B, %,d outstanding, %s", topic.bytes(),
+            load, topic.durability()), bars);
     }
 
     /** Holds what the JSON file of a run says. */

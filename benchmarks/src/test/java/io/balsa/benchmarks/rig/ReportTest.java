@@ -165,6 +165,19 @@ final class ReportTest {
     }
 
     @Test
+    void bothDurabilitiesShareAPictureOfTheWidestLoad(@TempDir Path dir) throws Exception {
+        final Plan plan = Plan.parse(List.of("--size", "64", "--outstanding", "64,1", "--out", dir + "/r"));
+        final List<Cell> cells = new ArrayList<>(measured(plan).cells());
+        cells.add(cell(Plan.parse(List.of("--durability", "memory")), Contender.BALSA, 64, 250_000, 90));
+        final Path picture = new Written(plan, new Results(cells), "").toFiles().getLast();
+        assertEquals(dir.resolve("r-jvm-64.svg"), picture);
+        assertEquals(List.of("writes a second, 64 B, 64 outstanding, forced to disk on a majority", "Balsa", "100,000",
+            "writes a second, 64 B, 64 outstanding, in the memory of a majority", "Balsa", "250,000"),
+            Pattern.compile(">(.*)</text>").matcher(Files.readString(picture)).results().map(text -> text.group(1))
+                .toList());
+    }
+
+    @Test
     void aSystemKeepsItsColourWhateverElseIsDrawn(@TempDir Path dir) throws Exception {
         for (String systems : List.of("balsa,jgroups,aeron", "aeron,balsa")) {
             final Plan plan = Plan.parse(List.of("--size", "64", "--systems", systems, "--out", dir + "/r"));

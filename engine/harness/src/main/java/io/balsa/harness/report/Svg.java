@@ -28,6 +28,10 @@ public final class Svg {
         add("<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">%s</text>", x, y, anchor, escaped(text));
     }
 
+    void heading(double x, double y, String text) {
+        add("<text x=\"%.1f\" y=\"%.1f\" font-weight=\"bold\">%s</text>", x, y, escaped(text));
+    }
+
     /** Adds small text that runs downwards. */
     void textDown(double x, int y, String colour, String text) {
         add("<text transform=\"translate(%.1f %d) rotate(90)\" font-size=\"10\" fill=\"%s\">%s</text>", x, y, colour,

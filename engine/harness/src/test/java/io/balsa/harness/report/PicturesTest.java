@@ -30,7 +30,7 @@ final class PicturesTest {
         assertEquals(List.of(ETCD, BALSA), attributes(lines, "polyline", "stroke"));
         assertEquals(List.of("white", ETCD, BALSA), attributes(lines, "rect", "fill"));
 
-        final String bars = Bars.draw("words", List.of(new Bars.Bar("a", SystemColour.BALSA, Spread.of(1, 2, 4), 0)));
+        final String bars = Bars.draw(List.of(section(1, 2, 4)));
         assertEquals(List.of("white", BALSA), attributes(bars, "rect", "fill"));
     }
 
@@ -46,10 +46,14 @@ final class PicturesTest {
     }
 
     @Test
-    void aGoalBeyondAllBarsSetsTheScale() throws Exception {
-        final String bars = Bars.draw("words", List.of(new Bars.Bar("a", SystemColour.BALSA, Spread.of(50), 100)));
-        assertEquals(List.of("100%", "250.0", "2.0"), attributes(bars, "rect", "width"));
-        assertEquals(List.of("", "240.0", "739.0"), attributes(bars, "rect", "x"));
+    void theGreatestRepeatOfAllSectionsSetsTheScale() throws Exception {
+        final String bars = Bars.draw(List.of(section(25), section(40, 50, 100)));
+        assertEquals(List.of("100%", "120.0", "240.0"), attributes(bars, "rect", "width"));
+        assertEquals(List.of("380.0", "740.0"), attributes(bars, "line", "x2"));
+    }
+
+    private static Bars.Section section(double... repeats) {
+        return new Bars.Section("words", List.of(new Bars.Bar("a", SystemColour.BALSA, Spread.of(repeats))));
     }
 
     private static List<String> attributes(String svg, String tag, String name) throws Exception {
