@@ -81,8 +81,8 @@ final class Report {
     }
 
     static String svg(List<Result> results) {
-        final String title = "word count, megabytes a second: median, least to greatest; green: Balsa; red: the goal";
-        return Bars.draw(title, results.stream()
-            .map(one -> new Bars.Bar(one.row().name(), one.row().system(), one.speed(), one.row().goal())).toList());
+        final String title = "word count, megabytes a second: median, least to greatest";
+        return Bars.draw(List.of(new Bars.Section(title,
+            results.stream().map(one -> new Bars.Bar(one.row().name(), one.row().system(), one.speed())).toList())));
     }
 }

@@ -45,7 +45,7 @@ final class Rows {
         new Row(STRINGS, BALSA, Text.ZIPF, 50, OURS, 2, 4,
             (in, out) -> files(Job.named("strings").mapper(LabWordCount.Count.class).combiner(LabWordCount.Sum.class)
                 .reducer(LabWordCount.Sum.class), in, out)),
-        new Row("bytes, files, 8 M words", BALSA, Text.EVEN, 45, OURS, 1, 3,
+        new Row("bytes, files, with spills", BALSA, Text.EVEN, 45, OURS, 1, 3,
             (in, out) -> files(new WordCount().define(SPACES), in, out)),
         new Row("HashMap, one thread", JDK, Text.ZIPF, 0, THEIRS, 1, 3, Rivals::hashMap),
         new Row(STREAMS, JDK, Text.ZIPF, 0, THEIRS, 2, 5, Rivals::parallelStreams),
