@@ -2,6 +2,7 @@ package io.balsa.raft.internal.host;
 
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,10 @@ import io.balsa.raft.spi.Membership;
  * <p>A host's <i>surplus</i> is how many more groups it leads than a host to which one of them could move. Once each
  * surplus is below two, the spread rests until a new group elects, a host comes or goes, or a surplus reaches four. So
  * one group's failure, restart or hand-over moves no other group's leader.
+ *
+ * <p>A voter that is silent, or did not take a leadership, is <i>owed</i> that leadership. It counts for no surplus,
+ * so a stopped or wiped member lets the spread rest. It is offered the leadership also at rest, while that would make
+ * the counts more even.
  */
 final class LeaderSpread {
     /** Lets a round's hand-overs show in the counts before the next round. */
@@ -40,8 +45,9 @@ final class LeaderSpread {
     private int evenRounds;
     private volatile boolean isClosing;
 
-    /** Doubles the wait after each hand-over that was tried in one leadership. */
+    /** Holds the hand-overs that were tried in one leadership, and doubles the wait after each. */
     private static final class Attempts {
+        final Set<Integer> owed = new HashSet<>();
         long nextTick;
         int waitRounds = 2;
     }
@@ -62,14 +68,16 @@ final class LeaderSpread {
         leading.forEach(member -> leaders.computeIfAbsent(member, any -> new Attempts()));
         final Map<Integer, Integer> others = counts.ofSteadyHosts();
         final int own = leaders.size();
-        final int surplus = leading.stream().flatMap(LeaderSpread::candidatesOf)
+        final int surplus = leaders.entrySet().stream().flatMap(LeaderSpread::candidatesNotOwed)
             .mapToInt(id -> Math.max(0, own - others.getOrDefault(id, own))).max().orElse(0);
         // A surplus that this host bears at rest would keep the others awake for good.
         final boolean isBorne = evenRounds == EVEN_ROUNDS && surplus < WAKING_SURPLUS;
         counts.tell(isClosing ? LeaderCounts.CLOSING : own, isBorne ? 0 : surplus);
         if (++tick % TICKS_PER_ROUND == 0) {
-            if (isAwake(members, others.keySet(), Math.max(surplus, counts.largestSurplus())) && !isClosing) {
-                move(others);
+            final boolean isAwake = isAwake(members, others.keySet(), Math.max(surplus, counts.largestSurplus()));
+            if (!isClosing) {
+                leaders.forEach((leader, attempts) -> noteOwed(leader, attempts.owed, others, isAwake));
+                move(others, isAwake);
             }
             members.forEach(member -> member.transport().heard.clear());
         }
@@ -92,14 +100,24 @@ final class LeaderSpread {
         return evenRounds < EVEN_ROUNDS;
     }
 
-    private void move(Map<Integer, Integer> others) {
+    /** Adds the silent voters, and drops those whose hosts lead enough. */
+    private void noteOwed(HostedMember leader, Set<Integer> owed, Map<Integer, Integer> others, boolean isAwake) {
+        if (isAwake) {
+            candidatesOf(leader).filter(id -> !leader.transport().heard.contains(id)).forEach(owed::add);
+        }
+        owed.removeIf(id -> !leadsFewer(id, others, leaders.size()));
+    }
+
+    private void move(Map<Integer, Integer> others, boolean isAwake) {
         int moves = 0;
         for (final Map.Entry<HostedMember, Attempts> leader : leaders.entrySet()) {
             final Attempts attempts = leader.getValue();
             final Optional<Integer> successor = moves < MOVES_PER_ROUND && tick >= attempts.nextTick
-                ? successorOf(leader.getKey(), others, leaders.size() - moves) : Optional.empty();
+                ? successorOf(leader.getKey(), attempts.owed, others, leaders.size() - moves, isAwake)
+                : Optional.empty();
             if (successor.isPresent()) {
                 leader.getKey().handOver(successor.get());
+                attempts.owed.add(successor.get());
                 others.merge(successor.get(), 1, Integer::sum);
                 moves++;
                 attempts.waitRounds = Math.min(2 * attempts.waitRounds, LONGEST_WAIT_ROUNDS);
@@ -108,11 +126,24 @@ final class LeaderSpread {
         }
     }
 
-    /** Returns the voter that answers and whose host leads least, if a move there makes the counts more even. */
-    private static Optional<Integer> successorOf(HostedMember leader, Map<Integer, Integer> others, int own) {
+    /**
+     * Returns the voter that answers and whose host leads least, if a move there makes the counts more even. Voters
+     * that are owed the leadership come last, since they may be unable to take it.
+     */
+    private static Optional<Integer> successorOf(HostedMember leader, Set<Integer> owed, Map<Integer, Integer> others,
+                                                 int own, boolean isAwake) {
         return candidatesOf(leader)
-            .filter(id -> others.getOrDefault(id, own) <= own - 2 && leader.transport().heard.contains(id))
-            .min(Comparator.comparingInt(id -> others.getOrDefault(id, own)));
+            .filter(id -> isAwake || owed.contains(id))
+            .filter(id -> leadsFewer(id, others, own) && leader.transport().heard.contains(id))
+            .min(Comparator.<Integer, Boolean>comparing(owed::contains).thenComparing(others::get));
+    }
+
+    private static boolean leadsFewer(int host, Map<Integer, Integer> others, int own) {
+        return others.getOrDefault(host, own) <= own - 2;
+    }
+
+    private static Stream<Integer> candidatesNotOwed(Map.Entry<HostedMember, Attempts> leader) {
+        return candidatesOf(leader.getKey()).filter(id -> !leader.getValue().owed.contains(id));
     }
 
     /** Returns the group's voters; none if it has priorities or changes its members. */

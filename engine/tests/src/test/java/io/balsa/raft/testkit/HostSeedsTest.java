@@ -82,6 +82,11 @@ class HostSeedsTest {
         LongStream.of(2_005_794, 2_008_907, 2_014_694).forEach(seed -> new HostRun(seed, false).play());
     }
 
+    @Test
+    void theSpreadRestsBesideAVoterThatCannotLead() {
+        new HostRun(2_015_796, false).play();
+    }
+
     /** More: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=20000}. */
     @Test
     @Tag("soak")
