@@ -1,19 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
-         child.project.url.inherit.append.path="false">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.balsa</groupId>
   <artifactId>balsa</artifactId>
   <version>1.0.0</version>
   <packaging>pom</packaging>
-  <name>balsa</name>
+  <name>Balsa</name>
   <description>A low-latency Raft engine that a Java service embeds.</description>
-  <url>${balsa.repository}</url>
-  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
-    <connection>scm:git:${balsa.repository}</connection>
-    <url>${balsa.repository}</url>
-  </scm>
   <licenses>
     <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license>
   </licenses>
@@ -40,8 +34,6 @@
   </modules>
 
   <properties>
-    <!-- Balsa has no public host yet: this is the clone that it is built from. -->
-    <balsa.repository>file://${maven.multiModuleProjectDirectory}</balsa.repository>
     <java.level>21</java.level>
     <!-- the JDKs that may compile and run the tests; the profile one-jdk narrows them -->
     <jdk.versions>[${java.level},)</jdk.versions>
@@ -172,16 +164,42 @@
   <build>
     <pluginManagement>
       <plugins>
-        <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin>
+          <artifactId>maven-clean-plugin</artifactId>
+          <version>3.5.0</version>
+          <executions>
+            <execution>
+              <!-- Tests find a runnable jar by a pattern, so a module that builds one gives this execution a phase. -->
+              <id>other-versions</id>
+              <phase>none</phase>
+              <goals><goal>clean</goal></goals>
+              <configuration>
+                <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                <filesets>
+                  <fileset>
+                    <directory>${project.build.directory}</directory>
+                    <includes><include>${project.artifactId}-*-all*</include></includes>
+                    <excludes><exclude>${project.build.finalName}-all*</exclude></excludes>
+                  </fileset>
+                </filesets>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.1</version>
+          <!-- 3.5.1 adds Build-Tool-Jdk-Spec to the manifest even without the default entries -->
+          <version>3.4.2</version>
           <configuration>
-            <archive><manifestEntries><Automatic-Module-Name>${module.name}</Automatic-Module-Name></manifestEntries></archive>
+            <archive>
+              <!-- The default entries name the JDK that runs Maven, so the bytes would depend on it. -->
+              <manifest><addDefaultEntries>false</addDefaultEntries></manifest>
+              <manifestEntries><Automatic-Module-Name>${module.name}</Automatic-Module-Name></manifestEntries>
+            </archive>
           </configuration>
         </plugin>
         <plugin>
@@ -481,7 +499,10 @@
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
         <version>3.3.1</version>
-        <configuration><skipSource>${attachments.skip}</skipSource></configuration>
+        <configuration>
+          <skipSource>${attachments.skip}</skipSource>
+          <archive><manifest><addDefaultEntries>false</addDefaultEntries></manifest></archive>
+        </configuration>
         <executions><execution><phase>verify</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
       </plugin>
       <plugin>
@@ -489,6 +510,7 @@
         <version>3.12.0</version>
         <configuration>
           <skip>${javadoc.skip}</skip>
+          <archive><manifest><addDefaultEntries>false</addDefaultEntries></manifest></archive>
           <!-- "missing" would ask for @param and @return where the first sentence says it all -->
           <doclint>all,-missing</doclint>
           <failOnWarnings>${javadoc.strict}</failOnWarnings>
@@ -619,6 +641,39 @@
       <properties>
         <lint>true</lint>
       </properties>
+    </profile>
+    <profile>
+      <!-- all files of a release, in target/repository: -Prelease clean deploy -Dmaven.test.skip -->
+      <id>release</id>
+      <properties>
+        <balsa.repository>file://${maven.multiModuleProjectDirectory}/target/repository</balsa.repository>
+        <altDeploymentRepository>release::${balsa.repository}</altDeploymentRepository>
+        <!-- The BOM has no parent, so it could otherwise be written before "clean" empties the folder. -->
+        <deployAtEnd>true</deployAtEnd>
+        <maven.install.skip>true</maven.install.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release-without-tests</id>
+                <goals><goal>enforce</goal></goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>maven.test.skip</property>
+                      <regex>true</regex>
+                      <message>Add -Dmaven.test.skip: the release would otherwise hold the jar of the engine's tests.</message>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- the tests for a first answer: -Pquick test -->

@@ -8,6 +8,8 @@
     <version>1.0.0</version>
   </parent>
   <artifactId>benchmarks</artifactId>
+  <name>Balsa benchmarks</name>
+  <description>Measures Balsa, alone and beside other engines. It is not published.</description>
   <properties>
     <module.name>io.balsa.benchmarks</module.name>
     <test.quick>ArgumentsTest,ReportTest</test.quick>

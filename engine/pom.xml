@@ -8,6 +8,8 @@
     <version>1.0.0</version>
   </parent>
   <artifactId>engine</artifactId>
+  <name>Balsa engine</name>
+  <description>The Raft core, its runtime, and the ports for storage and transport.</description>
   <properties>
     <module.name>io.balsa.raft</module.name>
     <sbe.schema>src/main/sbe/raft.xml</sbe.schema>

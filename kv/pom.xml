@@ -8,6 +8,8 @@
     <version>1.0.0</version>
   </parent>
   <artifactId>kv</artifactId>
+  <name>Balsa store</name>
+  <description>A replicated key-value store that speaks the Redis protocol, with its Java client and the program balsa.</description>
   <properties>
     <module.name>io.balsa.kv</module.name>
     <!-- some test classes compute and some wait for elections -->
@@ -41,6 +43,10 @@
   <build>
     <plugins>
       <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions><execution><id>other-versions</id><phase>prepare-package</phase></execution></executions>
+      </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>

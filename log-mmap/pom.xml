@@ -8,6 +8,8 @@
     <version>1.0.0</version>
   </parent>
   <artifactId>log-mmap</artifactId>
+  <name>Balsa log</name>
+  <description>The log, the snapshots and the vote of a Raft member on disk, with Chronicle Queue.</description>
   <properties>
     <module.name>io.balsa.mmap</module.name>
     <!-- most modules wait for these tests, and these for the disk -->

@@ -8,6 +8,8 @@
     <version>1.0.0</version>
   </parent>
   <artifactId>mapreduce</artifactId>
+  <name>Balsa MapReduce</name>
+  <description>MapReduce with a replicated coordinator, and the program mr.</description>
   <properties>
     <module.name>io.balsa.mapreduce</module.name>
     <test.quick>Lab1InProcessTest,SamplesTest,*ContractTest,MutantsTest#everyQuoteIsCurrent</test.quick>
@@ -106,6 +108,10 @@
   <build>
     <plugins>
       <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions><execution><id>other-versions</id><phase>prepare-package</phase></execution></executions>
+      </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>

@@ -8,6 +8,8 @@
     <version>1.0.0</version>
   </parent>
   <artifactId>transport-aeron</artifactId>
+  <name>Balsa transport</name>
+  <description>The messages between Raft members over UDP, with Aeron.</description>
   <properties>
     <module.name>io.balsa.aeron</module.name>
     <test.quick>AeronTransportTest,GatesTest,MutantsTest#everyQuoteIsCurrent</test.quick>

@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>drill</artifactId>
+  <name>Balsa drill</name>
   <description>Puts real processes under load and faults, and judges what their clients saw.</description>
   <properties>
     <module.name>io.balsa.benchmarks.drill</module.name>

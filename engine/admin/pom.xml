@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>admin</artifactId>
+  <name>Balsa administration</name>
   <description>What the servers and command lines of balsa and mr share to administer a group. No API: any part may change.</description>
   <properties>
     <module.name>io.balsa.admin</module.name>

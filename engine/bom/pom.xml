@@ -7,19 +7,13 @@
   <artifactId>bom</artifactId>
   <version>1.0.0</version>
   <packaging>pom</packaging>
+  <name>Balsa BOM</name>
   <description>The versions of Balsa's libraries, and of the Agrona and Aeron that they are tested with.</description>
-  <url>${balsa.repository}</url>
-  <scm>
-    <connection>scm:git:${balsa.repository}</connection>
-    <url>${balsa.repository}</url>
-  </scm>
   <licenses>
     <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license>
   </licenses>
 
   <properties>
-    <!-- Balsa has no public host yet: this is the clone that it is built from. -->
-    <balsa.repository>file://${maven.multiModuleProjectDirectory}</balsa.repository>
     <aeron.version>1.51.0</aeron.version>
     <agrona.version>2.6.0</agrona.version>
   </properties>
@@ -48,6 +42,20 @@
     <plugins>
       <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
       <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+      <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- repeats the root pom's profile -->
+      <id>release</id>
+      <properties>
+        <balsa.repository>file://${maven.multiModuleProjectDirectory}/target/repository</balsa.repository>
+        <altDeploymentRepository>release::${balsa.repository}</altDeploymentRepository>
+        <deployAtEnd>true</deployAtEnd>
+        <maven.install.skip>true</maven.install.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>cli</artifactId>
+  <name>Balsa command line</name>
   <description>What the programs balsa and mr share: options, commands and reports. No API: any part may change.</description>
   <properties>
     <module.name>io.balsa.cli</module.name>

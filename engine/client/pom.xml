@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>client</artifactId>
+  <name>Balsa client</name>
   <description>A client of a Raft group that is no member of it, and the port at which members serve it.</description>
   <properties>
     <module.name>io.balsa.client</module.name>

@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>harness</artifactId>
+  <name>Balsa harness</name>
   <description>Tools for this repository's tests and benchmarks. It is not published, so it may change freely.</description>
   <properties>
     <module.name>io.balsa.harness</module.name>

@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>monitor</artifactId>
+  <name>Balsa monitor</name>
   <description>Metrics for Prometheus and Micrometer, health probes and a status page for a Raft node.</description>
   <properties>
     <module.name>io.balsa.monitor</module.name>

@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>node</artifactId>
+  <name>Balsa node</name>
   <description>A member of a Raft group on disk and UDP, started from one description: what a service depends on.</description>
   <properties>
     <module.name>io.balsa.node</module.name>

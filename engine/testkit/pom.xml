@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>testkit</artifactId>
+  <name>Balsa test kit</name>
   <description>The simulator, the checkers and the contract suites that Balsa and its users test with.</description>
   <properties>
     <module.name>io.balsa.raft.testkit</module.name>
@@ -50,6 +51,34 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- the kit's former coordinates, as above, go to the release and stay out of the local repository -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-install-plugin</artifactId>
+            <executions><execution><id>as-test-jar-of-the-engine</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>as-test-jar-of-the-engine</id>
+                <phase>deploy</phase>
+                <goals><goal>deploy-file</goal></goals>
+                <configuration>
+                  <url>${balsa.repository}</url>
+                  <file>${project.build.directory}/${project.build.finalName}.jar</file>
+                  <classifier>testkit</classifier>
+                  <pomFile>${project.basedir}/../pom.xml</pomFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- the libraries that bin/see-raft runs with -->
       <id>see-raft</id>

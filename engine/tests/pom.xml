@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>engine-tests</artifactId>
+  <name>Balsa engine tests</name>
   <description>The engine's tests that play in the test kit. No module waits for them.</description>
   <properties>
     <module.name>io.balsa.raft.tests</module.name>

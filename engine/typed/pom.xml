@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>typed</artifactId>
+  <name>Balsa typed</name>
   <description>State machines whose commands, replies and snapshots are records.</description>
   <properties>
     <module.name>io.balsa.typed</module.name>

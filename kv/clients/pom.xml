@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>kv-clients</artifactId>
+  <name>Balsa store client tests</name>
   <description>Tests of the store with real client libraries of Redis. Built with -Pclients only.</description>
   <properties>
     <module.name>io.balsa.kv.clients</module.name>

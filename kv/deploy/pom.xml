@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>distribution</artifactId>
+  <name>Balsa distribution</name>
   <description>The store and MapReduce as one tar.gz, with files for systemd, Kubernetes and monitoring.</description>
   <properties>
     <module.name>io.balsa.deploy</module.name>
@@ -50,6 +51,7 @@
         <configuration>
           <systemPropertyVariables>
             <distribution>${project.build.directory}/balsa-${project.version}.tar.gz</distribution>
+            <balsa.version>${project.version}</balsa.version>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -57,6 +59,33 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The archive goes beside the root pom, where it keeps its name. This module's own jar and pom serve only tests. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>archive</id>
+                <phase>deploy</phase>
+                <goals><goal>deploy-file</goal></goals>
+                <configuration>
+                  <url>${balsa.repository}</url>
+                  <file>${project.build.directory}/balsa-${project.version}.tar.gz</file>
+                  <groupId>io.balsa</groupId>
+                  <artifactId>balsa</artifactId>
+                  <version>${project.version}</version>
+                  <packaging>tar.gz</packaging>
+                  <generatePom>false</generatePom>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>tests</id>
       <activation><property><name>!maven.test.skip</name></property></activation>

@@ -39,6 +39,13 @@ final class DistributionIT {
         assertTrue(Files.size(installed.home().resolve(file)) > 0);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"balsa", "mr"})
+    void theProgramPrintsTheVersionOfThePom(String program) throws Exception {
+        assertEquals(program + " " + System.getProperty("balsa.version"),
+            installed.run(0, "/opt/balsa/bin/" + program, "--version"));
+    }
+
     @Test
     void systemdHasNoComplaintAboutTheUnit() throws Exception {
         assumeTrue(Installation.find("systemd-analyze").isPresent(), "did not run: systemd-analyze is missing");
