@@ -192,12 +192,11 @@
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <!-- 3.5.1 adds Build-Tool-Jdk-Spec to the manifest even without the default entries -->
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
-              <!-- The default entries name the JDK that runs Maven, so the bytes would depend on it. -->
-              <manifest><addDefaultEntries>false</addDefaultEntries></manifest>
+              <!-- The plugin always names the JDK that runs Maven, which would change the bytes. Only a file overrides it. -->
+              <manifestFile>${ci.folder}/build/MANIFEST.MF</manifestFile>
               <manifestEntries><Automatic-Module-Name>${module.name}</Automatic-Module-Name></manifestEntries>
             </archive>
           </configuration>
@@ -501,6 +500,7 @@
         <version>3.3.1</version>
         <configuration>
           <skipSource>${attachments.skip}</skipSource>
+          <!-- Here and in the Javadoc's jar, the default entries would name the JDK that runs Maven. -->
           <archive><manifest><addDefaultEntries>false</addDefaultEntries></manifest></archive>
         </configuration>
         <executions><execution><phase>verify</phase><goals><goal>jar-no-fork</goal></goals></execution></executions>
