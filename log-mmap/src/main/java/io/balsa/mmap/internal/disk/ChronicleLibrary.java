@@ -58,6 +58,7 @@ public final class ChronicleLibrary {
     }
 
     static boolean hasNativePart() {
+        ChronicleStart.start(); // the first use of the library, which binds SLF4J
         return !PosixAPI.posix().getClass().getSimpleName().startsWith("NoOp");
     }
 

@@ -3,6 +3,7 @@ package io.balsa.mmap.internal.disk;
 import java.security.PrivilegedAction;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.raft.spi.Threads;
@@ -16,11 +17,17 @@ public final class ChronicleStart {
         "net.openhft.chronicle.core.internal.announcer.InternalAnnouncer",
         "net.openhft.chronicle.core.io.BackgroundResourceReleaser",
         "net.openhft.chronicle.threads.DiskSpaceMonitor");
-    /** Read once by Chronicle's classes, and set for so long only. A value of the embedder's is kept. */
+    private static final String SLF4J_VERBOSITY = "slf4j.internal.verbosity";
+    /** Read once by Chronicle's classes or by SLF4J, and set for so long only. A value of the embedder's is kept. */
     private static final Map<String, String> SETTINGS = Map.of(
         // Otherwise a file of this name in the class path, the working folder or its parent becomes system properties.
         "system.properties", "/dev/null",
-        "chronicle.announcer.disable", "true");
+        "chronicle.announcer.disable", "true",
+        // A program that has no use for SLF4J would get three lines about a missing provider, because of Chronicle.
+        SLF4J_VERBOSITY, "ERROR");
+    /** What the jar of a provider holds, for SLF4J 2 and for SLF4J 1. */
+    private static final List<String> SLF4J_PROVIDERS =
+        List.of("META-INF/services/org.slf4j.spi.SLF4JServiceProvider", "org/slf4j/impl/StaticLoggerBinder.class");
 
     private static boolean isStarted;
 
@@ -68,13 +75,21 @@ public final class ChronicleStart {
     }
 
     private static void initialise() {
-        final List<String> ours = SETTINGS.keySet().stream().filter(name -> System.getProperty(name) == null).toList();
+        final List<String> ours = SETTINGS.keySet().stream().filter(name -> System.getProperty(name) == null)
+            .filter(name -> !name.equals(SLF4J_VERBOSITY) || !hasSlf4jProvider()).toList();
         ours.forEach(name -> System.setProperty(name, SETTINGS.get(name)));
         try {
             SHARED_CLASSES.forEach(ChronicleStart::initialise);
         } finally {
             ours.forEach(System::clearProperty);
         }
+    }
+
+    /** A program with a provider keeps all that SLF4J has to say of it. */
+    private static boolean hasSlf4jProvider() {
+        return System.getProperty("slf4j.provider") != null
+            || SLF4J_PROVIDERS.stream().map(ChronicleStart.class.getClassLoader()::getResource)
+                .anyMatch(Objects::nonNull);
     }
 
     private static void initialise(String className) {
