@@ -27,7 +27,12 @@ public final class GuardedLogger implements System.Logger {
 
     /** Returns the logger of this name, for a class whose package differs from the name that operators configure. */
     public static System.Logger of(String name) {
-        return new GuardedLogger(System.getLogger(name));
+        return new GuardedLogger(backend(name));
+    }
+
+    private static System.Logger backend(String name) {
+        final Module finder = System.LoggerFinder.getLoggerFinder().getClass().getModule();
+        return "java.logging".equals(finder.getName()) ? new JdkLogger(name) : System.getLogger(name);
     }
 
     /** Waits until the handlers have received all lines, and a second at most. A node's close calls it. */
@@ -65,7 +70,7 @@ public final class GuardedLogger implements System.Logger {
         try {
             final String message = lines + " log lines were dropped while a log handler blocked; check what reads "
                 + "this process's log";
-            guard(message, null, () -> System.getLogger(GuardedLogger.class.getName()).log(Level.WARNING, message));
+            guard(message, null, () -> backend(GuardedLogger.class.getName()).log(Level.WARNING, message));
         } catch (OutOfMemoryError e) {
             // the lines that follow matter more
         }

@@ -28,7 +28,7 @@ final class GuardedLoggerTest {
             .compile("System\\.(getLogger|err|out)\\b|printStackTrace\\(|import (java\\.util\\.logging|org\\.slf4j)");
     /** Commands print their results, and a streaming task waits for its own stderr as its program would. */
     private static final Pattern MAY_WAIT =
-        Pattern.compile(".*/(cli/.*|(GuardedLogger|ShutdownLogging|ErrorLines|package-info)\\.java)");
+        Pattern.compile(".*/(cli/.*|(GuardedLogger|JdkLogger|ShutdownLogging|ErrorLines|package-info)\\.java)");
 
     private final BlockingQueue<String> written = new LinkedBlockingQueue<>();
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
