@@ -5,8 +5,9 @@ import java.time.Instant;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Receives the events of one member, in order; see {@link RaftNode#addListener}. The member logs the same events at
- * {@code INFO} to the {@link System.Logger} named after this interface.
+ * Receives the events of one member, in order; see {@link RaftNode#addListener}. The member logs the same events to
+ * the {@link System.Logger} named after this interface: changes of leader and troubles at {@code INFO}, the others at
+ * {@code DEBUG}.
  *
  * <p>Each listener has a thread of its own. It may block, throw and call the node: the member and the other listeners
  * go on. A listener that falls 1,024 events behind receives {@link RaftEvent.Missed} in their place.

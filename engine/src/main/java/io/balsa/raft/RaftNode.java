@@ -627,6 +627,15 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
+     * Notes that the whole group is about to be closed, so that this member logs its silent peers without a warning.
+     *
+     * @hidden
+     */
+    public void expectClose() {
+        runner.expectClose();
+    }
+
+    /**
      * Restarts the figures of {@link RaftStatus#stages}, within a heartbeat interval: they then describe the load that
      * begins now.
      *

@@ -124,6 +124,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
     /** Closes all members. */
     @Override
     public void close() {
+        nodes.values().forEach(RaftNode::expectClose);
         closeFrom(0);
     }
 

@@ -115,7 +115,7 @@ public final class OpenNode implements AutoCloseable {
             throw e;
         }
         final WriterChoice choice = storage.writerChoice();
-        LOGGER.log(System.Logger.Level.INFO, name + ": uses the log writer '"
+        LOGGER.log(System.Logger.Level.DEBUG, name + ": uses the log writer '"
             + choice.writer().name().toLowerCase(Locale.ROOT) + "', because " + choice.reason());
         DataInMemory.warnOf(name, dir);
         return node;

@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 
@@ -184,11 +185,13 @@ final class BalsaNodeTest {
         final Logger logger = Logger.getLogger(OpenNode.class.getName());
         final List<String> lines = new CopyOnWriteArrayList<>();
         logger.setFilter(line -> lines.add(line.getMessage()));
+        logger.setLevel(Level.FINE);
         try {
             assertEquals(1, commitAlone(BalsaNode.of(0, alone, dir(0)).bootstrap(true)));
             assertEquals(2, commitAlone(BalsaNode.of(0, alone, dir(0)).log(calls)));
             assertEquals(3, commitAlone(BalsaNode.of(0, alone, dir(0))));
         } finally {
+            logger.setLevel(null);
             logger.setFilter(null);
         }
         assertEquals(List.of(false, true, false),

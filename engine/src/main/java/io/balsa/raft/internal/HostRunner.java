@@ -12,7 +12,6 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.RaftListener;
 import io.balsa.raft.internal.host.GroupTransport;
 import io.balsa.raft.internal.host.HostLoop;
 import io.balsa.raft.internal.host.Visits;
@@ -20,7 +19,6 @@ import io.balsa.raft.internal.thread.HostPools;
 import io.balsa.raft.internal.thread.LoopIdle;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
-import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -124,7 +122,7 @@ public final class HostRunner {
             final HostedRunner<R> member = new HostedRunner<>(shared, config, storage, visits, share, stateMachine);
             synchronized (this) {
                 requirePlaceFor(storage.groupName(), storage.identity().clusterId());
-                member.listeners().logTo(GuardedLogger.of(RaftListener.class));
+                member.logStartAndEvents();
                 loop.add(member);
             }
             return member;

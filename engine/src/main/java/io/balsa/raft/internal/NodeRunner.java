@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftEvent;
+import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.internal.apply.ApplyCall;
@@ -69,6 +70,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     private volatile RaftStatus status;
     private volatile boolean metricsAsked;
     private volatile RaftMetrics metrics;
+    private volatile @Nullable String loggedReason;
 
     /** Builds the parts. Without a {@code listenerPool}, each listener gets a thread of its own. */
     NodeRunner(RaftConfig config, Storage storage, VoteStore votes, Transport transport, StateMachine<R> stateMachine,
@@ -91,6 +93,14 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     static String nameOf(RaftConfig config, Storage storage) {
         return storage.groupName() + "-" + config.nodeId();
+    }
+
+    /** Logs that the member starts, and from now on its events. */
+    final void logStartAndEvents() {
+        final System.Logger events = GuardedLogger.of(RaftListener.class);
+        events.log(System.Logger.Level.INFO,
+            name + ": starts in term " + status.term() + ", with its log at entry " + status.lastIndex());
+        listeners.logTo(events, warnings::isClosing);
     }
 
     /** Tells the loop that a caller has handed it something. */
@@ -161,6 +171,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
             if (thrown != null) {
                 stopsBecauseOf(thrown);
             }
+            warnings.logHeldNotices();
             if (parts.state.applier.heldUpAt() != 0) {
                 log.warn("closes, and waits for the state machine, which is still at entry "
                     + parts.state.applier.heldUpAt());
@@ -210,10 +221,14 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     final void stopsBecauseOf(Throwable thrown) {
         final Stop stop = Stop.because(thrown);
         cycle.keepReason(stop.reason());
+        if (stop.reason().equals(loggedReason)) { // a broken port throws again when it is closed
+            return;
+        }
         final boolean hasName =
             hostedGroup().isPresent() || !parts.storage.groupName().equals(Storage.DEFAULT_GROUP_NAME);
         final String named = hasName ? name + ": " : "";
         log.error(named + "node " + status.nodeId() + " stops: " + stop.reason(), stop.trace());
+        loggedReason = stop.reason();
     }
 
     public String name() {
@@ -309,8 +324,14 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         return metrics;
     }
 
+    /** Notes that the member is about to be closed, so that silent peers are no reason for a warning. */
+    public void expectClose() {
+        warnings.expectClose();
+    }
+
     /** Lets the commands under way finish, and hands leadership over. A thread of this node waits for neither. */
     public void withdraw(Duration timeout) {
+        expectClose();
         final long deadlineNs = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
         final CompletableFuture<Boolean> drained = parts.drain.begin();
         if (mayWait()) {
@@ -336,6 +357,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /** Ends the node. Interrupts the program's code after {@code timeoutNs}, and returns after twice that. */
     public void close(long timeoutNs) {
+        expectClose();
         running = false;
         wake();
         if (mayWait() && !haveEnded(timeoutNs)) {

@@ -12,13 +12,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.RaftListener;
 import io.balsa.raft.internal.thread.FutureThreads;
 import io.balsa.raft.internal.thread.LoopIdle;
 import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.OffLoopVotes;
-import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.ThreadOptions;
@@ -99,7 +97,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     private void startThreads(Optional<ThreadFactory> factory) {
         votes.start();
         try {
-            listeners().logTo(GuardedLogger.of(RaftListener.class));
+            logStartAndEvents();
             parts.loopOwner.watch();
             if (factory.isEmpty()) { // a factory is asked for two threads, and a stalled force takes a third
                 cycle.forces().allow();

@@ -15,6 +15,8 @@ import io.balsa.raft.internal.thread.Stop;
 final class Warnings {
     private static final long THROWN_EVERY_NS = 10_000_000_000L;
     private static final long LONG_COMPLETION_NS = 1_000_000_000L;
+    /** A closed peer is as silent as a lost one. A group that is closed member by member is gone within this time. */
+    private static final long NOTICES_HELD_NS = 3_000_000_000L;
 
     private final NodeLog log;
     private final Wiring<?> parts;
@@ -27,6 +29,9 @@ final class Warnings {
     private volatile boolean otherClusterIsLogged;
     private volatile Throwable thrown;
     private volatile long logThrownNs = System.nanoTime();
+    private volatile boolean isClosing;
+    private volatile boolean holdsNotices;
+    private volatile long noticesDueNs;
     private long polledNs = System.nanoTime();
     private long inCompletionNs;
     private boolean completionIsTold;
@@ -43,6 +48,15 @@ final class Warnings {
         } catch (OutOfMemoryError e) {
             // the loop finds it out as well, and says so
         }
+    }
+
+    /** Notes that a planned close follows. Any thread. */
+    void expectClose() {
+        isClosing = true;
+    }
+
+    boolean isClosing() {
+        return isClosing;
     }
 
     private void poll() {
@@ -72,11 +86,26 @@ final class Warnings {
     }
 
     private void logAttendance() {
+        if (!holdsNotices) {
+            if (parts.attendance.hasNotice()) {
+                noticesDueNs = System.nanoTime() + NOTICES_HELD_NS;
+                holdsNotices = true;
+            }
+        } else if (System.nanoTime() - noticesDueNs >= 0) {
+            holdsNotices = false;
+            logHeldNotices();
+        }
+    }
+
+    /** Logs the notices of silent peers at once. */
+    void logHeldNotices() {
         final Attendance attendance = parts.attendance;
         for (Attendance.Notice notice = attendance.nextNotice(); notice != null; notice = attendance.nextNotice()) {
-            if (notice.kind() == Attendance.Kind.BACK) {
+            if (isClosing) { // the last member of a group that stops misses the others
+                log.debug(notice.describe());
+            } else if (notice.kind() == Attendance.Kind.BACK) {
                 log.info(notice.describe());
-            } else if (!parts.drain.hasBegun()) { // the last member of a group that stops misses the others
+            } else {
                 warn(notice.describe() + (parts.transport.isShared() ? ", and that the group is started there" : ""));
             }
         }

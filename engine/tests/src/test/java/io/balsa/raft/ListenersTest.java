@@ -12,6 +12,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.logging.Level;
 import java.util.logging.Logger;
 
 import io.balsa.raft.core.Role;
@@ -78,13 +79,17 @@ class ListenersTest {
     }
 
     @Test
-    void eventsAreLoggedAtInfo() {
+    void aNewLeaderIsLoggedAtInfoAndTheRoutineAtDebug() {
         final List<String> lines = new CopyOnWriteArrayList<>();
         final Logger logger = Logger.getLogger(RaftListener.class.getName());
         logger.setFilter(line -> !lines.add(line.getLevel() + " " + line.getMessage()));
+        logger.setLevel(Level.FINE);
         try (NodeGroup group = oneLeader()) {
-            group.until(() -> lines.contains("INFO balsa-1: is leader in term 1"), "the election is logged");
+            group.until(() -> lines.contains("FINE balsa-1: is leader in term 1")
+                && lines.stream().anyMatch(line -> line.startsWith("INFO balsa-1: node 1 leads term 1")),
+                "the election is logged");
         } finally {
+            logger.setLevel(null);
             logger.setFilter(null);
         }
     }

@@ -103,6 +103,11 @@ public final class Attendance implements Rows.Table {
         return new Peer(links.id(row), transport.addressOf(links.id(row)));
     }
 
+    /** Returns whether a notice waits. Any thread. */
+    public boolean hasNotice() {
+        return !notices.isEmpty();
+    }
+
     /** Removes the oldest notice; null if there is none. Any thread. */
     public Notice nextNotice() {
         return notices.poll();

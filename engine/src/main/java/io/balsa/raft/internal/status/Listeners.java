@@ -9,7 +9,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
+import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftEvent;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.internal.thread.ListenerThread;
@@ -42,9 +44,20 @@ public final class Listeners {
         this.clock = clock;
     }
 
-    /** Adds the listener that logs each event. */
-    public void logTo(System.Logger logger) {
-        add((event, at) -> logger.log(System.Logger.Level.INFO, () -> nodeName + ": " + event.describe()));
+    /** Adds the listener that logs each event: a change of leader and troubles at INFO, the routine at DEBUG. */
+    public void logTo(System.Logger logger, BooleanSupplier isClosing) {
+        add((event, at) -> logger.log(
+            isRoutine(event, isClosing.getAsBoolean()) ? System.Logger.Level.DEBUG : System.Logger.Level.INFO,
+            () -> nodeName + ": " + event.describe()));
+    }
+
+    private static boolean isRoutine(RaftEvent event, boolean isClosing) {
+        if (event instanceof RaftEvent.LeaderChanged change) {
+            return isClosing && change.leaderId() == Outcome.Rejected.NO_LEADER;
+        }
+        return event instanceof RaftEvent.RoleChanged || event instanceof RaftEvent.MembersChanged
+            || event instanceof RaftEvent.SnapshotTaken || event instanceof RaftEvent.SnapshotInstalled
+            || event instanceof RaftEvent.Stopped;
     }
 
     public synchronized void add(RaftListener listener) {

@@ -13,6 +13,11 @@ public final class NodeLog {
         this.nodeName = nodeName;
     }
 
+    /** Logs what needs no attention. */
+    public void debug(String message) {
+        logger.log(System.Logger.Level.DEBUG, nodeName + ": " + message);
+    }
+
     /** Logs that a trouble is over. */
     public void info(String message) {
         logger.log(System.Logger.Level.INFO, nodeName + ": " + message);

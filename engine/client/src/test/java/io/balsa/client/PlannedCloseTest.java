@@ -1,0 +1,160 @@
+package io.balsa.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+
+import io.balsa.client.Tally.Add;
+import io.balsa.harness.Poll;
+import io.balsa.node.BalsaHost;
+import io.balsa.node.BalsaNode;
+import io.balsa.node.LocalGroup;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.testkit.FreePorts;
+import io.balsa.typed.TypedNode;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that a planned close warns of nothing, and that a lost majority does. */
+@Timeout(180)
+final class PlannedCloseTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Poll POLL = new Poll(Duration.ofMillis(10), () -> "");
+    private static final Add ADD = new Add("ada", 5);
+
+    private final Logger balsa = Logger.getLogger("io.balsa");
+    private final BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
+    private final Handler collector = new Handler() {
+        @Override
+        public void publish(LogRecord record) {
+            if (record.getLevel().intValue() >= Level.WARNING.intValue()) {
+                warnings.add(record.getMessage());
+            }
+        }
+
+        @Override
+        public void flush() {
+        }
+
+        @Override
+        public void close() {
+        }
+    };
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    @TempDir
+    private Path dir;
+
+    @AfterEach
+    void close() {
+        balsa.removeHandler(collector);
+        CloseHelper.closeAll(opened);
+    }
+
+    @Test
+    void aLocalGroupWhoseMembersCloseSlowly() {
+        final List<RaftNode<Long>> nodes = new ArrayList<>();
+        final LocalGroup<AutoCloseable> group = opened(LocalGroup.start(3, dir, member -> {
+            final TypedNode<Add, Long> node = TypedNode.start(member, new Tally());
+            nodes.add(node.raft());
+            return () -> {
+                if (node.raft() == nodes.getLast()) {
+                    awaitStepDown(node.raft());
+                }
+                node.close();
+            };
+        }));
+        POLL.until(() -> {
+            nodes.get(group.leaderId()).handOver(OptionalInt.of(2), TIMEOUT);
+            return group.leaderId() == 2;
+        }, TIMEOUT, "the last member does not lead");
+        assertQuiet(group::close);
+    }
+
+    @Test
+    void threeNodesOneAfterAnotherWithTheLeaderLast() {
+        final LocalGroup<TypedNode<Add, Long>> group = startGroup();
+        final int leader = group.leaderId();
+        assertQuiet(() -> {
+            group.member((leader + 1) % 3).close();
+            group.member((leader + 2) % 3).close();
+            awaitStepDown(group.member(leader).raft());
+            group.member(leader).close();
+        });
+    }
+
+    @Test
+    void aClientItsPortAndASingleNode() {
+        final TypedNode<Add, Long> node = opened(TypedNode.start(BalsaNode.development(dir), new Tally()));
+        final String address = "127.0.0.1:" + FreePorts.neighbours(1);
+        final ClientPort port = opened(ClientPort.on(address).serve(node).start());
+        final BalsaClient client = opened(BalsaClient.of(List.of(address)).cluster("development").open());
+        client.stream(Tally.CODECS, TIMEOUT).submitAsync(ADD, TIMEOUT).join().orElseThrow();
+        assertQuiet(() -> CloseHelper.closeAll(client, port, node));
+    }
+
+    @Test
+    void threeHostsOneAfterAnother() {
+        final int port = FreePorts.neighbours(6);
+        final Map<Integer, String> addresses =
+            Map.of(0, "127.0.0.1:" + port, 1, "127.0.0.1:" + (port + 2), 2, "127.0.0.1:" + (port + 4));
+        final List<TypedNode<Add, Long>> nodes = new ArrayList<>();
+        for (int id = 0; id < 3; id++) {
+            final BalsaHost host = opened(BalsaHost.of(id, addresses, dir.resolve("host" + id)).open());
+            nodes.add(TypedNode.start(host.group("a").bootstrap(true), new Tally()));
+            nodes.add(TypedNode.start(host.group("b").bootstrap(true), new Tally()));
+        }
+        nodes.forEach(node -> node.submit(ADD, TIMEOUT).orElseThrow());
+        assertQuiet(() -> CloseHelper.closeAll(opened));
+    }
+
+    @Test
+    void aLeaderThatStaysWithoutItsMajorityWarns() throws InterruptedException {
+        final LocalGroup<TypedNode<Add, Long>> group = startGroup();
+        final int leader = group.leaderId();
+        balsa.addHandler(collector);
+        group.stop((leader + 1) % 3);
+        group.stop((leader + 2) % 3);
+        String warning = warnings.take();
+        while (!warning.contains("no majority has answered")) {
+            warning = warnings.take();
+        }
+        assertTrue(warning.startsWith("local-" + leader + ": "), warning);
+    }
+
+    private LocalGroup<TypedNode<Add, Long>> startGroup() {
+        return opened(LocalGroup.start(3, dir, member -> TypedNode.start(member, new Tally())));
+    }
+
+    private <T extends AutoCloseable> T opened(T resource) {
+        opened.add(resource);
+        return resource;
+    }
+
+    private static void awaitStepDown(RaftNode<?> node) {
+        POLL.until(() -> !node.leadership().leads(), TIMEOUT, "it still leads");
+    }
+
+    private void assertQuiet(Runnable closing) {
+        GuardedLogger.flush();
+        balsa.addHandler(collector);
+        closing.run();
+        GuardedLogger.flush();
+        assertEquals(List.of(), List.copyOf(warnings));
+    }
+}
