@@ -1,7 +1,6 @@
 package io.balsa.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +24,8 @@ final class LostFilesIT {
             Files.delete(cluster.nodeDir(0).resolve("vote"));
             cluster.stop(0);
             assertEquals(ExitStatus.FAILED, cluster.awaitExit(0));
-            assertTrue(cluster.allMessages().contains("vote was removed"), cluster.allMessages());
+            assertEquals(1, cluster.allMessages().lines().filter(line -> line.contains("vote was removed")).count(),
+                cluster.allMessages());
         }
     }
 }

@@ -1,10 +1,12 @@
 package io.balsa.cli;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.logging.Logger;
 
 import io.balsa.node.ExitStatus;
 
@@ -18,10 +20,12 @@ public final class MemberEnd {
 
     private final Supplier<Optional<String>> failure;
     private final Consumer<String> report;
+    private final FailureLines lines;
     private boolean isReported;
     private volatile boolean hasFailed;
 
-    private MemberEnd(Supplier<Optional<String>> failure, Consumer<String> report) {
+    private MemberEnd(Supplier<Optional<String>> failure, Consumer<String> report, FailureLines lines) {
+        this.lines = lines;
         this.failure = failure;
         this.report = report;
     }
@@ -31,9 +35,14 @@ public final class MemberEnd {
      *
      * @param failure why the member has stopped by itself or failed to close
      * @param report  tells the operator that reason; it is called at most once
+     * @param sources the classes that log the same reason as an error
      */
-    public static MemberEnd watch(Runnable close, Supplier<Optional<String>> failure, Consumer<String> report) {
-        final MemberEnd end = new MemberEnd(failure, report);
+    public static MemberEnd watch(Runnable close, Supplier<Optional<String>> failure, Consumer<String> report,
+                                  List<Class<?>> sources) {
+        final FailureLines lines =
+            new FailureLines(sources.stream().map(Class::getName).map(Logger::getLogger).toList());
+        lines.install();
+        final MemberEnd end = new MemberEnd(failure, report, lines);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end.atExit(close), "close-member"));
         return end;
     }
@@ -60,6 +69,7 @@ public final class MemberEnd {
     private synchronized void reportOnce(String why) {
         if (!isReported) {
             isReported = true;
+            lines.reports(why);
             report.accept(why);
         }
     }

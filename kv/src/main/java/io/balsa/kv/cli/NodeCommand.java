@@ -15,6 +15,7 @@ import io.balsa.cli.Admission;
 import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.cli.ClusterWait;
 import io.balsa.cli.MemberEnd;
+import io.balsa.cli.MemberLog;
 import io.balsa.cli.MemberOptions;
 import io.balsa.cli.UsageException;
 import io.balsa.kv.Credentials;
@@ -28,6 +29,7 @@ import io.balsa.mmap.MmapStorage;
 import io.balsa.monitor.cli.HttpOptions;
 import io.balsa.node.ExitStatus;
 import io.balsa.node.GroupMembers;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
@@ -137,6 +139,7 @@ final class NodeCommand implements Callable<Integer> {
         if (printsConfig) {
             return printConfig();
         }
+        MemberLog.showRoutine();
         OptionNames.translateOutputOf(Logger.getLogger(""), Messages::forOperators);
         if (marksRoutine) {
             Routine.markOutputOf(Logger.getLogger(""));
@@ -145,7 +148,7 @@ final class NodeCommand implements Callable<Integer> {
         final CompletableFuture<Optional<String>> end = node.ended();
         // Also runs on SIGTERM and Ctrl-C: the log gets its mark of a clean stop.
         final MemberEnd exit = MemberEnd.watch(node::close, () -> node.status().failure(),
-            why -> Messages.error("node " + id + " has stopped: " + why));
+            why -> Messages.error("node " + id + " has stopped: " + why), List.of(RaftNode.class));
         for (final String notice : node.notices()) {
             if (node.warnings().contains(notice)) {
                 Messages.info(notice);

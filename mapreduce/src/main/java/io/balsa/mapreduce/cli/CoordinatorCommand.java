@@ -17,13 +17,16 @@ import io.balsa.admin.Group;
 import io.balsa.admin.Newcomer;
 import io.balsa.admin.OptionNames;
 import io.balsa.aeron.ClusterKey;
+import io.balsa.aeron.RequestLink;
 import io.balsa.cli.Admission;
 import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.cli.ClusterWait;
 import io.balsa.cli.LogWriterOption;
 import io.balsa.cli.MemberEnd;
+import io.balsa.cli.MemberLog;
 import io.balsa.cli.MemberOptions;
 import io.balsa.cli.UsageException;
+import io.balsa.mapreduce.coordinator.Coordinator;
 import io.balsa.mapreduce.coordinator.CoordinatorNode;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.mapreduce.wire.RemoteCoordination;
@@ -33,6 +36,7 @@ import io.balsa.monitor.MonitorServer;
 import io.balsa.monitor.cli.HttpOptions;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.Change;
+import io.balsa.raft.RaftNode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -85,6 +89,7 @@ final class CoordinatorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        MemberLog.showRoutine();
         OptionNames.translateOutputOf(Logger.getLogger(""));
         final Optional<MonitorServer> server = http.settings().map(settings -> MonitorServer.open(settings));
         try {
@@ -102,7 +107,8 @@ final class CoordinatorCommand implements Callable<Integer> {
         final CoordinatorNode.Options options = options(data, hadData, newcomer, clusterKey);
         final CoordinatorNode node = CoordinatorNode.start(options);
         final MemberEnd end = MemberEnd.watch(() -> stop(node), node::failure,
-            why -> Main.say("coordinator " + id + " has stopped: " + OptionNames.translate(why)));
+            why -> Main.say("coordinator " + id + " has stopped: " + OptionNames.translate(why)),
+            List.of(RaftNode.class, Coordinator.class, RequestLink.class));
         node.notices().forEach(Main::say);
         Main.say("coordinator " + id + " is asked at " + node.address() + ", data in " + dir);
         server.ifPresent(open -> {

@@ -89,6 +89,8 @@ final class ServiceIT {
             assertEquals(1, coordinator.err().lines()
                 .filter(line -> line.startsWith("mr: coordinator 0 has stopped: ") && line.contains("vote was removed"))
                 .count(), coordinator::err);
+            assertEquals(1, coordinator.err().lines().filter(line -> line.contains("vote was removed")).count(),
+                coordinator::err);
         }
     }
 
