@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import com.google.gson.JsonParser;
 import io.balsa.harness.Child;
@@ -34,6 +37,7 @@ final class ReadmeIT {
     private static final int PORT = FreePorts.neighbours(25);
     private static final List<String> LINES = Page.of(Page.ROOT.resolve("README.md")).section("Run it").shell().lines()
         .map(line -> line.replaceFirst(" +#.*", "")).toList();
+    private static final String LOG_LINE = "[-\\d]+ [:.\\d]+ [A-Z]+ io\\.balsa\\.[\\w.]+ development-0: .*";
     private static final List<Child> STARTED = new CopyOnWriteArrayList<>();
 
     @TempDir
@@ -78,6 +82,36 @@ final class ReadmeIT {
         final List<String> documented = Page.of(Page.ROOT.resolve("docs/operations.md")).inlineCode();
         assertEquals(List.of(), JsonParser.parseString(KvClient.status("127.0.0.1:" + PORT, Duration.ofMinutes(1)))
             .getAsJsonObject().keySet().stream().filter(field -> !documented.contains(field)).toList());
+    }
+
+    @Test
+    void theExamplePrintsItsSumBesideThreeLinesAtMost() throws Exception {
+        for (final String sum : List.of("5", "10")) {
+            final List<String> lines = runExample("quiet");
+            assertEquals(List.of(sum), lines.stream().filter(line -> !line.matches(LOG_LINE)).toList());
+            assertTrue(lines.size() <= 4, lines::toString);
+            assertTrue(lines.getFirst().contains("development-0: starts in term"), lines::toString);
+            assertTrue(lines.stream().anyMatch(line -> line.contains("node 0 leads term")), lines::toString);
+        }
+    }
+
+    @Test
+    void theExampleObeysTheConfigurationOfThePageOnLogging() throws Exception {
+        final Path file = Files.writeString(dir.resolve("logging.properties"),
+            Page.of(Page.ROOT.resolve("docs/logging.md")).fenced("properties").getFirst());
+        assertEquals(List.of("5"), runExample("routed", "-Djava.util.logging.config.file=" + file));
+        final String log = Page.read(dir.resolve("balsa.log"));
+        assertTrue(log.contains(" FINE io.balsa.raft.RaftListener development-0: is leader in term 1"), log);
+    }
+
+    /** Runs Tally without a provider of SLF4J, as in a new project, and returns its stdout and stderr together. */
+    private static List<String> runExample(String data, String... options) throws Exception {
+        final Path source = Files.writeString(dir.resolve("Tally.java"),
+            Page.of(Page.ROOT.resolve("README.md")).section("Embed it").fenced("java").getFirst());
+        final String classPath = Stream.of(Jvm.CLASS_PATH.split(File.pathSeparator))
+            .filter(entry -> !entry.contains("slf4j-nop")).collect(Collectors.joining(File.pathSeparator));
+        return Launch.of(Jvm.JAVA, "@" + Page.ROOT.resolve("engine/node/bin/jvm.args"), Jvm.QUICK_START)
+            .with(List.of(options)).with("-cp", classPath, source, dir.resolve(data)).in(dir).run().expect(0).lines();
     }
 
     private static Child start(String line) throws IOException {
