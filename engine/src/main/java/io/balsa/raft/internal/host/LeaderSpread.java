@@ -18,7 +18,8 @@ import io.balsa.raft.spi.Membership;
  *
  * <p>A host's <i>surplus</i> is how many more groups it leads than a host to which one of them could move. Once each
  * surplus is below two, the spread rests until a new group elects, a host comes or goes, or a surplus reaches four. So
- * one group's failure, restart or hand-over moves no other group's leader.
+ * one group's failure, restart or hand-over moves no other group's leader. A move may give a surplus to a host that has
+ * just come to rest, so the host that made it wakes all hosts for another round.
  *
  * <p>A voter that is silent, or did not take a leadership, is <i>owed</i> that leadership. It counts for no surplus,
  * so a stopped or wiped member lets the spread rest. It is offered the leadership also at rest, while that would make
@@ -42,12 +43,14 @@ final class LeaderSpread {
     private final Map<String, Long> knownGroups = new HashMap<>();
     private Set<Integer> knownHosts = Set.of();
     private long tick;
+    private long wakesAllUntilTick;
     private int evenRounds;
     private volatile boolean isClosing;
 
     /** Holds the hand-overs that were tried in one leadership, and doubles the wait after each. */
     private static final class Attempts {
         final Set<Integer> owed = new HashSet<>();
+        long answeredByTick;
         long nextTick;
         int waitRounds = 2;
     }
@@ -64,12 +67,12 @@ final class LeaderSpread {
     /** Counts the leaders, and moves some in each round. Called four times a second. */
     void tick(List<? extends HostedMember> members) {
         final List<? extends HostedMember> leading = members.stream().filter(one -> one.leadership().leads()).toList();
-        leaders.keySet().retainAll(Set.copyOf(leading));
-        leading.forEach(member -> leaders.computeIfAbsent(member, any -> new Attempts()));
+        noteLeaders(leading);
         final Map<Integer, Integer> others = counts.ofSteadyHosts();
         final int own = leaders.size();
-        final int surplus = leaders.entrySet().stream().flatMap(LeaderSpread::candidatesNotOwed)
+        final int counted = leaders.entrySet().stream().flatMap(LeaderSpread::candidatesNotOwed)
             .mapToInt(id -> Math.max(0, own - others.getOrDefault(id, own))).max().orElse(0);
+        final int surplus = tick < wakesAllUntilTick ? Math.max(counted, WAKING_SURPLUS) : counted;
         // A surplus that this host bears at rest would keep the others awake for good.
         final boolean isBorne = evenRounds == EVEN_ROUNDS && surplus < WAKING_SURPLUS;
         counts.tell(isClosing ? LeaderCounts.CLOSING : own, isBorne ? 0 : surplus);
@@ -81,6 +84,18 @@ final class LeaderSpread {
             }
             members.forEach(member -> member.transport().heard.clear());
         }
+    }
+
+    /** Adds and drops leaderships. One that ends within a round of its hand-over has moved. */
+    private void noteLeaders(List<? extends HostedMember> leading) {
+        final Set<HostedMember> staying = Set.copyOf(leading);
+        leaders.forEach((leader, attempts) -> {
+            if (!staying.contains(leader) && tick < attempts.answeredByTick) {
+                wakesAllUntilTick = tick + TICKS_PER_ROUND;
+            }
+        });
+        leaders.keySet().retainAll(staying);
+        leading.forEach(member -> leaders.computeIfAbsent(member, any -> new Attempts()));
     }
 
     private boolean isAwake(List<? extends HostedMember> members, Set<Integer> hosts, long surplus) {
@@ -118,6 +133,7 @@ final class LeaderSpread {
             if (successor.isPresent()) {
                 leader.getKey().handOver(successor.get());
                 attempts.owed.add(successor.get());
+                attempts.answeredByTick = tick + TICKS_PER_ROUND;
                 others.merge(successor.get(), 1, Integer::sum);
                 moves++;
                 attempts.waitRounds = Math.min(2 * attempts.waitRounds, LONGEST_WAIT_ROUNDS);

@@ -87,6 +87,11 @@ class HostSeedsTest {
         new HostRun(2_015_796, false).play();
     }
 
+    @Test
+    void aLateMoveWakesTheHostsThatRest() {
+        LongStream.of(3_006_771, 3_008_621, 3_008_735).forEach(seed -> new HostRun(seed, false).play());
+    }
+
     /** More: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=20000}. */
     @Test
     @Tag("soak")
