@@ -2,7 +2,7 @@
  * Keeps the durable state of one node in one directory. Start at {@link io.balsa.mmap.MmapStorage}.
  *
  * <p>This package has the API: the storage, its settings, and the tools that read a directory beside a running member.
- * The other classes named here are below {@code io.balsa.mmap.internal}, whose page lists the layers.
+ * The other classes named here are below {@code io.balsa.mmap.internal}.
  *
  * <pre>
  *  DIR/
@@ -91,11 +91,6 @@
  * blank head, all durably. {@code StaleBytes} then keeps a zero word behind the last record. A power
  * failure may leave old bytes there, which the next start cuts off.
  *
- * <p>Two faults are undetectable: damage to records forced in the last second before a power failure, with nothing
- * written after them, looks like a batch that was never forced. Before that second, and after a crash of the process
- * alone, the vote file knows how long the log was. Damage to the newer slot of the vote file looks like a vote that was
- * cut short.
- *
  * <h2>Reasons</h2>
  * <ul>
  * <li>Records go through the library's appender into its mapping, see {@code SegmentByMapping}. The
@@ -122,40 +117,21 @@
  * of up to 8 MiB is deleted when a vote or an accepted entry finds no space.
  * <li>Free space is checked before a segment is allocated: a failing allocation would briefly take the space that a
  * snapshot needs.
- * <li>The log's length is in the vote file because older versions refuse to rebuild a directory with unknown files.
+ * <li>The log's length is in the vote file because, after a rollback, a rebuild would refuse an unknown file.
  * <li>A rebuild treats one bad vote slot as a lost vote, since damage looks like a torn write. It leaves a sound
  * directory alone, since the option tends to stay in a service's command line.
- * </ul>
- *
- * <h2>Reading the log as a Chronicle Queue</h2>
- * With either writer, which {@code MmapConfig.withWriter} chooses, a stock tailer reads the commands of a run, as
- * {@code StockTailerTest} does.
- * <ul>
- * <li>Read a stopped node or a copy, from the start, and always {@code readOnly}: after a crash, another appender
- * cannot continue the queue.
- * <li>A document holds one entry or a run of them; {@code MmapConfig.withDocumentPerEntry} keeps to the first form.
- * <li>The log also holds entries that never committed, and a later entry of the same index replaces an earlier one.
- * <li>A tailer verifies no checksum, and skips a segment whose front was compacted; {@code balsa log dump} handles
- * both.
- * <li>Chronicle logs to SLF4J; its warnings about JNA and affinity are harmless. Balsa turns its banner off in the
- * whole JVM, unless you set {@code -Dchronicle.announcer.disable=false}, and lets it load a file of system properties
- * only where {@code -Dsystem.properties} names one. All other settings are yours.
- * <li>The first log starts Chronicle's two threads, which outlive it; see {@link io.balsa.mmap.ChronicleRuntime}.
  * </ul>
  *
  * <h2>Faults of mapped pages</h2>
  * The JVM reports a page that cannot be fetched late, so the log reads each batch back by a call before it counts.
  * After such a fault it cuts the file off behind the durable records and stops.
  *
- * <h2>Where the mapped writer suffers</h2>
- * A volume that is frozen, as for a volume snapshot, stops the whole JVM until it thaws, and a disk that stalls can do
- * the same. A store that waits in a page fault holds up the next garbage collection. The advice that makes pages
- * writable beforehand waits with the lock of the process's address space, and so holds up every thread that maps
- * memory. Take {@code calls} there, which stores into the mapping only to begin and end a segment.
+ * <p>A frozen volume or a stalled disk can stop the whole JVM. A store that waits in a page fault holds up the next
+ * garbage collection. The advice that makes pages writable beforehand waits with the lock of the address space, and so
+ * holds up every thread that maps memory. {@code SegmentByCalls} stores only to begin and end a segment.
  *
- * <p>After a copy by reflink a store can find no space, which can end the JVM with SIGBUS. The advice turns most such
- * faults into errors, so {@link io.balsa.mmap.WriterChoice} probes it, and takes {@code calls} where the kernel refuses
- * it. On btrfs, ZFS, bcachefs, F2FS, NILFS2 and APFS, which copy on write, and on overlays, a mapped page may always
+ * <p>After a copy by reflink a store can find no space. The advice turns most such faults from SIGBUS into errors, so
+ * {@link io.balsa.mmap.WriterChoice} probes it. On overlays and copy-on-write file systems, a mapped page may always
  * find no space.
  *
  * <p>Read-ahead fills the page cache with large folios, such as 512 KiB, which each force of the mapped writer writes

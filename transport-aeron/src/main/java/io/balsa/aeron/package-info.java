@@ -1,8 +1,7 @@
 /**
  * Carries Raft frames over Aeron UDP, with an embedded media driver and without a thread of its own.
  *
- * <p>This package has the API. The other classes named here are below {@code io.balsa.aeron.internal}, whose page lists
- * the layers.
+ * <p>This package has the API. The other classes named here are below {@code io.balsa.aeron.internal}.
  *
  * <pre>
  *  node A, loop thread                                                      node B, loop thread
@@ -42,34 +41,30 @@
  *                 TermChange           a longer log while the path needs one
  * </pre>
  *
+ * <p>The receiver reports which datagrams have arrived, and the sender repeats all gaps of a window together. The
+ * window falls on a loss beside a queue, on heavy loss, and on a long queue. Raft sends an entry again only after a
+ * rejection, a broken connection, or when the transport has let go of it and the answer is overdue. Its timers add the
+ * measured round trip.
+ *
  * <p><b>Threads.</b> None. The driver runs in invoker mode with its executor off; the thread that calls
  * {@link io.balsa.aeron.AeronTransport#doWork} is sender, receiver and conductor in turn. On few cores a wake-up costs
- * more than all of Aeron's work. Nothing here may block, so names are looked up
- * before the loop starts, and later on short-lived threads.
+ * more than all of Aeron's work. Nothing here may block, so names are looked up before the loop starts, and later on
+ * short-lived threads.
  *
- * <p><b>Members that come, move and go.</b> A new peer gets its publications when it is located, and loses them when it
- * is forgotten. One that is located elsewhere gets new ones once its new address is known, and only if that differs;
- * frames on their way to the former one are lost. A node says where it is to be found as its configuration does:
- * {@link io.balsa.aeron.AeronConfig.Builder#advertised}, by default where its members say that it is. Datagrams are
- * chosen for each peer: long ones on this host, and within {@link io.balsa.aeron.AeronConfig#mtu} to any other, also
- * where the group began on one host.
+ * <p><b>Addresses.</b> A peer's publications are opened when it is located, and closed when it is forgotten. They are
+ * reopened when its address changes, and the frames on their way are lost. Its name is looked up again when its
+ * connection ends, and while the engine does not hear it. The sender also renews an unanswered publication, because a
+ * receiver that once had no memory for a session ignores it permanently. Datagrams are long for a peer on this host,
+ * and within {@link io.balsa.aeron.AeronConfig#mtu} for any other.
  *
- * <p><b>Addresses.</b> A peer's name is looked up again when its connection ends, and while the engine does not hear
- * it; the publications are reopened if the name leads elsewhere. The sender also renews an unanswered publication,
- * because a receiver that once had no memory for a session ignores it permanently.
- *
- * <p><b>Memory.</b> The driver's buffers are files in shared memory, allocated in full before they are used: a full
- * file system is an error when a buffer is made, which is logged, and never a bus error while it is
- * written. How large they are is chosen at start, see {@link io.balsa.aeron.Profile}; the choice counts the buffers for
- * snapshots to and from every peer, though they are there only while snapshots are. It leaves room for two peers more
- * than there are at the start. A peer without room is logged, and retried every second. Under load on a long
- * path, terms grow up to 32 MiB, as far as both ends have memory to spare. Only a client's driver leaves out pages,
- * those that it has no use for ({@code SparseDriver}). A port admits clients while {@code ClientRoom} allows it.
+ * <p><b>Memory.</b> The driver's buffers are files in shared memory, allocated in full before they are used, so a full
+ * file system gives an error and never a bus error. The {@link io.balsa.aeron.Profile} counts the buffers for snapshots
+ * to and from every peer, though they exist only during a transfer. Under load on a long path, terms grow up to 32 MiB.
+ * Only a client's driver leaves out unused pages ({@code SparseDriver}). A port admits clients by {@code ClientRoom}.
  *
  * <p><b>Trust.</b> Aeron neither encrypts nor authenticates. With a {@link io.balsa.aeron.ClusterKey}, a gate between
  * each socket and the driver seals whole datagrams, Aeron's own included, so the driver reads only what a holder of the
- * key has sent. A dropped datagram is a lost one to Aeron. Without a key, every host that reaches a port is trusted.
- * The gates and their handshake are in {@code io.balsa.aeron.internal.seal}.
+ * key has sent. A dropped datagram is a lost one to Aeron. {@code internal.seal} has the gates and their handshake.
  *
  * <p><b>Clients.</b> A {@link io.balsa.aeron.RequestLink} carries requests outside Raft, on its own driver and thread.
  * As a client port it has one subscription for each {@link io.balsa.aeron.ClientKey}, whose stream id is derived from
@@ -99,13 +94,5 @@
  * {@code asyncExecutorEnabled}, which is gone: its successor runs on the invoker's thread by itself. Logs are made by
  * that agent, in a later turn than the request, so check {@code Shortage} and {@code TermChange}. Begin at 1.52.2,
  * since the sender of 1.52.0 and 1.52.1 counts work while it is idle, which keeps the loop from sleeping.
- *
- * <h2>Loss and congestion</h2>
- * One layer repairs loss. The transport numbers its datagrams, the receiver reports which have arrived, and the sender
- * repeats all gaps of a window together. Raft sends an entry again only after a rejection, a broken connection, or when
- * the transport has let go of it and the answer is overdue. Its timers add the measured round trip.
- *
- * <p>The sender paces its datagrams within a congestion window. The window falls on a loss beside a queue, on heavy
- * loss, and when the queue exceeds 25 ms; so heartbeats, which have a window of their own, pass a full link.
  */
 package io.balsa.aeron;

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keeps the manual's Java blocks in step with sources that the build compiles. */
 class ManualTest {
@@ -25,10 +26,11 @@ class ManualTest {
         return text.toString();
     }
 
-    @Test
-    void eachJavaBlockIsAnExcerpt() throws IOException {
-        final String sources = read("src/test/java") + read("../example/src");
-        final List<String> blocks = Pattern.compile("(?s)```java\n(.*?)\n```").matcher(read("../../docs/remote.md"))
+    @ParameterizedTest
+    @ValueSource(strings = {"remote.md", "feed.md", "state-on-disk.md"})
+    void eachJavaBlockIsAnExcerpt(String page) throws IOException {
+        final String sources = read("../example/src");
+        final List<String> blocks = Pattern.compile("(?s)```java\n(.*?)\n```").matcher(read("../../docs/" + page))
             .results().map(block -> block.group(1)).toList();
         assertFalse(blocks.isEmpty());
         blocks.forEach(block -> assertTrue(sources.contains(block), block));

@@ -7,9 +7,7 @@
  * {@link io.balsa.raft.core.RaftCore} decides at every step and does no IO. {@code Inbox} hands it the peers'
  * messages, and {@code NodeEffects} carries out each decision at once.
  *
- * <p>The parts lie in layers, each of which uses only earlier ones: {@code thread}, {@code status}, {@code peer},
- * {@code identity}, {@code call}, {@code session}, {@code snapshot}, {@code apply}. Only one thread at a time runs the
- * loop, so its state needs no locks.
+ * <p>Only one thread at a time runs the loop, so its state needs no locks.
  *
  * <p>Code of the program is called in few places: {@code ApplyCall} calls the state machine and functions of its state,
  * {@code Callers} calls completions, {@code GuardedLogger} log handlers, {@code Listeners} listeners. Each clears the

@@ -10,11 +10,15 @@
  * cancels the handler's future when the caller has left; {@code RollCaller} is the client's side. The jobs of
  * administration go without tickets, since a job outlives its caller and keeps its outcome for later requests.
  *
+ * <p>A roll call tells the port which requests are still wanted, and the client which are under way. The client repeats
+ * none of those while the member is in touch with a leader. Each request carries the highest index that the client has
+ * seen, and a member that is behind it refuses.
+ *
  * <h2>Streams and keys</h2>
  * A remote client runs the {@code StreamAgent} of the members, and a port keeps nothing of a stream, so any member can
  * take any batch. Up to four batches are under way: a command leaves at once on a quiet stream, and in the next batch
  * on a busy one. The client's core has no thread to wake. A caller or the link's thread runs it, or leaves its task to
- * the thread that runs it already.
+ * the thread that runs it already. A port takes as many commands of a stream as have replies of 8 MiB together.
  *
  * <p>Aeron finds a connection by the ids in a datagram and ignores its sender. So each client key has a stream id of
  * its own, the seal drops every other id under that key, and the subscription tells the port who asks.

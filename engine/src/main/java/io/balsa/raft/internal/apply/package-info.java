@@ -3,14 +3,12 @@
  *
  * <h2>Reasons</h2>
  * <ul>
- * <li>Commands are applied on the loop, since an applier thread would cost each one two hand-overs. The command is
- * copied first and the call ends the cycle, so the second thread can take over at any time.
+ * <li>A command is copied first and its call ends the cycle, so the second thread can take the loop at any time.
  * <li>Up to 256 entries are copied and applied as a run, which shares its fences and wake-ups; {@code Stopwatch} shares
  * the readings of the clock. Each call keeps one compare-and-set in {@code LoopOwner}, so its caller is answered before
  * the next command changes the state, and only by the owner of the loop.
- * <li>{@code look} runs on the loop too. A lock would cost every command, and a descheduled reader would block them.
- * <li>Looks and commands take turns by time, not by number: one slow look would otherwise cost each short command its
- * whole length. See {@code Turns}.
+ * <li>{@code look} runs on the loop. A lock would cost every command, and a descheduled reader would block them.
+ * <li>{@code Turns} go by time: by number, one slow look would cost each short command its whole length.
  * <li>Each restore compares the state hash, which exposes an incomplete {@code freeze} or {@code restore} at its first
  * use.
  * </ul>

@@ -22,14 +22,6 @@
  * checkpoint follows a call that threw, which may have left half a command. A snapshot is written only for a peer that
  * answers, and the log is held from its freeze on: marks would pass it before the file is whole.
  *
- * <h2>Bounds of a transfer</h2>
- * For a member that needs a snapshot:
- * <ul>
- * <li>The leader keeps the log for that member until the member has fallen behind by twice the snapshot plus
- * {@code --keep-log}. The count restarts once, when a member that was silent first answers.
- * <li>A snapshot travels at 128 MiB a second at most ({@code RaftConfig.snapshotBytesPerSecond}), and at 2 MiB a round
- * trip to a member with less than 224 MiB of heap.
- * <li>While its disk stalls, a follower buffers a fourteenth of its heap, and 16 MiB at most.
- * </ul>
+ * <p>docs/network.md has the bounds of a transfer.
  */
 package io.balsa.raft.internal.snapshot;

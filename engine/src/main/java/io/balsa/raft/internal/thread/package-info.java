@@ -2,9 +2,8 @@
  * Provides a node's threads and the hand-overs between them, and knows no rule of Raft.
  *
  * <p>{@code Mailbox} carries requests to the loop, and {@code LoopIdle} wakes it. {@code OffLoop} reads and writes
- * snapshots on other threads. {@code OffLoopVotes} forces a vote to the disk on one more, while the loop waits and
- * keeps the network alive. When a call of the state machine is slow, a second thread takes over the loop;
- * {@code LoopOwner} says which of the two owns it.
+ * snapshots on other threads, and {@code OffLoopVotes} forces votes while the loop waits and keeps the network alive.
+ * {@code LoopOwner} says which thread owns the loop when a call of the state machine is slow.
  *
  * <h2>Waking</h2>
  * The loop wakes the log thread once in a cycle, after its messages have left, and after a sleep it reads only the

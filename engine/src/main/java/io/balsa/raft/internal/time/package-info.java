@@ -1,9 +1,7 @@
 /**
  * Gives a logged span of time its meaning, for the members and for consumers of the feed alike.
  *
- * <h2>Time and date</h2>
- * Time is a log entry, so timers and expiry happen at the same index on all members. Two wall clocks that disagree
- * cannot tell which is wrong, so they never measure a lifetime:
+ * <p>Wall clocks never measure a lifetime; docs/design.md says why.
  * <ul>
  * <li>The <b>time</b> grows by what the leader's monotonic clock has counted since the last entry. A new leader counts
  * from the moment at which it applied that entry, so no span is counted twice. The clock is read after a command has
