@@ -1,9 +1,7 @@
 /**
  * Simulates a whole group in one thread from one seed: real nodes over a simulated network, disk and clock.
  * {@link io.balsa.raft.testkit.Simulation} runs your state machine under random faults, and
- * {@link io.balsa.raft.testkit.SimLab} under steps that you script.
- *
- * <pre>{@code Seeds.play(Simulation.of(Bank::new, Bank::randomTransfer), 1, 1_000, System.out::println);}</pre>
+ * {@link io.balsa.raft.testkit.SimLab} under steps that you script. docs/testing.md has a whole example.
  *
  * <p>The faults are lost, late, repeated and reordered frames; partitions, also one-way and bridged; crashes within a
  * call; torn writes; slow and failing forces; full, damaged and lost disks; failing snapshots; pauses; and clocks that
@@ -21,8 +19,8 @@
  * <li>While a timer runs, the time of a machine passes no faster than true time, whatever the wall clocks show. Once
  * they are corrected, the next timer fires by itself.
  * <li>No joint entry needs a member that was down before its change was asked for.
- * <li>A replaced directory never has its seat again, and a second founding takes no part in the first, whether it
- * runs at a member's address or beside it. Once it has its proof it stays out across a restart.
+ * <li>A replaced directory never becomes a member again, and a second founding takes no part in the first, whether it
+ * runs at a member's address or beside it. Once it has learnt that it is out, it stays out across a restart.
  * <li>A node takes itself for out only after a committed removal or replacement of its directory.
  * <li>A node has no work due before the time until which it asked to sleep.
  * </ul>
@@ -44,8 +42,5 @@
  * <li>A remote query runs once, a command of a stream takes one entry, and the work of callers that have left is shed.
  * <li>A stream gets all its large replies, a closed one leaves no session, and an idle one outlives its session.
  * </ul>
- *
- * <p>To check an invariant of your own, throw from {@code apply}: the report names the entry and the seed. The package
- * {@code linearizability} checks histories of a whole service, and {@code contract} checks adapters and state machines.
  */
 package io.balsa.raft.testkit;
