@@ -42,13 +42,14 @@ class PublishedTextsTest {
             + read("engine/typed/src/test/java/io/balsa/typed/PassOverTest.java")
             + read("log-mmap/src/test/java/io/balsa/mmap/StockTailerTest.java");
         final String embedIt = all("(?s)\n## Embed it\n(.*?)\n## ", read("README.md")).getFirst();
-        all("(?s)```java\n(.*?)\n```", embedIt + read("docs/embedding.md"))
-            .forEach(snippet -> assertTrue(sources.contains(snippet), snippet));
+        final String pages = embedIt + read("docs/embedding.md") + read("docs/api.md") + read("docs/testing.md");
+        all("(?s)```java\n(.*?)\n```", pages).forEach(snippet -> assertTrue(sources.contains(snippet), snippet));
     }
 
+    /** The order book shows how little code a whole service needs: machine, server and client. */
     @Test
     void theExampleStaysShort() throws IOException {
-        final long lines = read(EXAMPLE + "main").lines().count();
+        final long lines = read(EXAMPLE + "main/java/exchange").lines().count();
         assertTrue(lines <= 150, lines + " lines");
     }
 
