@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -22,6 +23,7 @@ final class PagesTest {
     private static final String PAGES = "io.balsa.manual.Page#all";
     private static final List<String> JAVA = Page.sources(".java").stream().map(Page::read).toList();
     private static final List<JavaSource> CODE = JAVA.stream().map(JavaSource::of).toList();
+    private static final Pattern OLD_COMMIT = Pattern.compile("f1143fa|98f7ee6|fcb8a45");
 
     @ParameterizedTest
     @MethodSource(PAGES)
@@ -58,6 +60,24 @@ final class PagesTest {
         assertEquals(List.of(), page.inlineCode().stream()
             .filter(code -> code.matches("[A-Z]\\w*[a-z]\\w*(Test|IT)"))
             .filter(name -> CODE.stream().noneMatch(source -> source.declaresClass(name))).toList());
+    }
+
+    @ParameterizedTest
+    @MethodSource(PAGES)
+    void oldCommitsAreNamedOnlyForUpgradersAndContributors(Page page) {
+        if (!Set.of("docs/upgrading.md", "CONTRIBUTING.md").contains(page.toString())) {
+            assertEquals(List.of(), OLD_COMMIT.matcher(page.text()).results().map(MatchResult::group).toList(),
+                "move what concerns an old version to docs/upgrading.md");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(PAGES)
+    void usersAreNotSentToPackagePages(Page page) {
+        if (!Set.of("docs/design.md", "docs/performance.md", "CONTRIBUTING.md").contains(page.toString())) {
+            assertEquals(List.of(), page.links().stream().filter(link -> link.contains("package-info.java")).toList(),
+                "put what users need into docs/");
+        }
     }
 
     @Test
