@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -37,8 +38,10 @@ final class PlannedCloseTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Poll POLL = new Poll(Duration.ofMillis(10), () -> "");
     private static final Add ADD = new Add("ada", 5);
+    private static final String NO_MAJORITY = "no majority has answered";
 
     private final Logger balsa = Logger.getLogger("io.balsa");
+    private final List<String> lines = new CopyOnWriteArrayList<>();
     private final BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
     private final Handler collector = new Handler() {
         @Override
@@ -46,6 +49,7 @@ final class PlannedCloseTest {
             if (record.getLevel().intValue() >= Level.WARNING.intValue()) {
                 warnings.add(record.getMessage());
             }
+            lines.add(record.getMessage());
         }
 
         @Override
@@ -63,6 +67,7 @@ final class PlannedCloseTest {
     @AfterEach
     void close() {
         balsa.removeHandler(collector);
+        balsa.setLevel(null);
         CloseHelper.closeAll(opened);
     }
 
@@ -73,8 +78,9 @@ final class PlannedCloseTest {
             final TypedNode<Add, Long> node = TypedNode.start(member, new Tally());
             nodes.add(node.raft());
             return () -> {
-                if (node.raft() == nodes.getLast()) {
-                    awaitStepDown(node.raft());
+                if (node.raft() == nodes.getLast() && node.raft().leadership().leads()) {
+                    POLL.until(() -> lines.stream().anyMatch(line -> line.contains(NO_MAJORITY)), TIMEOUT,
+                        "the lost majority is not logged at any level");
                 }
                 node.close();
             };
@@ -83,6 +89,7 @@ final class PlannedCloseTest {
             nodes.get(group.leaderId()).handOver(OptionalInt.of(2), TIMEOUT);
             return group.leaderId() == 2;
         }, TIMEOUT, "the last member does not lead");
+        balsa.setLevel(Level.FINE);
         assertQuiet(group::close);
     }
 
@@ -113,11 +120,16 @@ final class PlannedCloseTest {
         final int port = FreePorts.neighbours(6);
         final Map<Integer, String> addresses =
             Map.of(0, "127.0.0.1:" + port, 1, "127.0.0.1:" + (port + 2), 2, "127.0.0.1:" + (port + 4));
-        final List<TypedNode<Add, Long>> nodes = new ArrayList<>();
+        final List<BalsaHost> hosts = new ArrayList<>();
         for (int id = 0; id < 3; id++) {
-            final BalsaHost host = opened(BalsaHost.of(id, addresses, dir.resolve("host" + id)).open());
-            nodes.add(TypedNode.start(host.group("a").bootstrap(true), new Tally()));
-            nodes.add(TypedNode.start(host.group("b").bootstrap(true), new Tally()));
+            hosts.add(opened(BalsaHost.of(id, addresses, dir.resolve("host" + id)).open()));
+        }
+        // A group's members start in a row, since a leader rightly warns of one that starts late.
+        final List<TypedNode<Add, Long>> nodes = new ArrayList<>();
+        for (final String name : List.of("a", "b")) {
+            for (final BalsaHost host : hosts) {
+                nodes.add(TypedNode.start(host.group(name).bootstrap(true), new Tally()));
+            }
         }
         nodes.forEach(node -> node.submit(ADD, TIMEOUT).orElseThrow());
         assertQuiet(() -> CloseHelper.closeAll(opened));
@@ -131,7 +143,7 @@ final class PlannedCloseTest {
         group.stop((leader + 1) % 3);
         group.stop((leader + 2) % 3);
         String warning = warnings.take();
-        while (!warning.contains("no majority has answered")) {
+        while (!warning.contains(NO_MAJORITY)) {
             warning = warnings.take();
         }
         assertTrue(warning.startsWith("local-" + leader + ": "), warning);

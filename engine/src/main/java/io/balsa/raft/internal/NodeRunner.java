@@ -84,7 +84,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         status = cycle.status();
         metrics = NodeReports.metrics(parts, status);
         log = new NodeLog(logger, name);
-        warnings = new Warnings(log, parts);
+        warnings = new Warnings(log, parts, this::nowNs);
         listeners = new Listeners(name, log, InstantSource.system(), listenerPool);
         parts.publishTo(listeners::publish);
         leaderListeners = new LeaderListeners(name, log, listenerPool);

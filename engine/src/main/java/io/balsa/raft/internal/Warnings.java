@@ -1,5 +1,7 @@
 package io.balsa.raft.internal;
 
+import java.util.function.LongSupplier;
+
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.ApplyCall;
 import io.balsa.raft.internal.peer.Attendance;
@@ -20,6 +22,7 @@ final class Warnings {
 
     private final NodeLog log;
     private final Wiring<?> parts;
+    private final LongSupplier clock;
     private volatile Applier.Slow slowApply;
     private volatile String snapshotTrouble;
     private volatile String quorumTrouble;
@@ -30,15 +33,14 @@ final class Warnings {
     private volatile Throwable thrown;
     private volatile long logThrownNs = System.nanoTime();
     private volatile boolean isClosing;
-    private volatile boolean holdsNotices;
-    private volatile long noticesDueNs;
     private long polledNs = System.nanoTime();
     private long inCompletionNs;
     private boolean completionIsTold;
 
-    Warnings(NodeLog log, Wiring<?> parts) {
+    Warnings(NodeLog log, Wiring<?> parts, LongSupplier clock) {
         this.log = log;
         this.parts = parts;
+        this.clock = clock;
     }
 
     /** Logs what has come up since the last call, or later where there is no memory for words. */
@@ -64,7 +66,7 @@ final class Warnings {
         logSnapshotTrouble(parts.snapshots.worthTelling());
         logQuorumTrouble(parts.peers.trouble.worthTelling());
         logStateTrouble(parts.peers.checks.worthTelling());
-        logAttendance();
+        logNotices(isClosing ? Long.MAX_VALUE : clock.getAsLong() - NOTICES_HELD_NS);
         if (parts.time.isPresent()) {
             logClockTrouble(parts.time.get().watch().worthTelling());
         }
@@ -85,22 +87,14 @@ final class Warnings {
         }
     }
 
-    private void logAttendance() {
-        if (!holdsNotices) {
-            if (parts.attendance.hasNotice()) {
-                noticesDueNs = System.nanoTime() + NOTICES_HELD_NS;
-                holdsNotices = true;
-            }
-        } else if (System.nanoTime() - noticesDueNs >= 0) {
-            holdsNotices = false;
-            logHeldNotices();
-        }
-    }
-
     /** Logs the notices of silent peers at once. */
     void logHeldNotices() {
-        final Attendance attendance = parts.attendance;
-        for (Attendance.Notice notice = attendance.nextNotice(); notice != null; notice = attendance.nextNotice()) {
+        logNotices(Long.MAX_VALUE);
+    }
+
+    private void logNotices(long madeByNs) {
+        Attendance.Notice notice = parts.attendance.nextNotice(madeByNs);
+        while (notice != null) {
             if (isClosing) { // the last member of a group that stops misses the others
                 log.debug(notice.describe());
             } else if (notice.kind() == Attendance.Kind.BACK) {
@@ -108,6 +102,7 @@ final class Warnings {
             } else {
                 warn(notice.describe() + (parts.transport.isShared() ? ", and that the group is started there" : ""));
             }
+            notice = parts.attendance.nextNotice(madeByNs);
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +24,7 @@ class AttendanceTest {
     }
 
     private List<String> lines(int id) {
-        return Stream.generate(group.parts(id).attendance::nextNotice).takeWhile(Objects::nonNull)
+        return Stream.generate(() -> group.parts(id).attendance.nextNotice(Long.MAX_VALUE)).takeWhile(Objects::nonNull)
             .map(Attendance.Notice::describe).toList();
     }
 
@@ -38,6 +39,18 @@ class AttendanceTest {
             assertLinesMatch(List.of("node 3 at third:7000 answers again after 3... ms"), lines(1));
         }
         assertEquals(List.of(), lines(2), "followers are silent among each other");
+    }
+
+    @Test
+    void aNoticeWaitsUntilItsTimeIsAskedFor() {
+        group.network.cut(1, 3);
+        group.runsFor(1_000);
+        final Attendance attendance = group.parts(1).attendance;
+        final long lostNs = attendance.nextNotice(Long.MAX_VALUE).madeNs();
+        group.network.heal();
+        group.runsFor(1_000);
+        assertNull(attendance.nextNotice(lostNs));
+        assertLinesMatch(List.of("node 3 at third:7000 answers again after .*"), lines(1));
     }
 
     @Test

@@ -36,7 +36,7 @@ public final class Attendance implements Rows.Table {
     }
 
     /** One line of the log. Its reader makes the words, which would take the loop's time. */
-    public record Notice(Kind kind, List<Peer> peers, long silentNs) {
+    public record Notice(Kind kind, List<Peer> peers, long silentNs, long madeNs) {
         public String describe() {
             final String names = peers.stream().map(Peer::describe).collect(Collectors.joining(", "));
             final long ms = silentNs / NS_PER_MS;
@@ -81,9 +81,9 @@ public final class Attendance implements Rows.Table {
         final long heardNs = Math.max(expectedNs[row], links.heardNs(row));
         if (lostNs[row] == NEVER && nowNs - heardNs >= 2 * electionTimeoutNs && members.isMember(links.id(row))) {
             lostNs[row] = heardNs;
-            notices.offer(new Notice(Kind.LOST, List.of(peer(row)), nowNs - heardNs));
+            notices.offer(new Notice(Kind.LOST, List.of(peer(row)), nowNs - heardNs, nowNs));
         } else if (lostNs[row] != NEVER && heardNs > lostNs[row]) {
-            notices.offer(new Notice(Kind.BACK, List.of(peer(row)), heardNs - lostNs[row]));
+            notices.offer(new Notice(Kind.BACK, List.of(peer(row)), heardNs - lostNs[row], nowNs));
             lostNs[row] = NEVER;
         }
     }
@@ -96,20 +96,16 @@ public final class Attendance implements Rows.Table {
                 silent.add(peer(row));
             }
         }
-        notices.offer(new Notice(Kind.NO_MAJORITY, silent, electionTimeoutNs));
+        notices.offer(new Notice(Kind.NO_MAJORITY, silent, electionTimeoutNs, nowNs));
     }
 
     private Peer peer(int row) {
         return new Peer(links.id(row), transport.addressOf(links.id(row)));
     }
 
-    /** Returns whether a notice waits. Any thread. */
-    public boolean hasNotice() {
-        return !notices.isEmpty();
-    }
-
-    /** Removes the oldest notice; null if there is none. Any thread. */
-    public Notice nextNotice() {
-        return notices.poll();
+    /** Removes the oldest notice; null if none was made by this time. Any thread. */
+    public synchronized Notice nextNotice(long madeByNs) {
+        final Notice oldest = notices.peek();
+        return oldest != null && oldest.madeNs() <= madeByNs ? notices.poll() : null;
     }
 }
