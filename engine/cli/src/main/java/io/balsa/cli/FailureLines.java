@@ -34,9 +34,12 @@ final class FailureLines {
         this.later = later;
     }
 
-    /** Begins to hold the loggers' errors back. */
+    /** Begins to hold the loggers' errors back, unless the operator routes the log: the last line goes to stderr. */
     void install() {
-        loggers.forEach(logger -> logger.setFilter(this::passes));
+        if (System.getProperty("java.util.logging.config.file") == null
+            && System.getProperty("java.util.logging.config.class") == null) {
+            loggers.forEach(logger -> logger.setFilter(this::passes));
+        }
     }
 
     /** Drops the lines that give this reason, and writes the others. */

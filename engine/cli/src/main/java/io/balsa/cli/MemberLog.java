@@ -1,8 +1,8 @@
 package io.balsa.cli;
 
 import java.util.List;
-import java.util.logging.Handler;
 import java.util.logging.Level;
+import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 import io.balsa.node.OpenNode;
@@ -17,19 +17,20 @@ public final class MemberLog {
     private MemberLog() {
     }
 
-    /** Shows all events and the log writer, unless the operator's own configuration gives their loggers a level. */
+    /** Logs all events and the log writer at INFO, so that no handler needs another level. */
     public static void showRoutine() {
-        final List<Logger> unset = ROUTINE.stream().filter(MemberLog::hasDefaultLevel).toList();
-        unset.forEach(logger -> logger.setLevel(Level.FINE));
-        for (final Handler handler : Logger.getLogger("").getHandlers()) {
-            if (!unset.isEmpty() && handler.getLevel().equals(Level.INFO)) {
-                handler.setLevel(Level.FINE);
+        for (final Logger logger : ROUTINE) {
+            if (logger.isLoggable(Level.INFO)) {
+                logger.setFilter(MemberLog::raise);
+                logger.setLevel(Level.FINE);
             }
         }
     }
 
-    private static boolean hasDefaultLevel(Logger logger) {
-        return logger.getParent() == null ? Level.INFO.equals(logger.getLevel())
-            : logger.getLevel() == null && hasDefaultLevel(logger.getParent());
+    private static boolean raise(LogRecord record) {
+        if (record.getLevel().equals(Level.FINE)) {
+            record.setLevel(Level.INFO);
+        }
+        return true;
     }
 }

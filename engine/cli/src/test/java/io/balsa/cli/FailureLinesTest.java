@@ -14,13 +14,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class FailureLinesTest {
+    private static final String CONFIGURATION = "java.util.logging.config.file";
+
     private final Logger logger = Logger.getLogger(FailureLinesTest.class.getName());
     private final List<Runnable> timers = new ArrayList<>();
     private final FailureLines lines = new FailureLines(List.of(logger), timers::add);
     private final List<String> written = new ArrayList<>();
     private final Handler collector = new StreamHandler() {
         @Override
-        public void publish(LogRecord record) {
+        public synchronized void publish(LogRecord record) {
             if (logger.getName().equals(record.getLoggerName())) {
                 written.add(record.getMessage());
             }
@@ -28,19 +30,20 @@ final class FailureLinesTest {
     };
 
     @BeforeEach
-    void install() {
+    void collect() {
         Logger.getLogger("").addHandler(collector);
-        lines.install();
     }
 
     @AfterEach
     void remove() {
         Logger.getLogger("").removeHandler(collector);
         logger.setFilter(null);
+        System.clearProperty(CONFIGURATION);
     }
 
     @Test
     void onlyTheReportedReasonIsDropped() {
+        lines.install();
         logger.severe("node 0 stops: the disk is gone");
         logger.warning("a warning");
         logger.severe("node 0 stops: the port cannot be closed");
@@ -51,7 +54,16 @@ final class FailureLinesTest {
     }
 
     @Test
+    void aLogThatTheOperatorRoutesGetsTheReasonAtOnce() {
+        System.setProperty(CONFIGURATION, "logging.properties");
+        lines.install();
+        logger.severe("node 0 stops: the disk is gone");
+        assertEquals(List.of("node 0 stops: the disk is gone"), written);
+    }
+
+    @Test
     void theReasonIsLoggedWhenTheReportIsLate() {
+        lines.install();
         logger.severe("node 0 stops: the disk is gone");
         assertEquals(List.of(), written);
         timers.forEach(Runnable::run);
