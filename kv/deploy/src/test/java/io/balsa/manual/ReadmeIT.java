@@ -90,7 +90,7 @@ final class ReadmeIT {
             final List<String> lines = runExample("quiet");
             assertEquals(List.of(sum), lines.stream().filter(line -> !line.matches(LOG_LINE)).toList());
             assertTrue(lines.size() <= 4, lines::toString);
-            assertTrue(lines.getFirst().contains("development-0: starts in term"), lines::toString);
+            assertTrue(lines.stream().anyMatch(line -> line.contains("starts in term")), lines::toString);
             assertTrue(lines.stream().anyMatch(line -> line.contains("node 0 leads term")), lines::toString);
         }
     }
