@@ -97,15 +97,16 @@ final class CommandsTest {
                 assertDeclared("module", words.next());
             } else if (word.equals("-f")) {
                 assertTrue(Files.exists(Page.ROOT.resolve(words.next()).resolve("pom.xml")), "-f names a project");
+            } else if (word.equals("-s")) {
+                assertTrue(Files.isRegularFile(Page.ROOT.resolve(words.next())), "-s names a file of settings");
             } else if (word.startsWith("-P")) {
                 assertDeclared("id", word.substring(2));
             } else if (word.matches("-D(it\\.)?test=(?!none).*")) {
                 final String name = word.split("=", 2)[1].replace("*", ".*") + ".java";
                 assertTrue(CLASSES.stream().anyMatch(file -> file.getFileName().toString().matches(name)), word);
             } else {
-                assertTrue(word.matches(
-                    "-D.+|-q|-am|-T1|validate|test-compile|test|package|verify|install|dependency:.+|javadoc:jar"),
-                    word);
+                assertTrue(word.matches("-D.+|-q|-am|-T1|clean|validate|test-compile|test|package|verify|install|deploy"
+                    + "|dependency:.+|javadoc:jar"), word);
             }
         }
     }
