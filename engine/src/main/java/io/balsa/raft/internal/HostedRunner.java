@@ -3,6 +3,7 @@ package io.balsa.raft.internal;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
 
 import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.host.GroupTransport;
 import io.balsa.raft.internal.host.HostLoop;
 import io.balsa.raft.internal.host.HostedMember;
@@ -196,11 +198,13 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
     }
 
     @Override
-    public void handOver(int to) {
-        if (!parts.handOvers.areWaitedFor()) { // a member that stands still takes none
-            parts.handOvers.ask(to);
-            wake();
+    public CompletableFuture<Optional<String>> handOver(int to) {
+        if (parts.handOvers.areWaitedFor()) { // a member that stands still takes none
+            return CompletableFuture.completedFuture(HandOvers.PENDING);
         }
+        final HandOvers.Request request = parts.handOvers.ask(to);
+        wake();
+        return request.outcome();
     }
 
     @Override

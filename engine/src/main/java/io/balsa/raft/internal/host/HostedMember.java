@@ -1,5 +1,8 @@
 package io.balsa.raft.internal.host;
 
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
 import io.balsa.raft.Leadership;
 import io.balsa.raft.spi.Membership;
 
@@ -14,6 +17,6 @@ public interface HostedMember {
     /** Returns the newest membership in the member's log. */
     Membership membership();
 
-    /** Asks the member to hand its leadership to this peer, and returns at once. */
-    void handOver(int to);
+    /** Asks the member to hand its leadership to this peer. Completes with why it did not; empty if it did. */
+    CompletableFuture<Optional<String>> handOver(int to);
 }

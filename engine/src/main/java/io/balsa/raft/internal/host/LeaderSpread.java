@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.host;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,18 +9,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 import io.balsa.raft.spi.Membership;
 
 /**
  * Hands leaderships to hosts that lead at least two groups fewer. Each such move lowers the sum of the squared counts,
- * so the moves come to an end. A group with priorities counts, and is left where they put it. Belongs to the loop.
+ * so the moves come to an end unless elections undo them. A group with priorities counts, and is left where they put
+ * it. Belongs to the loop.
  *
  * <p>A host's <i>surplus</i> is how many more groups it leads than a host to which one of them could move. Once each
  * surplus is below two, the spread rests until a new group elects, a host comes or goes, or a surplus reaches four. So
- * one group's failure, restart or hand-over moves no other group's leader. A move may give a surplus to a host that has
- * just come to rest, so the host that made it wakes all hosts for another round.
+ * one election among even counts moves no other group's leader. A move may give a surplus to a host that rests, so the
+ * host that made it wakes all hosts.
  *
  * <p>A voter that is silent, or did not take a leadership, is <i>owed</i> that leadership. It counts for no surplus,
  * so a stopped or wiped member lets the spread rest. It is offered the leadership also at rest, while that would make
@@ -41,6 +45,7 @@ final class LeaderSpread {
     private final Map<HostedMember, Attempts> leaders = new LinkedHashMap<>();
     /** The last tick in which each group was seen to have a leader. */
     private final Map<String, Long> knownGroups = new HashMap<>();
+    private final List<CompletableFuture<Optional<String>>> handOvers = new ArrayList<>();
     private Set<Integer> knownHosts = Set.of();
     private long tick;
     private long wakesAllUntilTick;
@@ -50,7 +55,6 @@ final class LeaderSpread {
     /** Holds the hand-overs that were tried in one leadership, and doubles the wait after each. */
     private static final class Attempts {
         final Set<Integer> owed = new HashSet<>();
-        long answeredByTick;
         long nextTick;
         int waitRounds = 2;
     }
@@ -67,7 +71,9 @@ final class LeaderSpread {
     /** Counts the leaders, and moves some in each round. Called four times a second. */
     void tick(List<? extends HostedMember> members) {
         final List<? extends HostedMember> leading = members.stream().filter(one -> one.leadership().leads()).toList();
-        noteLeaders(leading);
+        leaders.keySet().retainAll(Set.copyOf(leading));
+        leading.forEach(member -> leaders.computeIfAbsent(member, any -> new Attempts()));
+        noteMoves();
         final Map<Integer, Integer> others = counts.ofSteadyHosts();
         final int own = leaders.size();
         final int counted = leaders.entrySet().stream().flatMap(LeaderSpread::candidatesNotOwed)
@@ -86,16 +92,13 @@ final class LeaderSpread {
         }
     }
 
-    /** Adds and drops leaderships. One that ends within a round of its hand-over has moved. */
-    private void noteLeaders(List<? extends HostedMember> leading) {
-        final Set<HostedMember> staying = Set.copyOf(leading);
-        leaders.forEach((leader, attempts) -> {
-            if (!staying.contains(leader) && tick < attempts.answeredByTick) {
-                wakesAllUntilTick = tick + TICKS_PER_ROUND;
-            }
-        });
-        leaders.keySet().retainAll(staying);
-        leading.forEach(member -> leaders.computeIfAbsent(member, any -> new Attempts()));
+    /** Drops the hand-overs that have ended, and notes a move. */
+    private void noteMoves() {
+        final List<CompletableFuture<Optional<String>>> ended = handOvers.stream().filter(Future::isDone).toList();
+        handOvers.removeAll(ended);
+        if (ended.stream().anyMatch(refusal -> refusal.join().isEmpty())) {
+            wakesAllUntilTick = tick + TICKS_PER_ROUND;
+        }
     }
 
     private boolean isAwake(List<? extends HostedMember> members, Set<Integer> hosts, long surplus) {
@@ -131,9 +134,8 @@ final class LeaderSpread {
                 ? successorOf(leader.getKey(), attempts.owed, others, leaders.size() - moves, isAwake)
                 : Optional.empty();
             if (successor.isPresent()) {
-                leader.getKey().handOver(successor.get());
+                handOvers.add(leader.getKey().handOver(successor.get()));
                 attempts.owed.add(successor.get());
-                attempts.answeredByTick = tick + TICKS_PER_ROUND;
                 others.merge(successor.get(), 1, Integer::sum);
                 moves++;
                 attempts.waitRounds = Math.min(2 * attempts.waitRounds, LONGEST_WAIT_ROUNDS);
@@ -151,7 +153,8 @@ final class LeaderSpread {
         return candidatesOf(leader)
             .filter(id -> isAwake || owed.contains(id))
             .filter(id -> leadsFewer(id, others, own) && leader.transport().heard.contains(id))
-            .min(Comparator.<Integer, Boolean>comparing(owed::contains).thenComparing(others::get));
+            .min(Comparator.<Integer, Boolean>comparing(owed::contains)
+                .thenComparingInt(id -> others.getOrDefault(id, own)));
     }
 
     private static boolean leadsFewer(int host, Map<Integer, Integer> others, int own) {

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.balsa.raft.Leadership;
@@ -145,12 +146,13 @@ final class SimMember implements HostedMember {
     }
 
     @Override
-    public void handOver(int to) {
+    public CompletableFuture<Optional<String>> handOver(int to) {
         if (SimGroup.hasPriorities(membership())) {
             throw new Violation("Spread: host " + node.id() + " moves " + group.name + ", which has priorities");
         }
         group.onSpread(node.id(), to);
-        final CompletableFuture<?> unused = process().agent().handOver(to);
+        final CompletableFuture<Optional<String>> refusal = process().agent().handOver(to);
         visits.wake();
+        return refusal;
     }
 }
