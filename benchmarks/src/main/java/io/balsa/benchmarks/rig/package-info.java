@@ -142,7 +142,7 @@
  * <li>redis-server: one process, {@code appendfsync always}, no snapshots.
  * </ul>
  *
- * <p>With memory durability the peers force nothing, while Balsa forces after replying. As processes, Balsa,
+ * <p>With memory durability Balsa and Ratis force after replying, and the others force nothing. As processes, Balsa,
  * jgroups-raft, SOFAJRaft and Ratis stand behind the same TCP {@code Gate}.
  *
  * <p>For failover, timeouts are 150 to 300 ms or the nearest that works: jgroups-raft has 300 for FD_ALL3 and 150 for
