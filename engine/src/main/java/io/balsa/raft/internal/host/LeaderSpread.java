@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 import io.balsa.raft.spi.Membership;
@@ -94,10 +94,14 @@ final class LeaderSpread {
 
     /** Drops the hand-overs that have ended, and notes a move. */
     private void noteMoves() {
-        final List<CompletableFuture<Optional<String>>> ended = handOvers.stream().filter(Future::isDone).toList();
-        handOvers.removeAll(ended);
-        if (ended.stream().anyMatch(refusal -> refusal.join().isEmpty())) {
-            wakesAllUntilTick = tick + TICKS_PER_ROUND;
+        for (final Iterator<CompletableFuture<Optional<String>>> each = handOvers.iterator(); each.hasNext();) {
+            final CompletableFuture<Optional<String>> refusal = each.next();
+            if (refusal.isDone()) {
+                each.remove();
+                if (refusal.join().isEmpty()) {
+                    wakesAllUntilTick = tick + TICKS_PER_ROUND;
+                }
+            }
         }
     }
 
