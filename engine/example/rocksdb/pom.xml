@@ -27,8 +27,6 @@
     <dependency><groupId>io.balsa</groupId><artifactId>typed</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>9.8.4</version></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
-    <!-- Chronicle Queue logs to SLF4J -->
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><version>2.0.17</version><scope>runtime</scope></dependency>
   </dependencies>
 
   <build>
