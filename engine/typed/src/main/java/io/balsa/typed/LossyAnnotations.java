@@ -85,7 +85,7 @@ final class LossyAnnotations {
             case JsonSetter setter -> replacesNull(setter.nulls()) || replacesNull(setter.contentNulls());
             case JsonSerialize own -> own.converter() != Converter.None.class
                 || own.contentConverter() != Converter.None.class
-                || Stream.of(own.using(), own.contentUsing(), own.keyUsing())
+                || Stream.<Class<?>>of(own.using(), own.contentUsing(), own.keyUsing())
                     .anyMatch(writer -> writer != JsonSerializer.None.class);
             default -> annotation instanceof JsonBackReference;
         };
