@@ -12,7 +12,8 @@ import java.util.List;
 
 /** A plain client: sends what a test writes, and shows replies as {@code +OK}, {@code -ERR ...}, numbers and lists. */
 public final class RespSocket implements AutoCloseable {
-    private static final int READ_TIMEOUT_MS = 20_000;
+    /** Outlasts an AUTH, whose password hash can take 20 s in a test JVM on a busy machine. */
+    private static final int READ_TIMEOUT_MS = 60_000;
 
     private final Socket socket;
     private final InputStream in;
