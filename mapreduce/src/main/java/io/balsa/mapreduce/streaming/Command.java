@@ -310,33 +310,35 @@ final class Command {
         return outputEnd.getCount() > 0;
     }
 
+    /** The cause tells a worker that has noticed the timeout too that this message is the more exact one. */
     private Ending timedOut() {
+        final TimeoutException cause = new TimeoutException();
         if (isLeftToChildren() && isHeld()) {
             final Leftovers leftovers = pipes.leftovers().orElseThrow();
             final String holders = leftovers.holders();
             leftovers.kill(true);
-            requireAcceptedStatus();
+            requireAcceptedStatus(cause);
             return failed("has exited, but " + holders + " still held its output, so its processes were killed; let"
-                + " the command wait for its children, or redirect their output", errors.details(), null);
+                + " the command wait for its children, or redirect their output", errors.details(), cause);
         }
         final long timeoutMs = rules.timeoutMs();
         return failed("has read and written nothing for "
             + (timeoutMs % 1000 == 0 ? timeoutMs / 1000 + " s" : timeoutMs + " ms") + "; let the command write "
             + rules.reporterPrefix() + "status: lines to stderr, or give the job a longer task timeout",
-            errors.details(), new TimeoutException());
+            errors.details(), cause);
     }
 
-    private void requireAcceptedStatus() {
+    private void requireAcceptedStatus(Throwable cause) {
         final int status = process.exitValue();
         if (!rules.accepts(status)) {
             final boolean signal = status > SIGNALLED && status <= SIGNALLED + LAST_SIGNAL;
             throw failed("ended with status " + status + (signal ? " (signal " + (status - SIGNALLED) + ")" : "")
-                + rules.explain(status).orElseGet(errors::lastLine), errors.details(), null);
+                + rules.explain(status).orElseGet(errors::lastLine), errors.details(), cause);
         }
     }
 
     private void requireSuccess() {
-        requireAcceptedStatus();
+        requireAcceptedStatus(null);
         if (errors.counters().size() > rules.mostCounters()) {
             throw failed(rules.excessOfCounters(), "", null);
         }

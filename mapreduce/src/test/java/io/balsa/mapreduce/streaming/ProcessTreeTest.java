@@ -2,6 +2,7 @@ package io.balsa.mapreduce.streaming;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.harness.Child;
@@ -128,9 +130,12 @@ final class ProcessTreeTest {
     void aSilentChildThatHoldsTheOutputFailsTheTask(String child) throws Exception {
         StreamingTest.assumeProgram("bash");
         final Job job = job(child + " & { pwd; echo $!; } >\"$list\"").taskTimeout(2, TimeUnit.SECONDS);
-        final String message = assertThrows(JobFailedException.class, () -> MapReduce.run(job)).getMessage();
+        final JobFailedException failure = assertThrows(JobFailedException.class, () -> MapReduce.run(job));
+        final String message = failure.getMessage();
         assertTrue(message.matches(".* has exited, but process.* " + awaitList().getLast()
             + " \\(.*sleep .* still held its output, so its processes were killed; .*"), message);
+        // Without this cause, a worker that notices the timeout first would put its own message in place.
+        assertInstanceOf(TimeoutException.class, failure.getCause().getCause());
         awaitNothingLeft();
     }
 
