@@ -15,6 +15,7 @@
  * ReadLatency        typed read, one at a time                          percentiles
  * ReadThroughput     offerRead and typed read, 64 and 1,024 under way   a second
  * LogAppend          one entry appended and forced                      beside FileFloor: plain files, one and three
+ * LogRecovery        a start with a million entries                     beside an empty log
  * RoundTrip          one frame there and back                           beside UdpFloor: a plain socket, spinning
  *
  * default               without --quick       with --quick                                  JMH's option
