@@ -165,9 +165,11 @@ final class SofaJraftMember implements Member {
         return new Progress(node.isLeader(), replica.termLed, node.getLastAppliedLogIndex());
     }
 
+    /** A node that is saving or installing a snapshot refuses another, and the one under way drops its log as well. */
     @Override
     public void snapshot() throws InterruptedException {
-        await(node::snapshot);
+        await(done -> node.snapshot(
+            status -> done.run(status.getRaftError() == RaftError.EBUSY ? Status.OK() : status)));
     }
 
     /** Takes two snapshots, because SOFAJRaft keeps the log since the last but one. */
