@@ -56,7 +56,8 @@ final class Drops {
         return switch (reason) {
             case UNSEALED -> Optional.of("the sender uses no " + kind + " key. If it belongs here, give it the key");
             case WRONG_KEY -> Optional.of("the sender uses a " + kind + " key that this process lacks (here: " + key
-                + "). If it belongs here, give both the same key");
+                + "). If it belongs here, "
+                + (kind.equals("client") ? "add the client's key to the port's list" : "give both the same key"));
             case DAMAGED -> Optional.of("they were cut, altered or forged. Check the network from that host");
             case MISDIRECTED -> Optional.of("another node or cluster than the expected one answers there. Check the "
                 + "members' ids and addresses, and the cluster's name");
