@@ -47,7 +47,8 @@ public interface CommandStream<C, R extends @Nullable Object> extends AutoClosea
 
     /**
      * Rejects new commands, and returns at once. The stream goes on until each earlier command has an outcome; those
-     * that are {@code Unknown} by then stay so. Then it closes its session; below level 8 it frees the replies.
+     * that are {@code Unknown} by then stay so. Then it closes its session; in a group that lacks the
+     * {@linkplain Change#upgrade upgrade} for that, it only frees the replies.
      */
     @Override
     void close();

@@ -238,8 +238,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Closes a session and frees its replies; the reply is its id, also when it was gone already. Its commands that
-     * come later in the log end as {@code SESSION_EXPIRED}. While this member knows a level below 8, the call is at
-     * once {@code NOT_UPGRADED}, and the session stays until it expires.
+     * come later in the log end as {@code SESSION_EXPIRED}. Until this member knows that its group is
+     * {@linkplain Change#upgrade upgraded}, the call is {@code NOT_UPGRADED} at once, and the session stays until it
+     * expires.
      */
     public SubmitOutcome<Long> closeSession(long session, Duration timeout) {
         runner.refuseToWaitForItself("closeSession", "another thread");
@@ -256,8 +257,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Opens a stream whose commands are applied in the order of the calls, each once. It needs level 5: once a lower
-     * one is confirmed, the stream ends and its commands are {@code NOT_UPGRADED}. Close it after use.
+     * Opens a stream whose commands are applied in the order of the calls, each once. Close it after use. In a group
+     * that lacks the {@linkplain Change#upgrade upgrade} for streams, it ends and its commands are
+     * {@code NOT_UPGRADED}.
      *
      * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
      */
@@ -278,7 +280,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Makes one attempt at commands of a stream that runs elsewhere, in a {@link StreamAgent}. A command is applied
      * only if its sequence is the session's first unanswered one, or the command before it is applied. Otherwise its
-     * outcome is {@code Unknown(TIMEOUT)} without waiting for {@code timeout}. It needs level 5.
+     * outcome is {@code Unknown(TIMEOUT)} without waiting for {@code timeout}. A group of an older version needs an
+     * {@linkplain Change#upgrade upgrade} first.
      *
      * @param first names the first command; the others have the sequences that follow
      * @return the outcomes, which end with the first command that is rejected at once. Each completes at once, or on
@@ -306,8 +309,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Makes the group record which commands of sessions have no effect, so that {@link #feed} can leave them out. It
-     * needs level 5 and lasts for the group's life; further calls change nothing. A machine without sessions has a feed
-     * without this call. The reply is the index behind which the record reaches.
+     * lasts for the group's life; further calls change nothing. A machine without sessions has a feed without this
+     * call. The reply is the index behind which the record reaches. A group of an older version needs an
+     * {@linkplain Change#upgrade upgrade} first.
      *
      * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
      */
@@ -577,7 +581,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Gives the group a read lease, so that its leader answers {@link Reading#LEASE} without a round trip. The length
      * is stored with the members; any member may be asked, as for {@link #change}. Other readings and commands never
-     * rely on it. It needs level 5.
+     * rely on it. A group of an older version needs an {@linkplain Change#upgrade upgrade} first.
      *
      * @param length whole milliseconds, up to the election timeout; zero ends the lease. Nine tenths of it should
      *               exceed a heartbeat interval and a round trip, or some reads take a round
@@ -591,7 +595,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Sets the priorities that say which members should lead. A leader hands over to the voter of the highest priority
      * above its own, once that one has been ready for ten election timeouts. Elections ignore priorities. They are
-     * stored with the members; any member may be asked, as for {@link #change}. They need level 5.
+     * stored with the members; any member may be asked, as for {@link #change}. A group of an older version needs
+     * an {@linkplain Change#upgrade upgrade} first.
      *
      * @param priorities 0 to 255, by member id; members that are left out, and those that join later, have 0
      * @throws IllegalArgumentException when an id or a priority is out of range

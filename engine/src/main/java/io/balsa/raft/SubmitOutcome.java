@@ -59,10 +59,9 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
     enum Reason {
         /** The time ran out before a leader could be given the command, or this member was removed. */
         NO_LEADER("this member reached no leader in time, still catches up, or was removed; its status() says which"),
-        /** The time ran out while the group's level was too low, or a member lacked sessions. */
-        NOT_UPGRADED("start all members with ExactlyOnce; sessions need level 2, streams and the feed level 5, closing"
-            + " a session level 8: ask for Change.upgrade() or `member upgrade`; a new group first needs all its"
-            + " founders to start"),
+        /** The time ran out while the group lacked an upgrade, or a member lacked sessions. */
+        NOT_UPGRADED("start all members with ExactlyOnce; a new group first needs all its founders to start, and one"
+            + " of an older version needs Change.upgrade() or `member upgrade`"),
         /** Too many commands or bytes are under way at this member, or the wait for them would be too long. */
         OVERLOADED("too much is under way; try again later"),
         /** The command is longer than {@link RaftConfig#maxCommandBytes()} less {@link ExactlyOnce#HEADER_BYTES}. */
