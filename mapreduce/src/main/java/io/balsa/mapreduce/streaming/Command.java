@@ -310,7 +310,7 @@ final class Command {
         return outputEnd.getCount() > 0;
     }
 
-    /** The cause tells a worker that has noticed the timeout too that this message is the more exact one. */
+    /** The cause makes the worker keep this message when its watch has timed out as well. */
     private Ending timedOut() {
         final TimeoutException cause = new TimeoutException();
         if (isLeftToChildren() && isHeld()) {

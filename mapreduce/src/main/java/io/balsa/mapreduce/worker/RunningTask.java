@@ -16,6 +16,8 @@ import io.balsa.mapreduce.wire.TaskKind;
 final class RunningTask implements TaskControl {
     /** How long a task may take to end after it was interrupted, and no longer than without progress before. */
     private static final long GRACE_MS = 2_000;
+    /** The same for a task with a command, which always listens, but must find and kill the command's processes. */
+    private static final long COMMAND_GRACE_MS = 5_000;
 
     private final AttemptId id;
     private volatile String name;
@@ -115,13 +117,17 @@ final class RunningTask implements TaskControl {
     /** Ends it for lack of progress: its worker reports this as its failure. */
     void timeOut() {
         final long ms = spec.taskTimeoutMs();
-        final Optional<String> command = id.kind() == TaskKind.MAP ? spec.mapperCommand() : spec.reducerCommand();
+        final Optional<String> command = command();
         timedOut = Optional.of("no record was read or written for " + (ms % 1000 == 0 ? ms / 1000 + " s" : ms + " ms")
             + (command.isPresent() ? "; let the command write reporter:status: lines to stderr"
                 : "; call progress() in long computations")
             + ", or give the job a longer task timeout\n"
             + command.map("The command was: "::concat).orElseGet(this::place));
         cancel();
+    }
+
+    private Optional<String> command() {
+        return id.kind() == TaskKind.MAP ? spec.mapperCommand() : spec.reducerCommand();
     }
 
     /** Why it was ended, if that was for lack of progress: one line, and those of its thread's stack. */
@@ -154,7 +160,8 @@ final class RunningTask implements TaskControl {
     }
 
     private long graceNs() {
-        return TimeUnit.MILLISECONDS.toNanos(Math.min(GRACE_MS, spec.taskTimeoutMs()));
+        return TimeUnit.MILLISECONDS.toNanos(
+            command().isPresent() ? COMMAND_GRACE_MS : Math.min(GRACE_MS, spec.taskTimeoutMs()));
     }
 
     /** Returns whether it held one. */
