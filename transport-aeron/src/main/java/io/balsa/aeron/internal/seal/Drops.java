@@ -57,7 +57,7 @@ final class Drops {
             case UNSEALED -> Optional.of("the sender uses no " + kind + " key. If it belongs here, give it the key");
             case WRONG_KEY -> Optional.of("the sender uses a " + kind + " key that this process lacks (here: " + key
                 + "). If it belongs here, "
-                + (kind.equals("client") ? "add the client's key to the port's list" : "give both the same key"));
+                + (kind.equals("client") ? "list the client's key at the port" : "give both the same key"));
             case DAMAGED -> Optional.of("they were cut, altered or forged. Check the network from that host");
             case MISDIRECTED -> Optional.of("another node or cluster than the expected one answers there. Check the "
                 + "members' ids and addresses, and the cluster's name");
