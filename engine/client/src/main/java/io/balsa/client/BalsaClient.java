@@ -146,7 +146,7 @@ public final class BalsaClient implements AutoCloseable {
      * that a port cannot decode ends the stream, and so does the loss of the right {@code submit}.
      *
      * @param timeout how long the group may take to give the stream its session
-     * @throws RaftException when the time runs out, the ports refuse, or a group of an older version lacks its upgrade
+     * @throws RaftException when the time runs out, the ports refuse, or the group lacks its upgrade
      */
     public <C, R extends @Nullable Object> CommandStream<C, R> stream(Codec<C> commands, Codec<R> replies,
                                                                       Duration timeout) {
