@@ -2,9 +2,11 @@ package io.balsa.raft.testkit;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
@@ -22,6 +24,8 @@ final class HostRun {
     /** The newest incarnation of each host. */
     final List<SimHost> hosts = new ArrayList<>();
     final List<SimGroup> groups = new ArrayList<>();
+    /** The hosts that have changed their address. */
+    final Set<Integer> moved = new HashSet<>();
     /** Runs when a host asks for a hand-over. */
     Runnable onSpread = () -> {};
     /** When a host last learned where another one is. That one then counts as newly come, which wakes the spread. */
@@ -138,6 +142,7 @@ final class HostRun {
             hosts.get(host).crash();
             if (random.nextInt(6) == 0) {
                 note(host, "its host moves to " + network.move(host));
+                moved.add(host);
                 count(HostEvent.HOST_MOVE, 1);
             }
             schedule.after(downNs, () -> {

@@ -92,6 +92,11 @@ class HostSeedsTest {
         LongStream.of(3_006_771, 3_008_621, 3_008_735).forEach(seed -> new HostRun(seed, false).play());
     }
 
+    @Test
+    void theOnlyTwoVotersBothMove() {
+        new HostRun(4_007_973, false).play();
+    }
+
     /** More: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=20000}. */
     @Test
     @Tag("soak")
