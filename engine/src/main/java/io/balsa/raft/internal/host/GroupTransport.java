@@ -153,7 +153,8 @@ public final class GroupTransport implements Transport {
         final PeerHost host = (known == null ? add(shared.hosts.introduce(peer, address)) : known).host;
         if (!shared.hosts.move(host, address, isInHandshake) && !isInHandshake) {
             throw new IllegalArgumentException("host " + peer + " is at " + host.address + " for all groups, and "
-                + group + " cannot put it at " + address + "; give that address, or start the host at the new one");
+                + group + " cannot put it at " + address + "; give that address, or start the host at the new one. If"
+                + " it runs there already, open host " + shared.selfId + " again with that address in its hosts");
         }
         return true;
     }
