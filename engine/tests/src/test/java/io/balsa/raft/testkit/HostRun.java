@@ -2,11 +2,9 @@ package io.balsa.raft.testkit;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
@@ -17,6 +15,9 @@ import io.balsa.raft.testkit.checks.Violation;
  * leaders must become even, and the healthy groups must be unharmed by their neighbours.
  */
 final class HostRun {
+    /** Half of the time that a recovery may take. */
+    private static final int TIMEOUTS_BEFORE_CORRECTION = 30;
+
     final Schedule schedule = new Schedule();
     final SplittableRandom random;
     final HostPlan plan;
@@ -24,8 +25,6 @@ final class HostRun {
     /** The newest incarnation of each host. */
     final List<SimHost> hosts = new ArrayList<>();
     final List<SimGroup> groups = new ArrayList<>();
-    /** The hosts that have changed their address. */
-    final Set<Integer> moved = new HashSet<>();
     /** Runs when a host asks for a hand-over. */
     Runnable onSpread = () -> {};
     /** When a host last learned where another one is. That one then counts as newly come, which wakes the spread. */
@@ -35,6 +34,7 @@ final class HostRun {
     private final boolean transcribed;
     private final Map<HostEvent, Long> counts = new EnumMap<>(HostEvent.class);
     private String step = "the first load";
+    private boolean hasRecovered;
 
     HostRun(long seed, boolean transcribed) {
         this.seed = seed;
@@ -53,7 +53,9 @@ final class HostRun {
             final SpreadTrial spread = start();
             pass(plan.chaosNs());
             endFaults();
+            schedule.after(TIMEOUTS_BEFORE_CORRECTION * plan.timeoutNs(), this::correctSpareHosts);
             recover();
+            hasRecovered = true;
             for (final SimGroup group : groups) {
                 step = "the service of " + group.name;
                 group.cluster.requireService();
@@ -142,14 +144,29 @@ final class HostRun {
             hosts.get(host).crash();
             if (random.nextInt(6) == 0) {
                 note(host, "its host moves to " + network.move(host));
-                moved.add(host);
                 count(HostEvent.HOST_MOVE, 1);
             }
-            schedule.after(downNs, () -> {
-                hosts.set(host, new SimHost(this, host));
-                groups.stream().filter(group -> host < group.nodes().size()).forEach(
-                    group -> schedule.after(random.nextLong(plan.timeoutNs() / 4), group.nodes().get(host)::start));
-            });
+            schedule.after(downNs, () -> open(host));
+        }
+    }
+
+    private void open(int host) {
+        hosts.set(host, new SimHost(this, host));
+        groups.stream().filter(group -> host < group.nodes().size())
+            .forEach(group -> schedule.after(random.nextLong(plan.timeoutNs() / 4), group.nodes().get(host)::start));
+    }
+
+    /**
+     * Opens the spare hosts again with today's addresses, if a group has not recovered after a move. A founder that has
+     * moved may know no spare host, and then sends it no handshake. The founders must follow each other by themselves.
+     */
+    private void correctSpareHosts() {
+        if (!hasRecovered && counts.containsKey(HostEvent.HOST_MOVE)) {
+            for (int host = HostPlan.FOUNDERS; host < hosts.size(); host++) {
+                note(host, "its host is opened again with corrected addresses");
+                hosts.get(host).crash();
+                open(host);
+            }
         }
     }
 

@@ -93,8 +93,8 @@ class HostSeedsTest {
     }
 
     @Test
-    void theOnlyTwoVotersBothMove() {
-        new HostRun(4_007_973, false).play();
+    void aHostThatGetsNoHandshakeFromAMovedOneNeedsItsAddress() {
+        LongStream.of(4_007_973, 4_013_078).forEach(seed -> new HostRun(seed, false).play());
     }
 
     /** More: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=20000}. */

@@ -27,7 +27,7 @@ final class SimHost {
     private boolean isWoken;
     private boolean isUp = true;
 
-    /** Starts a host with the peers that its program names. A group must introduce any other. */
+    /** Starts a host whose program names the founders' hosts. A group must introduce any other. */
     SimHost(HostRun run, int id) {
         this.run = run;
         this.id = id;
@@ -46,19 +46,10 @@ final class SimHost {
                 return super.locate(peer, address);
             }
         };
-        final List<Integer> peers = others().filter(this::isNamed).boxed().toList();
-        others().filter(peer -> !isNamed(peer)).forEach(transport::forget);
+        IntStream.range(HostPlan.FOUNDERS, run.plan.hosts()).filter(peer -> peer != id).forEach(transport::forget);
+        final List<Integer> peers = IntStream.range(0, HostPlan.FOUNDERS).filter(peer -> peer != id).boxed().toList();
         loop = new HostLoop<>(id, peers, transport, UnaryOperator.identity(), this::nowNs, this::wake);
         wake();
-    }
-
-    private IntStream others() {
-        return IntStream.range(0, run.plan.hosts()).filter(peer -> peer != id);
-    }
-
-    /** The program names the founders' hosts. Two hosts that have both moved find each other only by a name. */
-    private boolean isNamed(int peer) {
-        return peer < HostPlan.FOUNDERS || (run.moved.contains(id) && run.moved.contains(peer));
     }
 
     /** Returns the time of the loop's clock. */
