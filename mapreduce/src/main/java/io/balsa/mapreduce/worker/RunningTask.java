@@ -16,7 +16,7 @@ import io.balsa.mapreduce.wire.TaskKind;
 final class RunningTask implements TaskControl {
     /** How long a task may take to end after it was interrupted, and no longer than without progress before. */
     private static final long GRACE_MS = 2_000;
-    /** The same for a task with a command, which always listens, but must find and kill the command's processes. */
+    /** How long an interrupted task may take to find and kill its command's processes. */
     private static final long COMMAND_GRACE_MS = 5_000;
 
     private final AttemptId id;

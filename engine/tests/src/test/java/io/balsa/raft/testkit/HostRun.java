@@ -157,12 +157,12 @@ final class HostRun {
     }
 
     /**
-     * Opens the spare hosts again with today's addresses, if a group has not recovered after a move. A founder that has
+     * Opens a spare host again with today's addresses, if a group has not recovered after a move. A founder that has
      * moved may know no spare host, and then sends it no handshake. The founders must follow each other by themselves.
      */
     private void correctSpareHosts() {
-        if (!hasRecovered && counts.containsKey(HostEvent.HOST_MOVE)) {
-            for (int host = HostPlan.FOUNDERS; host < hosts.size(); host++) {
+        for (int host = HostPlan.FOUNDERS; host < hosts.size(); host++) {
+            if (!hasRecovered && hosts.get(host).missesAMovedFounder()) {
                 note(host, "its host is opened again with corrected addresses");
                 hosts.get(host).crash();
                 open(host);

@@ -20,6 +20,7 @@ final class SimHost {
 
     private final HostRun run;
     private final int id;
+    private final Transport transport;
     private final long startedNs;
     private long busyUntilNs;
     private long turnNs = NEVER;
@@ -32,7 +33,7 @@ final class SimHost {
         this.run = run;
         this.id = id;
         startedNs = run.schedule.now();
-        final Transport transport = new WatchedTransport(run.network.connect(id, new KillSwitch(), this::wake)) {
+        transport = new WatchedTransport(run.network.connect(id, new KillSwitch(), this::wake)) {
             @Override
             public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
                 final int answer = super.offer(to, stream, buffer, offset, length);
@@ -59,6 +60,12 @@ final class SimHost {
 
     long startedNs() {
         return startedNs;
+    }
+
+    /** Returns whether it looks for a founder's host at an address that the host has left. */
+    boolean missesAMovedFounder() {
+        return IntStream.range(0, HostPlan.FOUNDERS)
+            .anyMatch(peer -> !transport.addressOf(peer).equals(run.network.addressOf(peer)));
     }
 
     boolean isUp() {
