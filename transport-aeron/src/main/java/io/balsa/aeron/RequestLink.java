@@ -34,6 +34,7 @@ import io.balsa.aeron.internal.link.LinkPeer;
 import io.balsa.aeron.internal.link.LinkRole;
 import io.balsa.aeron.internal.link.LinkStream;
 import io.balsa.aeron.internal.link.LinkStreams;
+import io.balsa.aeron.internal.link.PendingAnswer;
 import io.balsa.aeron.internal.stream.FrameCounters;
 import io.balsa.aeron.internal.stream.Outbound;
 import io.balsa.raft.spi.Causes;
@@ -249,7 +250,8 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Asks another link. The bytes must not change before the answer. Any thread.
+     * Asks another link. The bytes must not change before the answer. A long question is dropped if it is cancelled or
+     * times out before its first part leaves. Any thread.
      *
      * @return a future that the caller may cancel; completes on the link's thread, so what depends on it must be
      *         short: with the answer, or exceptionally with a {@link TimeoutException}, after which the question may
@@ -262,9 +264,10 @@ public final class RequestLink implements AutoCloseable {
             throw new IllegalStateException("the client port " + address + " only answers; ask through another link");
         }
         requireLength(question);
-        final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        final long nowNs = System.nanoTime();
+        final PendingAnswer answer = new PendingAnswer(nowNs);
         final long timeoutNs = Math.min(TimeUnit.NANOSECONDS.convert(timeout), Long.MAX_VALUE / 2); // deadlines compare
-        send(new Question(whom, question, System.nanoTime() + timeoutNs, timeout, answer));
+        send(new Question(whom, question, nowNs + timeoutNs, timeout, answer));
         if (ended) { // the loop reads the queue no more
             answer.completeExceptionally(closed());
         }
@@ -283,6 +286,17 @@ public final class RequestLink implements AutoCloseable {
     public boolean isTransferring(Endpoint whom) {
         final Long seenNs = transferredWithNs.get(whom);
         return seenNs != null && System.nanoTime() - seenNs < TRANSFER_PAUSE_NS;
+    }
+
+    /**
+     * Returns whether a question waits in this link's queue, or its answer is arriving. A copy would then only follow
+     * it on the same path. Any thread.
+     *
+     * @param answer as {@link #ask} returned it
+     * @hidden
+     */
+    public boolean isInTransit(CompletableFuture<byte[]> answer) {
+        return answer instanceof PendingAnswer pending && pending.isInTransit(System.nanoTime());
     }
 
     /** Stops answering and asking; what waits for an answer is told so. */
@@ -388,7 +402,7 @@ public final class RequestLink implements AutoCloseable {
                     questions.put(++nextId, question);
                     sweepAtDeadlineOf(question);
                     peer(new Route(streams.own(), question.whom))
-                        .add(nextId, 0, address.port(), question.bytes, nowNs);
+                        .addQuestion(nextId, address.port(), question.bytes, question.answer, nowNs);
                 }
                 case Answer answer -> enqueue(answer, nowNs);
             }
@@ -413,7 +427,7 @@ public final class RequestLink implements AutoCloseable {
         }
         final LinkPeer peer = peer(answer.route);
         if (role.limits().allows(peer.heldBytes(), answer.bytes.length, this::heldByPeers)) {
-            peer.add(answer.id, LinkFrame.ANSWER, address.port(), answer.bytes, nowNs);
+            peer.addAnswer(answer.id, address.port(), answer.bytes, nowNs);
         }
     }
 
@@ -471,6 +485,7 @@ public final class RequestLink implements AutoCloseable {
             final Question question = questions.get(id);
             if (question != null) {
                 transferredWithNs.put(question.whom, transferredNs);
+                question.answer.onPart(transferredNs + giveUpNs);
             }
             return role.limits().allows(held, length, streams::heldBytes);
         }
@@ -507,8 +522,7 @@ public final class RequestLink implements AutoCloseable {
     /** On its way from any thread to the loop. */
     private sealed interface Outgoing {}
 
-    private record Question(Endpoint whom, byte[] bytes, long deadlineNs, Duration timeout,
-                            CompletableFuture<byte[]> answer)
+    private record Question(Endpoint whom, byte[] bytes, long deadlineNs, Duration timeout, PendingAnswer answer)
         implements Outgoing {
     }
 

@@ -241,6 +241,51 @@ final class ClientLinkTest {
     }
 
     @Test
+    void aLongQuestionThatIsCancelledInTheQueueIsNotSent() throws InterruptedException {
+        final CompletableFuture<Void> goesOn = new CompletableFuture<>();
+        final RequestLink port = port(ClientKeys.parse(BOTH), (grant, request, reply) -> {
+            heard.add(request.length + " bytes");
+            goesOn.join(); // the port reads nothing meanwhile
+            reply.send(new byte[0]);
+        });
+        final RequestLink client = client(ADA);
+        final CompletableFuture<byte[]> last;
+        try {
+            final CompletableFuture<byte[]> first = send(client, port, "?");
+            assertEquals("1 bytes", heard.take());
+            await(() -> !client.isInTransit(first));
+            assertFalse(first.isDone());
+
+            assertTrue(client.isInTransit(client.ask(port.address(), new byte[RequestLink.MAX_MESSAGE], PATIENCE)));
+            final CompletableFuture<byte[]> unwanted = client.ask(port.address(), new byte[100_000], PATIENCE);
+            unwanted.cancel(false);
+            assertFalse(client.isInTransit(unwanted));
+            send(client, port, "ok").cancel(false);
+            last = send(client, port, "end");
+        } finally {
+            goesOn.complete(null);
+        }
+        last.join();
+        assertEquals(List.of(RequestLink.MAX_MESSAGE + " bytes", "2 bytes", "3 bytes"), List.copyOf(heard));
+    }
+
+    @Test
+    void aQuestionThatNobodyTakesLeavesTheQueueAndMayBeRepeated() throws IOException, InterruptedException {
+        final RequestLink client = keep(RequestLink.openAsClient(HOST, dir, Optional.empty(), new Patient() {
+            @Override
+            public long giveUpNs() {
+                return ATTEMPT.toNanos();
+            }
+        }));
+        try (DatagramChannel deaf = DatagramChannel.open().bind(new InetSocketAddress(HOST, 0))) {
+            final CompletableFuture<byte[]> answer =
+                client.ask(new Endpoint(HOST, deaf.socket().getLocalPort()), new byte[100_000], PATIENCE);
+            await(() -> !client.isInTransit(answer));
+            assertFalse(answer.isDone());
+        }
+    }
+
+    @Test
     void aClientBeyondTheBytesIsServedOnceAnotherHasLeft() throws Exception {
         assertThrows(IllegalArgumentException.class, () -> LinkLimits.OF_CLIENTS.withBufferBytes(1000));
         assertServesOneAtATime(LinkLimits.OF_CLIENTS.withBufferBytes(3 * ConnectionCap.SHORTEST_LOG));

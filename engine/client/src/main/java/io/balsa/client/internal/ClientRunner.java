@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * link's thread runs it at once, or leaves its task to the thread that is running it.
  */
 public final class ClientRunner {
-    /** A request has been repeated many times by then. */
-    private static final Duration LATEST_ANSWER = Duration.ofSeconds(60);
+    /** Lets the longest message cross a path of 7 KiB a second. The requester gives up most attempts far sooner. */
+    private static final Duration LATEST_ANSWER = Duration.ofMinutes(10);
     private static final long NEVER = Long.MAX_VALUE;
 
     private final RequestLink link;
@@ -175,7 +175,7 @@ public final class ClientRunner {
     private final class LinkWire implements Wire {
         @Override
         @SuppressWarnings("FutureReturnValueIgnored") // silence is the requester's to handle
-        public Runnable send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
+        public Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
             final CompletableFuture<byte[]> question = link.ask(port, request, LATEST_ANSWER);
             question.whenComplete((answer, thrown) -> {
                 if (thrown == null) {
@@ -184,7 +184,17 @@ public final class ClientRunner {
                     execute(() -> agent.end(thrown.getMessage() + "; open another client"));
                 }
             });
-            return () -> question.cancel(false);
+            return new Attempt() {
+                @Override
+                public void giveUp() {
+                    question.cancel(false);
+                }
+
+                @Override
+                public boolean isInTransit() {
+                    return link.isInTransit(question);
+                }
+            };
         }
 
         @Override

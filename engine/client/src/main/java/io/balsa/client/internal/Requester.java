@@ -3,6 +3,7 @@ package io.balsa.client.internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -24,11 +25,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request is repeated after each election timeout of silence, so operations must tolerate duplicates. A port that
  * vouches for the request in a {@link RollCall} is not silent. At ports that answer other requests, the waits double.
+ * A port gets no copy while an earlier one or its answer is in transit, or copies would fill a slow path for good.
  */
 public final class Requester {
     /** Batches go beyond this: a stream has few, and a refusal would end it. */
     static final int MOST_CALLS = 1 << 16;
-    /** So many attempts of one request may still be answered. */
+    /** So many attempts of one request may still be answered, and beyond them those that are in transit. */
     private static final int OPEN_ATTEMPTS = 32;
     /** A transfer prolongs one attempt by so many election timeouts at most. */
     private static final int MOST_WAITS = 100;
@@ -151,7 +153,10 @@ public final class Requester {
     private Runnable sendRollCall(Endpoint port, byte[] body, Consumer<Result> onResult) {
         final Ticket ticket = new Ticket(clientId, ++lastNumber, Long.MAX_VALUE);
         return wire.send(port, new PortRequest(RollCall.OPERATION, group, clusterId, seenIndex, body, ticket).encode(),
-            bytes -> onResult.accept(read(bytes).result()));
+            bytes -> onResult.accept(read(bytes).result()))::giveUp;
+    }
+
+    private record Sent(Endpoint port, Wire.Attempt attempt) {
     }
 
     /** One request, until it has a result. */
@@ -164,7 +169,7 @@ public final class Requester {
         private final long startNs = timers.nowNs();
         private final long timeoutNs;
         private final Failover<Endpoint> failover;
-        private final Queue<Runnable> attempts = new ArrayDeque<>(2);
+        private final Queue<Sent> attempts = new ArrayDeque<>(2);
         /** One for each port that owes an answer. */
         private final List<RollCaller.Wait> owed = new ArrayList<>(1);
         private final Set<Endpoint> unable = new HashSet<>();
@@ -199,7 +204,7 @@ public final class Requester {
                 giveUp();
                 return;
             }
-            // The answer to a batch of commands is short, and its failover must not wait for other traffic.
+            // The answer to a batch of commands is mostly short, and its failover must not wait for other traffic.
             final boolean mayBeLong = body.length > SHORT_BYTES || !operation.equals(PortOperation.SUBMIT);
             if (mayBeLong && wire.isTransferring(asked) && ++waits <= MOST_WAITS) {
                 failover.prolong(ports.electionTimeoutNs(), nowNs);
@@ -244,6 +249,11 @@ public final class Requester {
             if (unanswered > 1 && ports.isAwake(asked, nowNs)) { // it is behind, and copies would add to its work
                 failover.prolong(ports.electionTimeoutNs() << Math.min(unanswered - 1, MOST_DOUBLINGS), nowNs);
             }
+            for (final Sent earlier : attempts) {
+                if (earlier.port().equals(asked) && earlier.attempt().isInTransit()) {
+                    return;
+                }
+            }
             for (int place = 0; place < owed.size(); place++) {
                 if (owed.get(place).port().equals(asked)) {
                     if (owed.get(place).wouldRunCopy(nowNs)) {
@@ -253,24 +263,36 @@ public final class Requester {
                     break;
                 }
             }
-            if (attempts.size() == OPEN_ATTEMPTS) {
-                attempts.remove().run();
+            if (attempts.size() >= OPEN_ATTEMPTS) {
+                giveUpOldestAttempt();
             }
             if (only.isPresent()) {
-                attempts.add(wire.send(asked, request(Ticket.NONE), answer -> onAnswer(attempt, answer)));
+                transmit(Ticket.NONE, answer -> onAnswer(attempt, answer));
                 return;
             }
             final RollCaller.Wait wait = rollCaller.add(asked, number, quietNs(), () -> timer.setAfter(0), nowNs);
             owed.add(wait);
-            attempts.add(wire.send(asked, request(new Ticket(clientId, number, leftNs(nowNs))), answer -> {
+            transmit(new Ticket(clientId, number, leftNs(nowNs)), answer -> {
                 wait.onAnswered();
                 owed.remove(wait);
                 onAnswer(attempt, answer);
-            }));
+            });
         }
 
-        private byte[] request(Ticket ticket) {
-            return new PortRequest(operation.number(), group, clusterId, seenIndex, body, ticket).encode();
+        private void giveUpOldestAttempt() {
+            for (final Iterator<Sent> each = attempts.iterator(); each.hasNext();) {
+                final Wire.Attempt attempt = each.next().attempt();
+                if (!attempt.isInTransit()) {
+                    each.remove();
+                    attempt.giveUp();
+                    return;
+                }
+            }
+        }
+
+        private void transmit(Ticket ticket, Consumer<byte[]> onAnswer) {
+            final PortRequest request = new PortRequest(operation.number(), group, clusterId, seenIndex, body, ticket);
+            attempts.add(new Sent(asked, wire.send(asked, request.encode(), onAnswer)));
         }
 
         /** A port keeps a request for the feed for half an election timeout, while there are no entries. */
@@ -377,7 +399,7 @@ public final class Requester {
         private void release() {
             calls.remove(this);
             timer.cancel();
-            attempts.forEach(Runnable::run);
+            attempts.forEach(sent -> sent.attempt().giveUp());
             attempts.clear();
             owed.forEach(RollCaller.Wait::leave);
             owed.clear();

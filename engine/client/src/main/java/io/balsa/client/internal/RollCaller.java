@@ -23,7 +23,7 @@ final class RollCaller {
     private static final int OPEN_CALLS = 8;
     /** One sending is relied on for so many election timeouts at most: a member's state machine may hang. */
     private static final int MOST_TIMEOUTS = 100;
-    /** The same bound for long timeouts; the link waits twice as long for an answer. */
+    /** The same bound for long timeouts; the link waits longer for an answer. */
     private static final long LONGEST_NS = 30_000_000_000L;
     /** A live port without roll calls gets a request again after so many election timeouts; the last one repeats. */
     private static final int[] REPEAT_AFTER = {4, 8, 16};

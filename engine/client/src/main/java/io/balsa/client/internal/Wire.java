@@ -6,13 +6,24 @@ import io.balsa.aeron.Endpoint;
 
 /** Carries a client's requests to ports. A request or its answer may be lost, late or repeated. */
 public interface Wire {
+    /** One request that was given to the wire. */
+    @FunctionalInterface
+    interface Attempt {
+        /** Gives up the wait for the answer. */
+        void giveUp();
+
+        /** Returns whether the request waits in the link's queue, or its answer is arriving in parts. */
+        default boolean isInTransit() {
+            return false;
+        }
+    }
+
     /**
      * Sends a request.
      *
      * @param onAnswer called later, in turn with all other calls of the client's core
-     * @return gives up the wait for the answer
      */
-    Runnable send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer);
+    Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer);
 
     /** Returns whether a long message is on its way to or from this port, so that its answers may be late. */
     boolean isTransferring(Endpoint port);

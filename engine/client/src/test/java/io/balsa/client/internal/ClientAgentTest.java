@@ -71,7 +71,7 @@ class ClientAgentTest {
         return new ClientAgent(List.of(hosts).stream().map(host -> new Endpoint(host, 1)).toList(),
             ScriptedMember.GROUP, new Wire() {
                 @Override
-                public Runnable send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
+                public Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
                     if (PortRequest.decode(request).operation() != RollCall.OPERATION) {
                         asked.add(port.host());
                     }

@@ -1,12 +1,15 @@
 package io.balsa.client.internal;
 
 import static io.balsa.client.internal.ScriptedMember.TIMEOUT_NS;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -60,14 +63,47 @@ class RepetitionsTest {
     private long unreadNumber = -1;
     private int unreadCopies;
     private int answered;
+    /** Where this is above zero, requests leave for a port one after another, and take so long for each byte. */
+    private final long[] byteNs = new long[3];
+    private final long[] busyUntilNs = new long[3];
 
     private record Sent(int member, long atNs, int bytes) {
     }
 
     private final class Network implements Wire {
         @Override
-        public Runnable send(Endpoint port, byte[] bytes, Consumer<byte[]> onAnswer) {
+        public Attempt send(Endpoint port, byte[] bytes, Consumer<byte[]> onAnswer) {
             final int id = port.port() - 1;
+            return byteNs[id] == 0 ? carry(id, bytes, onAnswer) : new Queued(id, bytes, onAnswer);
+        }
+
+        /** Takes its turn on a slow path, also after the client has given it up. */
+        private final class Queued implements Attempt {
+            private final long leavesNs;
+            private boolean isOpen = true;
+
+            Queued(int id, byte[] bytes, Consumer<byte[]> onAnswer) {
+                leavesNs = Math.max(busyUntilNs[id], schedule.now()) + bytes.length * byteNs[id];
+                busyUntilNs[id] = leavesNs;
+                schedule.at(leavesNs, () -> carry(id, bytes, answer -> {
+                    if (isOpen) {
+                        onAnswer.accept(answer);
+                    }
+                }));
+            }
+
+            @Override
+            public void giveUp() {
+                isOpen = false;
+            }
+
+            @Override
+            public boolean isInTransit() {
+                return isOpen && schedule.now() < leavesNs;
+            }
+        }
+
+        private Attempt carry(int id, byte[] bytes, Consumer<byte[]> onAnswer) {
             final PortRequest request = PortRequest.decode(bytes);
             final boolean isRollCall = request.operation() == RollCall.OPERATION;
             (isRollCall ? rollCalls : requests).add(new Sent(id, schedule.now(), bytes.length));
@@ -165,6 +201,36 @@ class RepetitionsTest {
         stream.join().submit(new byte[] {'x'}, Duration.ofSeconds(10));
         run(5 * SECOND);
         assertEquals(List.of(1, 0, 0), members.stream().map(member -> member.submitted.size()).toList());
+    }
+
+    /** The command needs 15 s, which is longer than its 32 attempts would stay open. */
+    @Test
+    void aCommandOnASlowPathIsSentOnceToEachPortAndLeavesThePathFree() {
+        final CompletableFuture<StreamAgent<String>> stream = agent.openStream(Codec.STRING, SECOND);
+        run(10 * MS);
+        final int length = 150_000;
+        Arrays.fill(byteNs, 15 * SECOND / length);
+        final CompletableFuture<SubmitOutcome<String>> outcome =
+            stream.join().submit("x".repeat(length).getBytes(UTF_8), Duration.ofSeconds(60));
+        run(30 * SECOND);
+        leader.index = assertInstanceOf(SubmitOutcome.Applied.class, outcome.getNow(null)).index();
+        assertEquals(List.of(0, 1, 2),
+            requests.stream().filter(sent -> sent.bytes() > length).map(Sent::member).sorted().toList());
+
+        query(Reading.LEADER, SECOND);
+        run(SECOND);
+        assertEquals(1, answered);
+    }
+
+    @Test
+    void quickRefusalsOfOthersEndNoAttemptOnTheSlowPathToTheLeader() {
+        final int length = 150_000;
+        byteNs[0] = 15 * SECOND / length;
+        final CompletableFuture<?> outcome = agent.query("echo", new byte[length], Reading.LEADER, 60 * SECOND);
+        run(20 * SECOND);
+        assertTrue(asked().size() > 32, asked()::toString);
+        assertTrue(outcome.isDone() && !outcome.isCompletedExceptionally(), outcome::toString);
+        assertEquals(1, asked().stream().filter(member -> member == 0).count());
     }
 
     @Test

@@ -89,7 +89,7 @@ public final class SimAdmins {
         }
 
         @Override
-        public Runnable send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
+        public Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
             final int operation = PortRequest.decode(request).operation();
             if (operation != holds) {
                 return wire.send(port, request, operation == deafTo ? lost -> {} : onAnswer);

@@ -81,7 +81,7 @@ final class SimPorts<R> {
         final long[] cutUntilNs = new long[world.nodes().size()];
         return new Wire() {
             @Override
-            public Runnable send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
+            public Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
                 final int id = port.port() - 1;
                 final boolean[] isOpen = {true};
                 if (random.nextDouble() < trouble / 4) {

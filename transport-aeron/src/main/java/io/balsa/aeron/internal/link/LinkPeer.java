@@ -7,6 +7,7 @@ import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.stream.Outbound;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** What goes to one other end of {@code RequestLink}: parts wait here until they are taken. Loop thread only. */
 public final class LinkPeer {
@@ -19,10 +20,18 @@ public final class LinkPeer {
     private final Outbound outbound;
     private final BufferPlan plan;
     private final long giveUpNs;
-    private final ArrayDeque<UnsafeBuffer> parts = new ArrayDeque<>();
+    private final ArrayDeque<Part> parts = new ArrayDeque<>();
     private long waitingSinceNs;
     private long undelivered;
     private long heldBytes;
+
+    /** Holds a frame, and the future of the question that it belongs to; an answer has none. */
+    private record Part(UnsafeBuffer frame, @Nullable PendingAnswer pending, boolean isLast) {
+        /** A question of one part is cheap, and its asker may have cancelled only the wait for the answer. */
+        boolean beginsUnwantedQuestion() {
+            return pending != null && !isLast && pending.isDone() && LinkFrame.begins(frame);
+        }
+    }
 
     public LinkPeer(AddressLookup lookup, Outbound outbound, BufferPlan plan, long giveUpNs) {
         this.lookup = lookup;
@@ -31,14 +40,25 @@ public final class LinkPeer {
         this.giveUpNs = giveUpNs;
     }
 
-    public void add(long id, int kind, int ownPort, byte[] message, long nowNs) {
+    /** Queues a question. A long one is dropped if its future is done before its turn. */
+    public void addQuestion(long id, int ownPort, byte[] message, PendingAnswer pending, long nowNs) {
+        add(id, 0, ownPort, message, pending, nowNs);
+    }
+
+    /** Queues the answer to the question with this id. */
+    public void addAnswer(long id, int ownPort, byte[] message, long nowNs) {
+        add(id, LinkFrame.ANSWER, ownPort, message, null, nowNs);
+    }
+
+    private void add(long id, int kind, int ownPort, byte[] message, @Nullable PendingAnswer pending, long nowNs) {
         if (parts.isEmpty()) {
             waitingSinceNs = nowNs;
         }
         int from = 0;
         do {
             final int length = Math.min(PART, message.length - from);
-            parts.add(LinkFrame.part(id, kind, ownPort, message, from, length));
+            parts.add(new Part(LinkFrame.part(id, kind, ownPort, message, from, length), pending,
+                from + length == message.length));
             heldBytes += length + PART_OVERHEAD;
             from += length;
         } while (from < message.length);
@@ -57,7 +77,11 @@ public final class LinkPeer {
             outbound.renewIfUnanswered(true, nowNs);
         }
         while (!parts.isEmpty()) {
-            final UnsafeBuffer part = parts.peek();
+            if (parts.element().beginsUnwantedQuestion()) {
+                dropMessage();
+                continue;
+            }
+            final UnsafeBuffer part = parts.element().frame();
             if (awaitsLongerTerms(LinkFrame.begins(part), nowNs)) {
                 return work;
             }
@@ -66,18 +90,39 @@ public final class LinkPeer {
                     lookup.again(nowNs);
                 }
                 if (nowNs - waitingSinceNs > giveUpNs) {
-                    parts.clear();
-                    heldBytes = 0;
+                    dropAll();
                 }
                 return work + outbound.open(nowNs);
             }
-            parts.remove();
-            heldBytes -= part.capacity() - LinkFrame.HEADER + PART_OVERHEAD;
+            removePart();
             waitingSinceNs = nowNs;
             work++;
         }
         outbound.fitTerms(0, true, nowNs);
         return work;
+    }
+
+    private Part removePart() {
+        final Part part = parts.remove();
+        heldBytes -= part.frame().capacity() - LinkFrame.HEADER + PART_OVERHEAD;
+        final PendingAnswer pending = part.pending();
+        if (pending != null && part.isLast()) {
+            pending.onDequeued();
+        }
+        return part;
+    }
+
+    private void dropMessage() {
+        boolean hasEnded = false;
+        while (!hasEnded) {
+            hasEnded = removePart().isLast();
+        }
+    }
+
+    private void dropAll() {
+        while (!parts.isEmpty()) {
+            removePart();
+        }
     }
 
     /** The parts of a message share one session, so a long message gets its terms before it begins. */

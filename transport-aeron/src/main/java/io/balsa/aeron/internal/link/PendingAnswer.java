@@ -1,0 +1,28 @@
+package io.balsa.aeron.internal.link;
+
+import java.util.concurrent.CompletableFuture;
+
+/** Completes with the answer to a question, and tells any thread whether question or answer is in transit. */
+public final class PendingAnswer extends CompletableFuture<byte[]> {
+    private volatile boolean isQueued = true;
+    private volatile long arrivesUntilNs;
+
+    public PendingAnswer(long nowNs) {
+        arrivesUntilNs = nowNs;
+    }
+
+    /** Returns whether the answer is still wanted, and either arrives in parts or its question waits in the queue. */
+    public boolean isInTransit(long nowNs) {
+        return (isQueued || nowNs - arrivesUntilNs < 0) && !isDone();
+    }
+
+    /** Notes that a part of the answer has come, and until when the next one is expected. */
+    public void onPart(long expectedUntilNs) {
+        arrivesUntilNs = expectedUntilNs;
+    }
+
+    /** Notes that the question has been handed to Aeron, or dropped. */
+    void onDequeued() {
+        isQueued = false;
+    }
+}
