@@ -289,8 +289,8 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Returns whether a question waits in this link's queue, or its answer is arriving. A copy would then only follow
-     * it on the same path. Any thread.
+     * Returns whether this link still holds a question, or its answer is arriving. A copy would then only follow it on
+     * the same path. Any thread.
      *
      * @param answer as {@link #ask} returned it
      * @hidden
@@ -410,7 +410,7 @@ public final class RequestLink implements AutoCloseable {
         for (final Map.Entry<Route, LinkPeer> peer : peers.entrySet()) {
             try {
                 work += peer.getValue().flush(nowNs);
-                if (peer.getValue().takeProgress()) {
+                if (peer.getValue().takeProgress(nowNs)) {
                     transferredNs = nowNs;
                     transferredWithNs.put(peer.getKey().whom, nowNs);
                 }

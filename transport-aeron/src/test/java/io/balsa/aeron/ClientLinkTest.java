@@ -246,9 +246,12 @@ final class ClientLinkTest {
         final RequestLink port = port(ClientKeys.parse(BOTH), (grant, request, reply) -> {
             heard.add(request.length + " bytes");
             goesOn.join(); // the port reads nothing meanwhile
-            reply.send(new byte[0]);
+            if (request.length < RequestLink.MAX_MESSAGE) {
+                reply.send(new byte[0]);
+            }
         });
         final RequestLink client = client(ADA);
+        final CompletableFuture<byte[]> longest;
         final CompletableFuture<byte[]> last;
         try {
             final CompletableFuture<byte[]> first = send(client, port, "?");
@@ -256,7 +259,8 @@ final class ClientLinkTest {
             await(() -> !client.isInTransit(first));
             assertFalse(first.isDone());
 
-            assertTrue(client.isInTransit(client.ask(port.address(), new byte[RequestLink.MAX_MESSAGE], PATIENCE)));
+            longest = client.ask(port.address(), new byte[RequestLink.MAX_MESSAGE], PATIENCE);
+            assertTrue(client.isInTransit(longest));
             final CompletableFuture<byte[]> unwanted = client.ask(port.address(), new byte[100_000], PATIENCE);
             unwanted.cancel(false);
             assertFalse(client.isInTransit(unwanted));
@@ -266,6 +270,8 @@ final class ClientLinkTest {
             goesOn.complete(null);
         }
         last.join();
+        await(() -> !client.isInTransit(longest));
+        assertFalse(longest.isDone());
         assertEquals(List.of(RequestLink.MAX_MESSAGE + " bytes", "2 bytes", "3 bytes"), List.copyOf(heard));
     }
 

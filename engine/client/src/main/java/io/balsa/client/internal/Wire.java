@@ -12,7 +12,7 @@ public interface Wire {
         /** Gives up the wait for the answer. */
         void giveUp();
 
-        /** Returns whether the request waits in the link's queue, or its answer is arriving in parts. */
+        /** Returns whether the link still holds the request, or its answer is arriving in parts. */
         default boolean isInTransit() {
             return false;
         }

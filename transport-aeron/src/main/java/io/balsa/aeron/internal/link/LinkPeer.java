@@ -21,6 +21,10 @@ public final class LinkPeer {
     private final BufferPlan plan;
     private final long giveUpNs;
     private final ArrayDeque<Part> parts = new ArrayDeque<>();
+    private final ArrayDeque<Sent> sentQuestions = new ArrayDeque<>();
+    private long sentBytes;
+    private long deliveredBytes;
+    private long deliveredNs;
     private long waitingSinceNs;
     private long undelivered;
     private long heldBytes;
@@ -31,6 +35,10 @@ public final class LinkPeer {
         boolean beginsUnwantedQuestion() {
             return pending != null && !isLast && pending.isDone() && LinkFrame.begins(frame);
         }
+    }
+
+    /** Holds a long question that Aeron has taken, and how many bytes had been sent at its end. */
+    private record Sent(PendingAnswer pending, long endBytes) {
     }
 
     public LinkPeer(AddressLookup lookup, Outbound outbound, BufferPlan plan, long giveUpNs) {
@@ -94,7 +102,7 @@ public final class LinkPeer {
                 }
                 return work + outbound.open(nowNs);
             }
-            removePart();
+            onSent(removePart(), nowNs);
             waitingSinceNs = nowNs;
             work++;
         }
@@ -105,23 +113,48 @@ public final class LinkPeer {
     private Part removePart() {
         final Part part = parts.remove();
         heldBytes -= part.frame().capacity() - LinkFrame.HEADER + PART_OVERHEAD;
-        final PendingAnswer pending = part.pending();
-        if (pending != null && part.isLast()) {
-            pending.onDequeued();
-        }
         return part;
     }
 
+    private void onSent(Part part, long nowNs) {
+        sentBytes += part.frame().capacity();
+        final PendingAnswer pending = part.pending();
+        if (pending == null || !part.isLast()) {
+            return;
+        }
+        if (LinkFrame.begins(part.frame())) {
+            pending.onQuestionLeft();
+        } else {
+            deliveredNs = sentQuestions.isEmpty() ? nowNs : deliveredNs;
+            sentQuestions.add(new Sent(pending, sentBytes));
+        }
+    }
+
     private void dropMessage() {
-        boolean hasEnded = false;
-        while (!hasEnded) {
-            hasEnded = removePart().isLast();
+        Part part = removePart();
+        while (!part.isLast()) {
+            part = removePart();
+        }
+        final PendingAnswer pending = part.pending();
+        if (pending != null) {
+            pending.onQuestionLeft();
         }
     }
 
     private void dropAll() {
         while (!parts.isEmpty()) {
-            removePart();
+            dropMessage();
+        }
+    }
+
+    /** Ends the transit of the long questions that have arrived, or of all if nothing has arrived for too long. */
+    private void followDelivery(long nowNs) {
+        final long before = deliveredBytes;
+        deliveredBytes = sentBytes - undelivered; // too low by Aeron's headers, so no transit ends early
+        deliveredNs = deliveredBytes > before ? nowNs : deliveredNs;
+        while (!sentQuestions.isEmpty()
+            && (sentQuestions.element().endBytes() <= deliveredBytes || nowNs - deliveredNs > giveUpNs)) {
+            sentQuestions.remove().pending().onQuestionLeft();
         }
     }
 
@@ -132,9 +165,10 @@ public final class LinkPeer {
     }
 
     /** Returns whether more than one part is on its way, and some of it has arrived since the last call. */
-    public boolean takeProgress() {
+    public boolean takeProgress(long nowNs) {
         final long before = undelivered;
         undelivered = outbound.undeliveredBytes();
+        followDelivery(nowNs);
         return undelivered > PART && undelivered < before;
     }
 

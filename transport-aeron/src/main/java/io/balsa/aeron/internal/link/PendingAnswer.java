@@ -4,16 +4,16 @@ import java.util.concurrent.CompletableFuture;
 
 /** Completes with the answer to a question, and tells any thread whether question or answer is in transit. */
 public final class PendingAnswer extends CompletableFuture<byte[]> {
-    private volatile boolean isQueued = true;
+    private volatile boolean holdsQuestion = true;
     private volatile long arrivesUntilNs;
 
     public PendingAnswer(long nowNs) {
         arrivesUntilNs = nowNs;
     }
 
-    /** Returns whether the answer is still wanted, and either arrives in parts or its question waits in the queue. */
+    /** Returns whether the answer is still wanted, and either arrives in parts or the link still holds its question. */
     public boolean isInTransit(long nowNs) {
-        return (isQueued || nowNs - arrivesUntilNs < 0) && !isDone();
+        return (holdsQuestion || nowNs - arrivesUntilNs < 0) && !isDone();
     }
 
     /** Notes that a part of the answer has come, and until when the next one is expected. */
@@ -21,8 +21,8 @@ public final class PendingAnswer extends CompletableFuture<byte[]> {
         arrivesUntilNs = expectedUntilNs;
     }
 
-    /** Notes that the question has been handed to Aeron, or dropped. */
-    void onDequeued() {
-        isQueued = false;
+    /** Notes that the question was dropped or sent. A long one counts as sent once it has arrived. */
+    void onQuestionLeft() {
+        holdsQuestion = false;
     }
 }
