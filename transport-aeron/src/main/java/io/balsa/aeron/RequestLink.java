@@ -289,8 +289,8 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Returns whether this link still holds a question, or its answer is arriving. A copy would then only follow it on
-     * the same path. Any thread.
+     * Returns whether a question is queued or, if long, on its way, or its answer is arriving. A copy would then only
+     * follow it on the same path. Any thread.
      *
      * @param answer as {@link #ask} returned it
      * @hidden

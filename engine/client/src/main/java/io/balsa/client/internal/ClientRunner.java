@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * link's thread runs it at once, or leaves its task to the thread that is running it.
  */
 public final class ClientRunner {
-    /** Lets the longest message cross a path of 7 KiB a second. The requester gives up most attempts far sooner. */
+    /** Lets the longest message cross a path of 8 KiB a second. The requester gives up most attempts far sooner. */
     private static final Duration LATEST_ANSWER = Duration.ofMinutes(10);
     private static final long NEVER = Long.MAX_VALUE;
 

@@ -156,7 +156,14 @@ public final class Requester {
             bytes -> onResult.accept(read(bytes).result()))::giveUp;
     }
 
-    private record Sent(Endpoint port, Wire.Attempt attempt) {
+    /** One copy of a request, and the newest turn of the failover that it stands for. */
+    private static final class Sent {
+        private Failover.Attempt<Endpoint> turn;
+        private Wire.Attempt attempt = () -> {};
+
+        Sent(Failover.Attempt<Endpoint> turn) {
+            this.turn = turn;
+        }
     }
 
     /** One request, until it has a result. */
@@ -249,10 +256,12 @@ public final class Requester {
             if (unanswered > 1 && ports.isAwake(asked, nowNs)) { // it is behind, and copies would add to its work
                 failover.prolong(ports.electionTimeoutNs() << Math.min(unanswered - 1, MOST_DOUBLINGS), nowNs);
             }
-            for (final Sent earlier : attempts) {
-                if (earlier.port().equals(asked) && earlier.attempt().isInTransit()) {
-                    return;
-                }
+            final Sent earlier = inTransitTo(asked);
+            if (earlier != null) { // it stands for this copy, so it counts as the newest
+                earlier.turn = attempt;
+                attempts.remove(earlier);
+                attempts.add(earlier);
+                return;
             }
             for (int place = 0; place < owed.size(); place++) {
                 if (owed.get(place).port().equals(asked)) {
@@ -267,21 +276,29 @@ public final class Requester {
                 giveUpOldestAttempt();
             }
             if (only.isPresent()) {
-                transmit(Ticket.NONE, answer -> onAnswer(attempt, answer));
+                transmit(attempt, Ticket.NONE, () -> {});
                 return;
             }
             final RollCaller.Wait wait = rollCaller.add(asked, number, quietNs(), () -> timer.setAfter(0), nowNs);
             owed.add(wait);
-            transmit(new Ticket(clientId, number, leftNs(nowNs)), answer -> {
+            transmit(attempt, new Ticket(clientId, number, leftNs(nowNs)), () -> {
                 wait.onAnswered();
                 owed.remove(wait);
-                onAnswer(attempt, answer);
             });
+        }
+
+        private @Nullable Sent inTransitTo(Endpoint port) {
+            for (final Sent sent : attempts) {
+                if (sent.turn.member().equals(port) && sent.attempt.isInTransit()) {
+                    return sent;
+                }
+            }
+            return null;
         }
 
         private void giveUpOldestAttempt() {
             for (final Iterator<Sent> each = attempts.iterator(); each.hasNext();) {
-                final Wire.Attempt attempt = each.next().attempt();
+                final Wire.Attempt attempt = each.next().attempt;
                 if (!attempt.isInTransit()) {
                     each.remove();
                     attempt.giveUp();
@@ -290,9 +307,14 @@ public final class Requester {
             }
         }
 
-        private void transmit(Ticket ticket, Consumer<byte[]> onAnswer) {
+        private void transmit(Failover.Attempt<Endpoint> turn, Ticket ticket, Runnable endWait) {
             final PortRequest request = new PortRequest(operation.number(), group, clusterId, seenIndex, body, ticket);
-            attempts.add(new Sent(asked, wire.send(asked, request.encode(), onAnswer)));
+            final Sent sent = new Sent(turn);
+            sent.attempt = wire.send(asked, request.encode(), answer -> {
+                endWait.run();
+                onAnswer(sent.turn, answer);
+            });
+            attempts.add(sent);
         }
 
         /** A port keeps a request for the feed for half an election timeout, while there are no entries. */
@@ -399,7 +421,7 @@ public final class Requester {
         private void release() {
             calls.remove(this);
             timer.cancel();
-            attempts.forEach(sent -> sent.attempt().giveUp());
+            attempts.forEach(sent -> sent.attempt.giveUp());
             attempts.clear();
             owed.forEach(RollCaller.Wait::leave);
             owed.clear();

@@ -12,7 +12,7 @@ public interface Wire {
         /** Gives up the wait for the answer. */
         void giveUp();
 
-        /** Returns whether the link still holds the request, or its answer is arriving in parts. */
+        /** Returns whether the request is queued or, if long, on its way, or its answer is arriving in parts. */
         default boolean isInTransit() {
             return false;
         }

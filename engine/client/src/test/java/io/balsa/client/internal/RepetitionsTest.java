@@ -226,11 +226,12 @@ class RepetitionsTest {
     void quickRefusalsOfOthersEndNoAttemptOnTheSlowPathToTheLeader() {
         final int length = 150_000;
         byteNs[0] = 15 * SECOND / length;
+        queriesTake(SECOND);
         final CompletableFuture<?> outcome = agent.query("echo", new byte[length], Reading.LEADER, 60 * SECOND);
         run(20 * SECOND);
         assertTrue(asked().size() > 32, asked()::toString);
         assertTrue(outcome.isDone() && !outcome.isCompletedExceptionally(), outcome::toString);
-        assertEquals(1, asked().stream().filter(member -> member == 0).count());
+        assertEquals(1, begun());
     }
 
     @Test

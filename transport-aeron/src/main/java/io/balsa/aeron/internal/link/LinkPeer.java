@@ -189,6 +189,9 @@ public final class LinkPeer {
 
     /** Called now and then: gives the publication up when nothing was sent since the last call. */
     public boolean restsIfIdle() {
+        if (!sentQuestions.isEmpty()) {
+            return false;
+        }
         if (parts.isEmpty()) {
             outbound.restIfIdle();
         }

@@ -11,7 +11,7 @@ public final class PendingAnswer extends CompletableFuture<byte[]> {
         arrivesUntilNs = nowNs;
     }
 
-    /** Returns whether the answer is still wanted, and either arrives in parts or the link still holds its question. */
+    /** Returns whether the answer is still wanted, and either arrives in parts or its question counts as unsent. */
     public boolean isInTransit(long nowNs) {
         return (holdsQuestion || nowNs - arrivesUntilNs < 0) && !isDone();
     }
