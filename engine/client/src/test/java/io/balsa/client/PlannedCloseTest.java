@@ -97,14 +97,12 @@ final class PlannedCloseTest {
     void threeNodesOneAfterAnotherWithTheLeaderLast() {
         final LocalGroup<TypedNode<Add, Long>> group = startGroup();
         final int leader = group.leaderId();
-        final List<String> warned = warningsOf(() -> {
+        assertQuiet(() -> {
             group.member((leader + 1) % 3).close();
             group.member((leader + 2) % 3).close();
             awaitStepDown(group.member(leader).raft());
             group.member(leader).close();
         });
-        // On a slow machine the first peer has been silent for long enough to deserve a warning.
-        assertEquals(List.of(), warned.stream().filter(line -> line.contains(NO_MAJORITY)).toList());
     }
 
     @Test
@@ -164,16 +162,11 @@ final class PlannedCloseTest {
         POLL.until(() -> !node.leadership().leads(), TIMEOUT, "it still leads");
     }
 
-    /** Leaves out the warning of a slow first command, which comes late and is not caused by closing. */
     private void assertQuiet(Runnable closing) {
-        assertEquals(List.of(), warningsOf(closing).stream().filter(line -> !line.contains("slow call")).toList());
-    }
-
-    private List<String> warningsOf(Runnable closing) {
         GuardedLogger.flush();
         balsa.addHandler(collector);
         closing.run();
         GuardedLogger.flush();
-        return List.copyOf(warnings);
+        assertEquals(List.of(), List.copyOf(warnings));
     }
 }
