@@ -124,6 +124,7 @@ class LivingClusterTest {
     @Test
     @DisplayName("a majority is wiped and founds the group again, while the others crash and know of no commit")
     void aCrashedSurvivorFollowsNoSecondFounding() {
+        assertTrue(simulation.run(10).committed() > 0);
         assertTrue(simulation.run(44).committed() > 0);
     }
 
