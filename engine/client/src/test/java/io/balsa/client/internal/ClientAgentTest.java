@@ -293,8 +293,8 @@ class ClientAgentTest {
 
     @Test
     void aRepetitionLeavesOutWhatIsAnsweredAndKeepsTheSequences() {
-        final StreamAgent<String> stream = stream();
-        final List<String> names = List.of("1", "2", "3", "4", "5", "6");
+        final StreamAgent<String> stream = usedStream();
+        final List<String> names = List.of("first", "1", "2", "3", "4", "5", "6");
         ports.clear();
         submit(stream, "1");
         submit(stream, "2");
@@ -304,12 +304,33 @@ class ClientAgentTest {
         schedule.runNext(schedule.now() + HOP_NS);
         ports.put("a", a);
         await(submit(stream, "5")); // answered, as if a copy of the first batch had been applied
-        a.outcomes = (id, command) -> a.submitted.size() == 2 ? new SubmitOutcome.Unknown<>(Cause.TIMEOUT)
+        a.outcomes = (id, command) -> a.submitted.size() == 3 ? new SubmitOutcome.Unknown<>(Cause.TIMEOUT)
             : b.outcomes.apply(id, command);
-        assertEquals(new SubmitOutcome.Applied<>(106, "6"), await(submit(stream, "6")).join());
+        assertEquals(new SubmitOutcome.Applied<>(107, "6"), await(submit(stream, "6")).join());
         for (int i = 0; i < a.submitted.size(); i++) {
             assertEquals(names.get((int) a.submitted.get(i).sequence() - 1), Codec.STRING.decode(a.commands.get(i)));
         }
+    }
+
+    /** A port that has seen no reply of a session takes only the first eight commands that are unanswered. */
+    @Test
+    void aPortThatTakesNoneOfABatchGetsAllUnansweredCommandsUnderTheirSequences() {
+        final StreamAgent<String> stream = usedStream();
+        ports.clear();
+        for (int sequence = 2; sequence <= 8; sequence++) {
+            submit(stream, "#" + sequence);
+        }
+        agent.doWork(); // this batch is lost
+        schedule.runNext(schedule.now() + HOP_NS);
+        ports.put("a", a);
+        await(submit(stream, "#9")); // answered, as if a copy of the lost batch had been applied
+        final ScriptedMember restarted = start("a", CLUSTER);
+
+        assertEquals(new SubmitOutcome.Applied<>(110, "#10"), await(submit(stream, "#10")).join());
+        assertEquals(List.of(2L, 3L, 4L, 5L, 6L, 7L, 8L, 10L),
+            restarted.submitted.stream().map(CommandId::sequence).toList());
+        assertEquals(restarted.submitted.stream().map(id -> "#" + id.sequence()).toList(),
+            restarted.commands.stream().map(Codec.STRING::decode).toList());
     }
 
     @Test
