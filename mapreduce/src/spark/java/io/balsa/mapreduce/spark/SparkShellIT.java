@@ -66,6 +66,8 @@ final class SparkShellIT {
         try (Stream<Path> built = Files.list(Path.of("target"))) {
             final Path jar = built.filter(file -> file.toString().endsWith("-all.jar")).findAny().orElseThrow();
             Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar.toAbsolutePath());
+            final String version = jar.getFileName().toString().replaceAll("^mapreduce-|-all\\.jar$", "");
+            Files.writeString(lib.resolve("version"), version + "\n");
         }
         for (final Path shared : Texts.allFiles(Path.of("../engine/node/bin"))) {
             Files.copy(shared, lib.resolve(shared.getFileName()));
