@@ -51,8 +51,8 @@ class LedgerTest {
         for (int id = 0; id < 3; id++) {
             awaitStatus(id, "/actuator/health/readiness", 200);
         }
-        assertEquals("{\"booked\":true,\"balance\":5}", book(0, 5).body());
-        assertEquals(409, book(1, -6).statusCode());
+        assertEquals("{\"booked\":true,\"balance\":5}", book(0, "ada", 5).body());
+        assertEquals(409, book(1, "ada", -6).statusCode());
         assertEquals("5", get(2, "/accounts/ada").body());
         assertTrue(get(0, "/actuator/prometheus").body().lines()
             .anyMatch(line -> line.startsWith("raft_") && line.contains("group=\"ledger\"")));
@@ -60,13 +60,15 @@ class LedgerTest {
         final int leader =
             await().atMost(PATIENCE).until(() -> nodes.getFirst().leadership().leaderId(), id -> id >= 0);
         final AtomicLong booked = new AtomicLong();
-        final List<CompletableFuture<Void>> clients = IntStream.range(0, 8).mapToObj(
-            i -> CompletableFuture.runAsync(() -> bookUntilGone(leader, booked), Thread.ofPlatform()::start)).toList();
+        final List<CompletableFuture<Long>> clients = IntStream.range(0, 8).mapToObj(i -> CompletableFuture
+            .supplyAsync(() -> bookUntilGone(leader, "client" + i, booked), Thread.ofPlatform()::start)).toList();
         await().atMost(PATIENCE).until(() -> booked.get() >= 100);
         services.get(leader).close();
-        clients.forEach(CompletableFuture::join);
         final int survivor = (leader + 1) % 3;
-        assertEquals(Long.toString(5 + booked.get()), get(survivor, "/accounts/ada").body());
+        for (int i = 0; i < clients.size(); i++) {
+            final String answered = clients.get(i).join().toString();
+            assertEquals(answered, get(survivor, "/accounts/client" + i).body(), "the last request had no effect");
+        }
 
         final int failed = (leader + 2) % 3;
         nodes.get(failed).close();
@@ -99,17 +101,21 @@ class LedgerTest {
         nodes.add(service.getBean(TypedNode.class).raft());
     }
 
-    private void bookUntilGone(int id, AtomicLong booked) {
+    /** Returns the number of answers; each must show that every booking so far was applied once. */
+    private long bookUntilGone(int id, String account, AtomicLong booked) {
+        long answered = 0;
         try {
             while (true) {
-                final HttpResponse<String> answer = book(id, 1);
+                final HttpResponse<String> answer = book(id, account, 1);
                 assertEquals(200, answer.statusCode(), answer.body());
+                answered++;
+                assertEquals("{\"booked\":true,\"balance\":" + answered + "}", answer.body());
                 booked.incrementAndGet();
             }
         } catch (IOException gone) {
-            // the balance shows that this request had no effect
+            return answered;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
         }
     }
 
@@ -117,10 +123,11 @@ class LedgerTest {
         await(path + " of " + id).atMost(PATIENCE).until(() -> get(id, path).statusCode() == status);
     }
 
-    private HttpResponse<String> book(int id, long amount) throws IOException, InterruptedException {
+    private HttpResponse<String> book(int id, String account, long amount) throws IOException, InterruptedException {
+        final String booking = "{\"account\":\"" + account + "\",\"amount\":" + amount + "}";
         return http.send(HttpRequest.newBuilder(URI.create(urls.get(id) + "/bookings"))
             .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString("{\"account\":\"ada\",\"amount\":" + amount + "}")).build(),
+            .POST(HttpRequest.BodyPublishers.ofString(booking)).build(),
             HttpResponse.BodyHandlers.ofString());
     }
 
