@@ -317,17 +317,17 @@ class ClientAgentTest {
     void aPortThatTakesNoneOfABatchGetsAllUnansweredCommandsUnderTheirSequences() {
         final StreamAgent<String> stream = usedStream();
         ports.clear();
-        for (int sequence = 2; sequence <= 8; sequence++) {
+        for (int sequence = 2; sequence <= 9; sequence++) {
             submit(stream, "#" + sequence);
         }
         agent.doWork(); // this batch is lost
         schedule.runNext(schedule.now() + HOP_NS);
         ports.put("a", a);
-        await(submit(stream, "#9")); // answered, as if a copy of the lost batch had been applied
+        await(submit(stream, "#10")); // answered, as if a copy of the lost batch had been applied
         final ScriptedMember restarted = start("a", CLUSTER);
 
-        assertEquals(new SubmitOutcome.Applied<>(110, "#10"), await(submit(stream, "#10")).join());
-        assertEquals(List.of(2L, 3L, 4L, 5L, 6L, 7L, 8L, 10L),
+        assertEquals(new SubmitOutcome.Applied<>(111, "#11"), await(submit(stream, "#11")).join());
+        assertEquals(List.of(2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 11L),
             restarted.submitted.stream().map(CommandId::sequence).toList());
         assertEquals(restarted.submitted.stream().map(id -> "#" + id.sequence()).toList(),
             restarted.commands.stream().map(Codec.STRING::decode).toList());
