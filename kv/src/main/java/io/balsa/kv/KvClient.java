@@ -48,7 +48,7 @@ public final class KvClient implements AutoCloseable {
     private final MemberReads reads;
     private final AtomicBoolean busy = new AtomicBoolean();
 
-    private KvClient(ClientCalls calls) {
+    KvClient(ClientCalls calls) {
         this.calls = calls;
         this.reads = new MemberReads(calls);
     }

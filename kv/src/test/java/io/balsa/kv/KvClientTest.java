@@ -23,8 +23,12 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
+import io.balsa.kv.client.ClientCalls;
 import io.balsa.kv.data.Limits;
+import io.balsa.kv.resp.Connector;
+import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.CuttingProxy;
 import io.balsa.kv.server.FakeCluster.Fate;
 import io.balsa.kv.server.FakeNodes;
@@ -40,9 +44,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class KvClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    /** For tests whose result a second attempt would change: at the usual timeouts, a pause of the JVM causes one. */
+    private static final Duration PATIENCE = Duration.ofSeconds(24);
+    private static final Sessions.Bounds BOUNDS = new Sessions.Bounds(2, 1_024, 1 << 20, 64 << 20);
 
-    private final FakeNodes nodes =
-        new FakeNodes(3, Duration.ofMillis(200), new Sessions.Bounds(2, 1_024, 1 << 20, 64 << 20));
+    private final FakeNodes nodes = new FakeNodes(3, Duration.ofMillis(200), BOUNDS);
 
     @AfterEach
     void stop() {
@@ -106,12 +112,13 @@ class KvClientTest {
 
     @Test
     void theLeaderIsFoundFromAnyNodeAndAfterEachChange() {
-        try (KvClient client = KvClient.connect(List.of(nodes.address(2)), TIMEOUT)) {
+        try (FakeNodes patient = new FakeNodes(3, PATIENCE, BOUNDS);
+             KvClient client = patientClient(patient.address(2))) {
             for (int i = 0; i < 6; i++) {
-                nodes.cluster.lead(i % 3);
+                patient.cluster.lead(i % 3);
                 assertEquals(i + 1, client.append(bytes("k"), bytes("x")));
             }
-            assertEquals(7, nodes.cluster.applied(), "one session, six writes");
+            assertEquals(7, patient.cluster.applied(), "one session, six writes");
         }
     }
 
@@ -129,8 +136,8 @@ class KvClientTest {
     void theNodeThatAnsweredIsAskedFirstNextTime() throws IOException {
         final AtomicInteger asked = new AtomicInteger();
         try (ServerSocket gone = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-             KvClient client = KvClient.connect(
-                 List.of("127.0.0.1:" + gone.getLocalPort(), nodes.address(0)), TIMEOUT)) {
+             FakeNodes patient = new FakeNodes(3, PATIENCE, BOUNDS);
+             KvClient client = patientClient("127.0.0.1:" + gone.getLocalPort(), patient.address(0))) {
             Thread.ofVirtual().start(() -> {
                 while (!gone.isClosed()) {
                     try {
@@ -235,7 +242,8 @@ class KvClientTest {
 
     @Test
     void aSessionThatExpiredBetweenCallsIsReplaced() throws IOException {
-        try (KvClient client = client(); RespSocket other = nodes.client(0)) {
+        try (FakeNodes patient = new FakeNodes(3, PATIENCE, BOUNDS);
+             KvClient client = patientClient(patient.address(0)); RespSocket other = patient.client(0)) {
             client.append(bytes("k"), bytes("x"));
             other.ask("BALSA.OPEN");
             other.ask("BALSA.OPEN");
@@ -284,11 +292,13 @@ class KvClientTest {
 
     @Test
     void closingAClientClosesItsSession() {
-        final KvClient client = client();
-        client.set(bytes("k"), bytes("v"));
-        assertEquals(1, nodes.cluster.machines.get(0).sessionCount());
-        client.close();
-        assertEquals(0, nodes.cluster.machines.get(0).sessionCount());
+        try (FakeNodes patient = new FakeNodes(3, PATIENCE, BOUNDS)) {
+            final KvClient client = patientClient(patient.address(0));
+            client.set(bytes("k"), bytes("v"));
+            assertEquals(1, patient.cluster.machines.get(0).sessionCount());
+            client.close();
+            assertEquals(0, patient.cluster.machines.get(0).sessionCount());
+        }
     }
 
     @Test
@@ -310,5 +320,10 @@ class KvClientTest {
 
     private KvClient client() {
         return KvClient.connect(nodes.addresses(), TIMEOUT);
+    }
+
+    private static KvClient patientClient(String... addresses) {
+        return new KvClient(
+            new ClientCalls(Stream.of(addresses).map(HostPort::parse).toList(), PATIENCE, PATIENCE, Connector.PLAIN));
     }
 }

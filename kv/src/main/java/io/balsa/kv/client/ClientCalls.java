@@ -29,14 +29,11 @@ import io.balsa.raft.spi.Causes;
 public final class ClientCalls implements AutoCloseable {
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
-    /** A node that is silent gets this long before another one is asked, and twice as long each time after that. */
-    private static final long FIRST_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final Duration FIRST_TIMEOUT = Duration.ofMillis(400);
     /** At most this part of a call's time, so that a short one reaches another node as well. */
     private static final int TRIES_PER_CALL = 4;
     /** A request gets that timeout again for every so many bytes: 10 Mbit/s, shared with four followers. */
     private static final long BYTES_PER_TIMEOUT = 100_000;
-    private static final long FAREWELL_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long REFRESH_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long NO_SESSION = 0;
     private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(1);
     private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
@@ -52,6 +49,7 @@ public final class ClientCalls implements AutoCloseable {
     private final Connector connector;
     private final boolean needsLeader;
     private final Duration timeout;
+    private final Duration firstTimeout;
     /** Where nobody answered last: a node that hints at it may not know yet that this leader is gone. */
     private HostPort deadEnd;
     private RespConnection connection;
@@ -60,16 +58,25 @@ public final class ClientCalls implements AutoCloseable {
     private long lastAnswerNs;
 
     public ClientCalls(List<HostPort> nodes, Duration timeout, Connector connector) {
-        this(new KnownNodes(nodes), timeout, connector, ClientCalls::ask, true);
+        this(nodes, timeout, FIRST_TIMEOUT, connector);
     }
 
-    private ClientCalls(KnownNodes nodes, Duration timeout, Connector connector, Exchange exchange,
-                        boolean needsLeader) {
+    /**
+     * Makes calls that wait {@code firstTimeout} for a silent node before they ask another, and twice as long each time
+     * after that. The first wait is at most a quarter of {@code timeout}.
+     */
+    public ClientCalls(List<HostPort> nodes, Duration timeout, Duration firstTimeout, Connector connector) {
+        this(new KnownNodes(nodes), timeout, firstTimeout, connector, ClientCalls::ask, true);
+    }
+
+    private ClientCalls(KnownNodes nodes, Duration timeout, Duration firstTimeout, Connector connector,
+                        Exchange exchange, boolean needsLeader) {
         if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
             throw new IllegalArgumentException("timeout: 1 ms to 1 day, not " + timeout);
         }
         this.route = new LeaderSearch.Route(nodes);
         this.timeout = timeout;
+        this.firstTimeout = firstTimeout;
         this.exchange = exchange;
         this.connector = connector;
         this.needsLeader = needsLeader;
@@ -77,7 +84,7 @@ public final class ClientCalls implements AutoCloseable {
 
     /** Returns calls to any member of the same group, which have a connection of their own. */
     ClientCalls sibling(Exchange itsExchange) {
-        return new ClientCalls(route.nodes, timeout, connector, itsExchange, false);
+        return new ClientCalls(route.nodes, timeout, firstTimeout, connector, itsExchange, false);
     }
 
     private static KvReply ask(RespConnection connection, List<byte[]> words, long deadlineNs) throws IOException {
@@ -164,13 +171,18 @@ public final class ClientCalls implements AutoCloseable {
             try {
                 connection.send(List.of(ascii("BALSA.CLOSE"), Decimal.format(client)));
                 connection.flush();
-                connection.receive(System.nanoTime() + FAREWELL_NS);
+                connection.receive(System.nanoTime() + optionalTimeoutNs());
             } catch (IOException e) {
                 // a session that nobody closes expires
             }
         }
         client = NO_SESSION;
         disconnect();
+    }
+
+    /** Returns how long to wait for a reply that the caller can do without. */
+    private long optionalTimeoutNs() {
+        return firstTimeout.toNanos() / 2;
     }
 
     private void disconnect() {
@@ -206,7 +218,7 @@ public final class ClientCalls implements AutoCloseable {
             super(route, hasEffect);
             this.words = words;
             this.deadlineNs = deadlineNs;
-            this.attemptTimeoutNs = Math.min(timeout.toNanos() / TRIES_PER_CALL, FIRST_TIMEOUT_NS);
+            this.attemptTimeoutNs = Math.min(timeout.toNanos() / TRIES_PER_CALL, firstTimeout.toNanos());
             this.widenNs = System.nanoTime() + 2 * attemptTimeoutNs;
         }
 
@@ -279,7 +291,7 @@ public final class ClientCalls implements AutoCloseable {
             if (route.nodes.isDue(served, nowNs)) {
                 try {
                     route.nodes.refresh(connection, address, served, nowNs,
-                        Math.min(deadlineNs, nowNs + REFRESH_TIMEOUT_NS));
+                        Math.min(deadlineNs, nowNs + optionalTimeoutNs()));
                 } catch (IOException e) {
                     disconnect(); // the call has its reply all the same
                 }
