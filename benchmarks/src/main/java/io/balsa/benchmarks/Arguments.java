@@ -15,7 +15,7 @@ import org.openjdk.jmh.runner.options.TimeValue;
 /**
  * Turns the command line into options of JMH. Each option that the user gives replaces its default.
  *
- * @param quick whether the defaults are those of a run of under three minutes
+ * @param quick whether the defaults are those of a short run
  * @param words the command line as JMH's own parser takes it
  * @param given what that parser made of it
  */

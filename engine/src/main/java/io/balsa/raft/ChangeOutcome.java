@@ -16,7 +16,7 @@ public sealed interface ChangeOutcome {
 
     /**
      * Nothing was changed: this node is not the leader, and could not pass the change on. It knows no leader, was
-     * removed, or the leader runs a version before level 4. The hint is the last known leader, or
+     * removed, or the leader runs an older version. The hint is the last known leader, or
      * {@link Outcome.Rejected#NO_LEADER}.
      */
     record NotLeader(int leaderHint) implements ChangeOutcome {

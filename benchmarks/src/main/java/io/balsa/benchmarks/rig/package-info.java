@@ -116,7 +116,7 @@
  * {@code no-bundler} and no thread pool; credits of 10 MB; file log with {@code log_use_fsync} and a cache of 16,384
  * entries; snapshots on request only; FD_SOCK2 and FD_ALL3. The bundlers {@code transfer-queue} and
  * {@code sender-sends} are slower.
- * For failover it keeps its default bundler and thread pool, without which it took no write after a kill.
+ * For failover it keeps its default bundler and thread pool, without which it takes no write after a kill.
  * Without the pool its start is slower. Without writes, it answers a read before any follower has replied: the table of
  * reads shows it, and never takes it for the best peer.
  * <li>Aeron Cluster 1.51.0, {@code AeronCluster.offer}: file sync level 1; shared threading;

@@ -188,8 +188,8 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
 
     /**
      * Returns the node, for status, listeners and members. It decodes raw commands on the caller's thread, and throws
-     * {@link IllegalArgumentException} for bytes that are no command of the machine. Until it knows that the group has
-     * level 4, it logs a command of the exact form in the former one, and refuses it if that would lose a value.
+     * {@link IllegalArgumentException} for bytes that are no command of the machine. Until it knows that the group is
+     * upgraded, it logs a command of the exact form in the former one, and refuses it if that would lose a value.
      */
     @Override
     public RaftNode<R> raft() {
