@@ -29,6 +29,7 @@ import io.balsa.raft.spi.Causes;
 public final class ClientCalls implements AutoCloseable {
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
+    /** How long a silent node gets before another one is asked. */
     private static final Duration FIRST_TIMEOUT = Duration.ofMillis(400);
     /** At most this part of a call's time, so that a short one reaches another node as well. */
     private static final int TRIES_PER_CALL = 4;
