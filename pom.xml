@@ -697,8 +697,6 @@
       <properties>
         <test.jvm/>
         <test.fork.count>1</test.fork.count>
-        <!-- 100,000 seeds take many hours -->
-        <test.seconds>86400</test.seconds>
         <test.groups>soak</test.groups>
         <test.brief>false</test.brief>
         <test.excluded/>
