@@ -5,6 +5,7 @@ import static io.balsa.kv.store.Commands.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class KvClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    /** For tests whose result a second attempt would change: at the usual timeouts, a pause of the JVM causes one. */
+    /** Keeps a pause of the JVM from causing a second attempt. A call must still end within {@link #TIMEOUT}. */
     private static final Duration PATIENCE = Duration.ofSeconds(24);
     private static final Sessions.Bounds BOUNDS = new Sessions.Bounds(2, 1_024, 1 << 20, 64 << 20);
 
@@ -116,7 +117,7 @@ class KvClientTest {
              KvClient client = patientClient(patient.address(2))) {
             for (int i = 0; i < 6; i++) {
                 patient.cluster.lead(i % 3);
-                assertEquals(i + 1, client.append(bytes("k"), bytes("x")));
+                assertEquals(i + 1, assertTimeout(TIMEOUT, () -> client.append(bytes("k"), bytes("x"))));
             }
             assertEquals(7, patient.cluster.applied(), "one session, six writes");
         }
@@ -150,7 +151,7 @@ class KvClientTest {
                 }
             });
             for (int i = 1; i <= 10; i++) {
-                assertEquals(i, client.append(bytes("k"), bytes("x")));
+                assertEquals(i, assertTimeout(TIMEOUT, () -> client.append(bytes("k"), bytes("x"))));
             }
             assertEquals(1, asked.get());
         }
@@ -244,10 +245,10 @@ class KvClientTest {
     void aSessionThatExpiredBetweenCallsIsReplaced() throws IOException {
         try (FakeNodes patient = new FakeNodes(3, PATIENCE, BOUNDS);
              KvClient client = patientClient(patient.address(0)); RespSocket other = patient.client(0)) {
-            client.append(bytes("k"), bytes("x"));
+            assertTimeout(TIMEOUT, () -> client.append(bytes("k"), bytes("x")));
             other.ask("BALSA.OPEN");
             other.ask("BALSA.OPEN");
-            assertEquals(2, client.append(bytes("k"), bytes("y")));
+            assertEquals(2, assertTimeout(TIMEOUT, () -> client.append(bytes("k"), bytes("y"))));
         }
     }
 
@@ -294,9 +295,9 @@ class KvClientTest {
     void closingAClientClosesItsSession() {
         try (FakeNodes patient = new FakeNodes(3, PATIENCE, BOUNDS)) {
             final KvClient client = patientClient(patient.address(0));
-            client.set(bytes("k"), bytes("v"));
+            assertTimeout(TIMEOUT, () -> client.set(bytes("k"), bytes("v")));
             assertEquals(1, patient.cluster.machines.get(0).sessionCount());
-            client.close();
+            assertTimeout(TIMEOUT, client::close);
             assertEquals(0, patient.cluster.machines.get(0).sessionCount());
         }
     }
