@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
+import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.MapResult;
@@ -17,21 +18,32 @@ import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.raft.testkit.DirectoryArchive;
 
-/** Defines and packs the word count of {@link HalfJobRecorder} and {@link PlannedJobRecorder}. */
+/** Defines and packs a job whose first map has run. */
 final class HalfJob {
     static final Path DIR = Path.of("target/recorded-half-job");
     static final long JOB = 0xB0B;
+    static final Request.Claimant SLOT = new Request.Claimant(7, 0);
 
     static JobSpec spec(String input) {
-        final JobSpec wc = new WordCount().define(Map.of()).input(input).spec();
-        return new JobSpec(wc.name(), wc.classes(), wc.jars(), wc.format(), List.of(input), 2,
-            DIR + "/out", DIR + "/work", 1 << 20, 5, false, false, 0, 1, wc.taskTimeoutMs(), false, wc.options());
+        return spec(new WordCount().define(Map.of()), input);
+    }
+
+    /** Returns the job with relative paths. */
+    static JobSpec spec(Job definition, String input) {
+        final JobSpec job = definition.input(input).spec();
+        return new JobSpec(job.name(), job.classes(), job.jars(), job.format(), List.of(input), 2,
+            DIR + "/out", DIR + "/work", 1 << 20, 5, false, false, 0, 1, job.taskTimeoutMs(), false, job.options());
     }
 
     static void pack(List<Split> splits, EncodedSpec spec, MapResult first, Path file) throws IOException {
+        pack(splits, spec, new Request.Claim(SLOT, 1), first, file);
+    }
+
+    static void pack(List<Split> splits, EncodedSpec spec, Request.Claim claim, MapResult first, Path file)
+        throws IOException {
         final List<Request> commands = List.of(
             new Request.Submit(JOB, 2, 1, new JobFlags(false, false), splits, spec),
-            new Request.Claim(new Request.Claimant(7, 0), 1),
+            claim,
             new Request.MapDone(new AttemptId(JOB, TaskKind.MAP, 0, 1), first.runs(), first.sums()));
         for (int i = 0; i < commands.size(); i++) {
             Files.write(DIR.resolve("command-" + i), RequestCodec.encode(commands.get(i)));

@@ -88,7 +88,7 @@ final class JobsRecorder {
         expect(AttemptId.class, new Request.Claim(FIRST, 3));
         final String zeros = "\0".repeat(1 << 20);
         for (int i = 0; i < 18; i++) { // what changes nothing is in the log as well: it rolls, and is compacted
-            expect(Answer.Heard.STALE, new Request.TaskFailed(new AttemptId(99, TaskKind.MAP, 0, 1), 7, zeros));
+            expect(Answer.Heard.STALE, new Request.RunLost(new AttemptId(99, TaskKind.REDUCE, 0, 1), 0, 1, zeros));
         }
         awaitSnapshot();
         expect(Answer.Heard.ACCEPTED, mapDone(HALF, 0, 2));

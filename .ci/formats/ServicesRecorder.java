@@ -17,7 +17,7 @@ import io.balsa.raft.CommandStream;
 import io.balsa.raft.Feed;
 
 /**
- * Writes two members of level 5 with the version on the class path: {@code DIR}. Member 0 runs {@link Loans} with the
+ * Writes two members from level 5 on with the version on the class path: {@code DIR}. Member 0 runs {@link Loans} with the
  * feed, a lease, a priority and a stream that spans a snapshot. Member 1 runs {@link Sum}, whose mark is three commands
  * behind its log. Both end as by {@code kill -9}.
  */
