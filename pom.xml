@@ -86,8 +86,10 @@
     <test.jvm>-XX:+UseSerialGC ${test.compiler}</test.jvm>
     <!-- the seconds that the JVM of a module's tests may take; 0 for no limit -->
     <test.seconds>3600</test.seconds>
+    <!-- the seconds that a test waits for one event; properties.bsh derives test.timeout, the limit of a whole test -->
+    <test.patience>60</test.patience>
     <test.long>soak,labs,real,mutants,processes,spring,rocksdb</test.long>
-    <test.excluded>slow,${test.long}</test.excluded>
+    <test.excluded>system,slow,${test.long}</test.excluded>
     <!-- what the profile quick runs; a module whose tests take long narrows this -->
     <test.quick>*Test</test.quick>
     <!-- Whether the console names only failed tests; all else that tests print is then in target/*-reports. -->
@@ -540,6 +542,8 @@
           <trimStackTrace>false</trimStackTrace>
           <statelessTestsetInfoReporter><disable>${test.brief}</disable></statelessTestsetInfoReporter>
           <systemPropertyVariables>
+            <test.patience>${test.patience}</test.patience>
+            <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
             <seeds>${seeds}</seeds>
             <seed>${seed}</seed>
             <scenarios.rewrite>${scenarios.rewrite}</scenarios.rewrite>
@@ -557,6 +561,8 @@
           <excludedGroups>${test.excluded}</excludedGroups>
           <statelessTestsetInfoReporter><disable>${test.brief}</disable></statelessTestsetInfoReporter>
           <systemPropertyVariables>
+            <test.patience>${test.patience}</test.patience>
+            <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
             <!-- A test's own Maven trusts what this one does: a downloaded JDK lacks the machine's certificates. -->
             <outer.trust>-Djavax.net.ssl.trustStore="${java.home}/lib/security/cacerts"</outer.trust>
           </systemPropertyVariables>
@@ -684,7 +690,15 @@
       </properties>
     </profile>
     <profile>
-      <!-- the slow tests alone, which continuous integration runs after the others: -Pslow verify -->
+      <!-- the tests in real time and the slow ones, which "mvn verify" leaves out: -Psystem verify -->
+      <id>system</id>
+      <properties>
+        <test.groups>system,slow</test.groups>
+        <test.excluded>${test.long}</test.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <!-- the slow tests alone: -Pslow verify -->
       <id>slow</id>
       <properties>
         <test.groups>slow</test.groups>
@@ -710,6 +724,7 @@
         <!-- the fuzzers have a limit for each input; a day for each module ends a hang outside them -->
         <test.seconds>86400</test.seconds>
         <test.groups>fuzz</test.groups>
+        <test.excluded>slow,${test.long}</test.excluded>
         <fuzz.times>100</fuzz.times>
         <fuzz.seconds>30</fuzz.seconds>
       </properties>

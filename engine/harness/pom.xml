@@ -15,4 +15,8 @@
     <module.name>io.balsa.harness</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
+
+  <dependencies>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
+  </dependencies>
 </project>

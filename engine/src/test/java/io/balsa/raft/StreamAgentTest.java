@@ -21,10 +21,8 @@ import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.SubmitOutcome.Rejected;
 import io.balsa.raft.SubmitOutcome.Unknown;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The rules of a stream with a window of four, over a route that the test answers. */
-@Timeout(120)
 class StreamAgentTest {
     private static final long SESSION = 7;
     private static final long MS = 1_000_000;

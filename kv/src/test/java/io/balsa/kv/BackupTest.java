@@ -43,11 +43,9 @@ import io.balsa.raft.spi.VoteStore;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store saved to a file and made anew from it; alone in its group. */
-@Timeout(60)
 class BackupTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

@@ -12,16 +12,16 @@ import java.util.List;
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.harness.OwnThread;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.NodeBuffers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks what {@code balsa cluster} shows of its nodes' messages. One node is enough for that. */
-@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class ClusterConsoleIT {
     private final int port = FreePorts.neighbours(3);
     @TempDir

@@ -13,11 +13,9 @@ import io.balsa.kv.server.RespSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three node processes over real UDP and real disks, and {@code kill -9}. */
-@Timeout(180)
 final class ClusterIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     /** One leader after the other, so many with {@code -Dkills=N}. */

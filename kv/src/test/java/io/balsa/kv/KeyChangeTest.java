@@ -16,11 +16,9 @@ import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Gives a key to a cluster that runs, one node at a time. */
-@Timeout(120)
 @Tag("slow")
 class KeyChangeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

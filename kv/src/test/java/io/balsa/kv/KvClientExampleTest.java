@@ -11,11 +11,9 @@ import io.balsa.harness.Launch;
 import io.balsa.kv.example.Visits;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the example that docs/kv.md quotes. */
-@Timeout(300)
 final class KvClientExampleTest {
     @Test
     void theClientCountsAndReads(@TempDir Path dir) throws Exception {

@@ -39,10 +39,8 @@ import io.balsa.kv.store.Sessions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The client library: what it answers, and what it says when it cannot know. */
-@Timeout(30)
 class KvClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     /** Keeps a pause of the JVM from causing a second attempt. A call must still end within {@link #TIMEOUT}. */

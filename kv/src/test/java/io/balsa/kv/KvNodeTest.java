@@ -22,11 +22,9 @@ import io.balsa.kv.store.Commands;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node as it is shipped: real log, real transport, real clients; alone in its group. */
-@Timeout(60)
 class KvNodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

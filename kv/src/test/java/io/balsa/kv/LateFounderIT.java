@@ -12,16 +12,16 @@ import java.util.List;
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.harness.OwnThread;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts {@code balsa cluster} with a third node that is held up, as on a busy host. */
 @Tag("processes")
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class LateFounderIT {
     @TempDir
     private Path dir;

@@ -35,11 +35,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes as they are shipped, in this JVM, whose group changes while a client writes. */
-@Timeout(120)
 class LivingClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final byte[] COUNTER = bytes("counter");

@@ -9,12 +9,10 @@ import java.time.Duration;
 import io.balsa.node.ExitStatus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node's process tells by its status that its files are gone. */
 @Tag("processes")
-@Timeout(120)
 final class LostFilesIT {
     @Test
     void aStopBySigtermJustAfterTheLossIsNoCleanOne(@TempDir Path dir) throws Exception {

@@ -10,12 +10,10 @@ import io.balsa.kv.server.RespSocket;
 import io.balsa.node.ExitStatus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Node processes whose heaps fill up: none dies, and one that cannot hold the state ends with a status and a line. */
 @Tag("processes")
-@Timeout(180)
 final class MemoryIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String MEGABYTE = "x".repeat(1_000_000);

@@ -11,12 +11,10 @@ import io.balsa.kv.server.RespSocket;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three node processes whose writes count in memory, and {@code kill -9}: of one after the other, and of all. */
 @Tag("processes")
-@Timeout(180)
 final class MemoryQuorumIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int NODES = 3;

@@ -11,12 +11,10 @@ import io.balsa.kv.server.RespSocket;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that come back at other addresses, as pods do. */
 @Tag("processes")
-@Timeout(240)
 class NewAddressesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(45);
 

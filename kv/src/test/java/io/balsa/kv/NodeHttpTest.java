@@ -28,10 +28,8 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(300)
 class NodeHttpTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -32,11 +32,9 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the shipped alert rules and dashboard through the real {@code promtool} and Prometheus. */
-@Timeout(300)
 class PrometheusTest {
     private static final Path SHIPPED = Path.of("deploy/monitoring").toAbsolutePath();
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -26,11 +26,9 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads at a learner beside one voter: real nodes whose roles cannot change during a test. */
-@Timeout(120)
 class ReadsAtAnyNodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String AN_HOUR = "3600000";

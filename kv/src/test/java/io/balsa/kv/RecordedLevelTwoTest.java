@@ -19,7 +19,6 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -28,7 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Opens groups and backups from level 2 on that hold all types, expiries, sessions, users and changed members. */
 @ParameterizedClass
 @CsvSource({"98f7ee6, 2", "fcb8a450, 5"})
-@Timeout(120)
 class RecordedLevelTwoTest {
     @Parameter(0)
     private String commit;

@@ -14,12 +14,10 @@ import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens a log whose last command, an LREM, ended commit 98f7ee6 at each start. The heap is the same as then. */
 @Tag("slow")
-@Timeout(180)
 final class RecordedOutOfMemoryTest {
     private static final Path RECORDED = Path.of("src/test/resources/98f7ee6/out-of-memory");
     private static final long LREM_INDEX = 151;

@@ -27,7 +27,6 @@ import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -38,7 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Groups and a backup that older commits wrote open whole, and serve on. {@code .ci/formats/record} makes them again.
  */
-@Timeout(60)
 @ParameterizedClass
 @ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450"})
 class RecordedStoreTest {

@@ -21,13 +21,11 @@ import io.balsa.raft.Change;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts one of two voters, with a snapshot and entries behind it, and asks what it can answer alone. */
-@Timeout(120)
 class RestartWithoutLeaderTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final ClusterKey KEY = ClusterKey.generate();

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.AeronTransport;
 import io.balsa.aeron.Endpoint;
+import io.balsa.harness.OwnThread;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.Outcome;
@@ -32,11 +33,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A slow state machine over the real transport and the real log, as they are configured by default. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class SlowStateMachineTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

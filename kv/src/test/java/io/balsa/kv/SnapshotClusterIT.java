@@ -26,12 +26,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three node processes that take snapshots all the time and keep as little of the log as they can. */
 @Tag("processes")
-@Timeout(240)
 final class SnapshotClusterIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SEGMENT_BYTES = 16 << 20;

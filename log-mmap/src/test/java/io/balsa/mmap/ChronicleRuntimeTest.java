@@ -16,11 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Chronicle's start leaves an embedder's JVM as it was, and an application that has closed its log can be unloaded. */
-@Timeout(120)
 class ChronicleRuntimeTest {
     /** Makes a collection clear soft references, as one does when memory is short. */
     private static final String NO_SOFT_REFERENCES = "-XX:SoftRefLRUPolicyMSPerMB=0";

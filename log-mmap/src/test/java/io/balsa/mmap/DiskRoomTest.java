@@ -14,13 +14,11 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.RaftLog.Room;
 import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What does not fit is not begun: the last space of a disk is for whoever can make room with it. */
-@Timeout(60)
 class DiskRoomTest {
     private static final int SMALL_ENTRY = 1_000;
 

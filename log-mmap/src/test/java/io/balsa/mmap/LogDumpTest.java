@@ -3,17 +3,16 @@ package io.balsa.mmap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.balsa.raft.spi.RaftLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+
+import io.balsa.raft.spi.RaftLog;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A log that was compacted misses its front, and that is no damage. */
-@Timeout(60)
 class LogDumpTest {
     private static final int COMPACTED = 70;
     private static final int COUNT = 120;
@@ -32,7 +31,7 @@ class LogDumpTest {
             Directories.awaitNextSegment(dir);
             log.compact(COMPACTED, 0);
             while (disk.calls().stream().noneMatch(call -> call.startsWith("give back"))) {
-                log.pollPersisted((index, term) -> { });
+                log.pollPersisted((index, term) -> {});
                 Directories.pause();
             }
         }

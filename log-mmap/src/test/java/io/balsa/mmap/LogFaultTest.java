@@ -41,7 +41,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -51,7 +50,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * files. Below lies a disk that forgets what was not forced: after the failure the power goes as well, at once or when
  * the server was started again and has acknowledged more. Each time what was acknowledged must be there.
  */
-@Timeout(300)
 class LogFaultTest {
     private static final MmapConfig TINY = new MmapConfig(256 << 10, 256 << 10);
     private static final String LOG_THREAD = "balsa-" + Directories.IDENTITY.nodeId() + "-log";

@@ -32,13 +32,11 @@ import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What sets a log without threads of its own apart. The contracts and {@link DiskFaultTest} run on it as well. */
-@Timeout(120)
 class PooledLogTest {
     private static final MmapConfig HOSTED = new MmapConfig(2 << 20, 2 << 20);
     private static final String GROUP = "orders";

@@ -19,11 +19,9 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Standing;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What others leave in a node's directory is neither refused nor deleted, and they may not read what is the node's. */
-@Timeout(60)
 class StrangersTest {
     private static final List<String> NAMES = List.of("lost+found/", ".nfs0000000000a1b2c3", ".DS_Store", ".snapshot/",
         "members~", ".vote.swp", "#recycle/");

@@ -15,14 +15,12 @@ import io.balsa.harness.Exit;
 import io.balsa.harness.Launch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Others fill the volume that a log lies on. Needs the superuser, loop devices and the tools of the file systems. */
 @Tag("soak")
-@Timeout(300)
 class VolumesTest {
     private static final long BYTES = 400L << 20;
 

@@ -13,12 +13,10 @@ import java.util.List;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Only a job with a command has a limit on its counters, however it runs in this process. */
-@Timeout(60)
 final class CounterLimitTest {
     private static final String SETTING = "mapreduce.job.counters.max";
 

@@ -22,11 +22,9 @@ import io.balsa.mapreduce.samples.Samples;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.worker.LocalRun;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What docs/mapreduce.md says that a job may ask for, on inputs small enough to be checked by eye. */
-@Timeout(60)
 final class JobPromisesTest {
     @TempDir
     private Path dir;

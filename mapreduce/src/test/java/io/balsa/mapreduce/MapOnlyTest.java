@@ -14,11 +14,9 @@ import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** In a job without reduces, each map writes an output. */
-@Timeout(60)
 final class MapOnlyTest {
     @TempDir
     private Path dir;

@@ -21,11 +21,9 @@ import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a job asks for is done where it runs in the caller's process, as it is in a service. */
-@Timeout(60)
 final class MapReduceTest {
     private static final String MARKS = "marks";
     private static final String TROUBLE = "trouble";

@@ -24,11 +24,9 @@ import io.balsa.raft.spi.Threads;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which threads run the tasks of a job, in a JVM without spare carriers. */
-@Timeout(120)
 final class TaskThreadsTest {
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 

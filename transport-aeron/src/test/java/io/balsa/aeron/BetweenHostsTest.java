@@ -28,12 +28,12 @@ import io.aeron.driver.DefaultUnicastFlowControlSupplier;
 import io.aeron.driver.MediaDriver;
 import io.balsa.aeron.internal.flow.Bottleneck.Shape;
 import io.balsa.aeron.internal.peer.SilentPort;
+import io.balsa.harness.OwnThread;
 import io.balsa.raft.spi.Transport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Sends from node 0 to node 1 over real sockets and a {@link ShapedRelay}. Drivers and relay share a clock that the
  * test steps, so a busy machine changes no result.
  */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class BetweenHostsTest {
     private static final Shape LAN = new Shape(1_000, 0, 1_000, 0);
     private static final long TURN_NS = 250_000;

@@ -31,12 +31,10 @@ import java.util.stream.Stream;
 import io.balsa.aeron.internal.buffer.SocketBuffers;
 import io.balsa.raft.spi.TransportException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(60)
 final class RequestLinkTest {
     private static final String HOST = "127.0.0.1";
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -119,7 +117,6 @@ final class RequestLinkTest {
     }
 
     @Test
-    @Timeout(20)
     void anEndlessTimeoutDelaysNoOther() throws Exception {
         try (RequestLink client = open(0, RequestHandler.NONE)) {
             final Endpoint nobody = SocketBuffers.freePort(HOST);
@@ -190,7 +187,6 @@ final class RequestLinkTest {
     }
 
     @Test
-    @Timeout(20)
     void aLeftoverOfOneThatWasKilledWhileItStartedHoldsNobodyUp() throws Exception {
         final Path halfMade = Files.createDirectories(dir.resolve("balsa-link-999999999-7001"));
         Files.write(halfMade.resolve("cnc.dat"), new byte[1 << 20]); // long enough, and no version in it as yet

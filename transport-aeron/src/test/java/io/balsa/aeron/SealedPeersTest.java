@@ -25,13 +25,11 @@ import io.balsa.aeron.internal.seal.PortName;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs real transports and links with right, wrong and no keys on loopback. */
-@Timeout(60)
 class SealedPeersTest {
     private static final String TEXT = "a private entry";
     private static final UnsafeBuffer FRAME = new UnsafeBuffer(TEXT.repeat(4).getBytes(UTF_8));

@@ -15,14 +15,14 @@ import java.util.Optional;
 
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.harness.OwnThread;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks real namespaces, by counts and by bounds that a busy machine cannot break. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 final class HostsTest {
     private static final int PACKETS = 2000;
     private static final int PACKET_BYTES = 1000;

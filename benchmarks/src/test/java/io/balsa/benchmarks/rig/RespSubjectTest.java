@@ -19,10 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What a server with many clients is sent. */
-@Timeout(60)
 final class RespSubjectTest {
     private static final int CONNECTIONS = 5;
     private static final String VALUE = "v".repeat(50);

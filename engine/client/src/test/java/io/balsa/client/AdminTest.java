@@ -37,11 +37,9 @@ import io.balsa.typed.TypedNode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Administers a typed member over UDP on loopback. Elections and lost messages are the simulator's part. */
-@Timeout(300)
 class AdminTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Map<String, ClientKey> KEYS = Stream.of("admin", "backup", "query,submit,feed")

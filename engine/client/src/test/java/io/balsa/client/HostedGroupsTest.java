@@ -26,11 +26,9 @@ import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One port and one client for the groups of a host. */
-@Timeout(120)
 final class HostedGroupsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Query<String, Long> SUM = Tally.SUM;

@@ -19,11 +19,9 @@ import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group with a cluster id of its own, as after a restore, and buffers in directories of the program's choice. */
-@Timeout(120)
 final class NamesAndPlacesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Query<Long, Long> ECHO = new Query<>("echo", Codec.LONG, Codec.LONG);

@@ -29,11 +29,9 @@ import io.balsa.typed.TypedNode;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that a planned close warns of nothing, and that a lost majority does. */
-@Timeout(180)
 final class PlannedCloseTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Poll POLL = new Poll(Duration.ofMillis(10), () -> "");

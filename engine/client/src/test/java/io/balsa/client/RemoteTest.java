@@ -48,12 +48,10 @@ import io.balsa.typed.TypedNode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients and three typed members, over UDP on loopback. Each test adds to a name of its own. */
-@Timeout(300)
 class RemoteTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Map<String, ClientKey> KEYS = Stream.of("query", "submit", "feed", "query,submit,feed")

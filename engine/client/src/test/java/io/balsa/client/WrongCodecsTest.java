@@ -23,11 +23,9 @@ import io.balsa.typed.RecordCodec;
 import io.balsa.typed.TypedMachine;
 import io.balsa.typed.TypedNode;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A port or a client with the wrong codec gets an error, and the member serves on. */
-@Timeout(300)
 @SuppressWarnings("try") // a port only has to be open
 class WrongCodecsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

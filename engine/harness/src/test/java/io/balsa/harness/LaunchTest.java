@@ -12,10 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
 class LaunchTest {
     private static final String BOTH = "echo out; echo err >&2; exit 3";
 

@@ -22,11 +22,9 @@ import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The monitors of a host's groups, behind one HTTP port. */
-@Timeout(120)
 class HostedMonitorsTest {
     @TempDir
     private Path dir;

@@ -34,12 +34,10 @@ import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Timeout(120)
 class MonitorServerTest {
     private static final String LOCAL = "Host: localhost";
 
@@ -48,7 +46,6 @@ class MonitorServerTest {
     private static Watched one;
 
     @BeforeAll
-    @Timeout(120)
     static void start() {
         one = Watched.alone(dir, (index, term, command, offset, length) -> index, true).ready();
     }

@@ -24,11 +24,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses the page in Chromium. Screenshots are left in {@code target/screenshots}. */
-@Timeout(300)
 class PageTest {
     private static final StateMachine<Long> MACHINE = (index, term, command, offset, length) -> index;
 

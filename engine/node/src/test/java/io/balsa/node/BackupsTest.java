@@ -38,12 +38,10 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Saves, restores and rescues a group of a machine that is not the store's. */
-@Timeout(300)
 final class BackupsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final byte[] ONE = {1};

@@ -37,11 +37,9 @@ import io.balsa.raft.spi.Storage;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts real members, on UDP of the loopback interface and in temporary directories. */
-@Timeout(120)
 final class BalsaNodeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 

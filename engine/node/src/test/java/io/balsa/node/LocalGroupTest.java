@@ -24,10 +24,8 @@ import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.StateMachine;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(300)
 final class LocalGroupTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -22,11 +22,9 @@ import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member tells its log the level, the size to expect, and who waits for a force. */
-@Timeout(60)
 final class LogUseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int SEGMENT = 256 << 10;

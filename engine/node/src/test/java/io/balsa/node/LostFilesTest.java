@@ -13,11 +13,9 @@ import io.balsa.raft.RaftEvent;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Trees;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An idle member notices by itself that its files are gone. */
-@Timeout(120)
 final class LostFilesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final byte[] ONE = {1};

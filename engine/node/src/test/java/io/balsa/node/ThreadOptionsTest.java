@@ -35,14 +35,12 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs real members on the program's threads and idle strategies. */
-@Timeout(120)
 final class ThreadOptionsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final byte[] COMMAND = {1};

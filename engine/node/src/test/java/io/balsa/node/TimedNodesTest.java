@@ -27,11 +27,9 @@ import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a machine with a timer on three nodes with real logs and UDP. The test turns their clocks. */
-@Timeout(120)
 final class TimedNodesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final long START = Duration.ofDays(20_000).toMillis();

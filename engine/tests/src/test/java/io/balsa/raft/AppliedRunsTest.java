@@ -13,15 +13,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 
+import io.balsa.harness.OwnThread;
 import io.balsa.raft.core.Role;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The callers that a run of entries has answered are woken, whatever becomes of the rest of the run. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class AppliedRunsTest {
     private static final Duration FOREVER = Duration.ofHours(1);
     private static final int COMMANDS = 12;

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.OwnThread;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Simulation;
@@ -19,10 +20,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A state machine that throws stops its node at that entry and no other node; mended, it goes on with that entry. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class ApplyThrowsTest {
     private final NodeGroup group = new NodeGroup(3, Duration.ofSeconds(1), Duration.ofMillis(50));
 

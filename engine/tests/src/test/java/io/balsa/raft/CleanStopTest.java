@@ -11,10 +11,8 @@ import java.util.function.UnaryOperator;
 
 import io.balsa.raft.spi.Storage.Committed;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What an orderly stop does to the commands under way, and what the next start knows of it. */
-@Timeout(120)
 class CleanStopTest {
     private static final Duration ELECTION = Duration.ofSeconds(1);
     private static final Duration HEARTBEAT = Duration.ofMillis(20);

@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.harness.OwnThread;
 import io.balsa.raft.internal.call.Promise;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A read without a {@link Reading} is answered by the leader alone, also where a follower could answer. */
 @SuppressWarnings("deprecation")
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class DeprecatedReadsTest {
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final LookOutcome<Integer> UNSEEN = new LookOutcome.NotReadable<>(Outcome.Reason.NOT_LEADER, 1);

@@ -17,12 +17,10 @@ import io.balsa.harness.Jvm;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The program's code calls {@link System#exit}, which waits for the hook that closes the node. */
-@Timeout(60)
 @Tag("slow")
 class ExitTest {
     private static final int STATUS = 3;

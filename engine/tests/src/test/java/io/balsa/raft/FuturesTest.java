@@ -29,10 +29,8 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.HeldCarriers;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The futures of a node complete whatever the program's virtual threads and chained actions do. */
-@Timeout(60)
 @SuppressWarnings("try") // carriers are held, not used
 class FuturesTest {
     private static final Duration LONG = Duration.ofSeconds(20);

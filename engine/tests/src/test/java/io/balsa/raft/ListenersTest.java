@@ -20,10 +20,8 @@ import io.balsa.raft.internal.status.Listeners;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.spi.GuardedLogger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Listeners on their threads: none of them harms the node or another listener. */
-@Timeout(120)
 class ListenersTest {
     private final BlockingQueue<RaftEvent> events = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> release = new CompletableFuture<>();

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.OwnThread;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.Look;
 import io.balsa.raft.internal.apply.Looks;
@@ -41,10 +42,9 @@ import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A function of the state runs between two commands, at a leader that was confirmed after it was asked. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class LookTest {
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final int ACCOUNTS = 8;

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
+import io.balsa.harness.OwnThread;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.Resources;
 import io.balsa.raft.internal.Wiring;
@@ -18,7 +19,6 @@ import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Whole nodes on a network and disks that misbehave as told. */
 class RaftAgentTest {
@@ -101,7 +101,7 @@ class RaftAgentTest {
     }
 
     @Test
-    @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @OwnThread
     @DisplayName("a log that fails takes nobody's answer with it, and closing does not wait for ever")
     void aLogThatFailsTakesNobodysAnswerWithIt() {
         final AgentGroup group = new AgentGroup(1, 16, 64, 64 << 10, (index, term, command, offset, length) -> index);

@@ -27,10 +27,8 @@ import io.balsa.raft.spi.TransportException;
 import io.balsa.raft.spi.VoteStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A host's threads, between ports that stall or fail. */
-@Timeout(120)
 class RaftHostTest {
     private static final StateMachine<Long> INDEXES = (index, term, command, offset, length) -> index;
 

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.balsa.harness.OwnThread;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.RaftException;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -22,10 +23,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** One node, alone in its group, with its real threads on in-memory ports. */
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class RaftNodeTest {
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final byte[] POISON = {13};

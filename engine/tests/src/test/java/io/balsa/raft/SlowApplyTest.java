@@ -18,15 +18,15 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.OwnThread;
 import io.balsa.raft.core.Role;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A state machine that takes its time costs its callers that time, and the group nothing. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class SlowApplyTest {
     private static final Duration ELECTION = Duration.ofSeconds(1);
     private static final Duration HEARTBEAT = Duration.ofMillis(50);

@@ -23,6 +23,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 
+import io.balsa.harness.OwnThread;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
@@ -30,12 +31,11 @@ import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The program's code does what it likes; its node goes on, or ends as it should. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class UserCodeTest {
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final long SHORT_NS = 20_000_000;

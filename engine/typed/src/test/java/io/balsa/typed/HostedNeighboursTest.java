@@ -27,11 +27,9 @@ import io.balsa.typed.Hosts.Member;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group goes on while its neighbour on the host throws or hangs. The benchmarks measure the delays. */
-@Timeout(300)
 class HostedNeighboursTest {
     private final CompletableFuture<Void> entered = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();

@@ -40,11 +40,9 @@ import io.balsa.typed.Sum.Add;
 import io.balsa.typed.Sum.Commit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** States on disk beside real directories: starts, refusals, rebuilds, installs and backups. */
-@Timeout(300)
 class OnDiskNodesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

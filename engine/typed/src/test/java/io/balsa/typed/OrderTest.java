@@ -25,11 +25,9 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.RaftException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A stream and the feed over real sockets and disks. */
-@Timeout(300)
 class OrderTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -28,11 +28,9 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.typed.Sum.Add;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program names entries whose commands no member can apply, and the group goes on without them. */
-@Timeout(300)
 class PassOverTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final RecordCodec<Add> CODEC = RecordCodec.of(Add.class);

@@ -35,11 +35,9 @@ import io.balsa.raft.testkit.FreePorts;
 import io.balsa.typed.Loans.Lend;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens what commit fcb8a450 stored of lifetimes, streams, the feed, a lease, priorities and a state on disk. */
-@Timeout(120)
 class RecordedServicesTest {
     @TempDir
     private Path dir;

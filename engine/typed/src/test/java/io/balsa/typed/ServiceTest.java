@@ -30,11 +30,9 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a service does with its members beside commands and reads: it deploys, backs up, rescues and leads. */
-@Timeout(300)
 final class ServiceTest {
     private final Duration timeout = Duration.ofSeconds(60);
 

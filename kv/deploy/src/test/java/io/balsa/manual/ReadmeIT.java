@@ -25,13 +25,13 @@ import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import io.balsa.harness.OwnThread;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the README's commands through a shell and the real launchers, on free ports and in a temporary folder. */
-@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 final class ReadmeIT {
     private static final int COMMAND_NOT_FOUND = 127;
     private static final int PORT = FreePorts.neighbours(25);
@@ -44,7 +44,7 @@ final class ReadmeIT {
     private static Path dir;
 
     @BeforeAll
-    @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @OwnThread
     static void startTheCluster() throws IOException {
         final Child cluster = start(LINES.getFirst() + " --port " + PORT + " --raft-port " + (PORT + 3));
         assertTrue(cluster.output().lines().anyMatch(line -> line.startsWith("ready")), ReadmeIT::messages);

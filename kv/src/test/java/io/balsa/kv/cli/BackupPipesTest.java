@@ -25,12 +25,10 @@ import io.balsa.node.ExitStatus;
 import io.balsa.raft.spi.RaftException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(60)
 final class BackupPipesTest {
     private static final Path GZIPPED = Path.of("src/test/resources/fcb8a450/backup.gz");
 

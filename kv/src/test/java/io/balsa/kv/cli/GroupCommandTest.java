@@ -28,7 +28,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
@@ -36,7 +35,6 @@ import org.junit.jupiter.api.parallel.Resources;
 /** {@code balsa group}, as typed, to an embedded group of one member that is no store. */
 @ResourceLock(Resources.SYSTEM_OUT)
 @ResourceLock(Resources.SYSTEM_ERR)
-@Timeout(300)
 final class GroupCommandTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

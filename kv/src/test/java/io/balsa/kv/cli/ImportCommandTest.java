@@ -28,12 +28,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports from a redis-server of any version. */
 @Tag("processes")
-@Timeout(300)
 class ImportCommandTest {
     @TempDir(factory = MemoryDir.class)
     private Path dir;

@@ -14,11 +14,9 @@ import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.node.ExitStatus;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 final class LastResortTest {
     @Test
-    @Timeout(30)
     void aThreadThatDiesForWantOfMemoryTakesTheProcessWithIt() throws Exception {
         assertEquals("balsa: the heap is full, so this process ends; give it more (-Xmx in BALSA_OPTS)\n",
             Jvm.withoutFlags(Greedy.class, "-Xmx16m").run().expect(ExitStatus.UNAVAILABLE).output());
@@ -26,7 +24,6 @@ final class LastResortTest {
 
     /** A class that is missing stands for all that no command foresees. */
     @Test
-    @Timeout(30)
     void anErrorOfTheMainThreadIsNoAnswer() throws Exception {
         final String incomplete = Stream.of(Jvm.CLASS_PATH.split(File.pathSeparator))
             .filter(entry -> !entry.contains("log-mmap")).collect(Collectors.joining(File.pathSeparator));

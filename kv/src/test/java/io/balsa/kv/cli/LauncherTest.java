@@ -19,7 +19,6 @@ import io.balsa.harness.Exit;
 import io.balsa.harness.Launch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,7 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Runs copies of the launchers in a folder that looks like a checkout, with scripts for JDKs and for Maven. The script
  * of a JDK prints its own path and its arguments, one a line.
  */
-@Timeout(60)
 final class LauncherTest {
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
     private static final String BALSA = "kv/bin/balsa";

@@ -36,11 +36,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the command line against nodes as they are shipped, with a cluster key, TLS and users. */
-@Timeout(120)
 class LockedClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String PASSWORD = "correct hörse";

@@ -10,11 +10,9 @@ import java.util.stream.Stream;
 import io.balsa.harness.Jvm;
 import io.balsa.node.ExitStatus;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the launcher runs once for each JDK. */
-@Timeout(60)
 class RehearseCommandTest {
     @Test
     void aClusterTakesAWriteWhateverTheSettingsAndLeavesNothing(@TempDir Path dir) throws Exception {

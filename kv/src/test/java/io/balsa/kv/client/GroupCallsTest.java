@@ -15,9 +15,7 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
 class GroupCallsTest {
     private static final byte[] OK = "+OK\r\n".getBytes(US_ASCII);
     private static final int SILENT_ATTEMPTS = 2;

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.balsa.harness.Jvm;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,7 +18,6 @@ class ValueCostTest {
     private static final int ELEMENTS = 20_000;
 
     @ParameterizedTest
-    @Timeout(120)
     @ValueSource(strings = {"-XX:+UseCompressedOops", "-XX:-UseCompressedOops"})
     void smallAndLargeCollectionsCostWhatTheySay(String option) throws Exception {
         // Without buffers and dead space, the used heap is the sum of the live objects.

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Timeout;
  * must be linearizable. Odd seeds send lone commands, watched transactions and a script; even seeds send transactions
  * that tell their time, on keys that expire meanwhile. {@code -Dseeds=N} sets the length of the soak.
  */
-@Timeout(300)
 class AllCommandsLabTest {
     private static final int SERVERS = 3;
     private static final int CLIENTS = 4;

@@ -6,10 +6,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
 
 @DisplayName("Lab 3A: key/value service")
-@Timeout(300)
 class Lab3ATest {
     static final List<KvScenario> SCENARIOS = List.of(GenericLab.BASIC, GenericLab.CONCURRENT, GenericLab.UNRELIABLE,
         ScriptedLab.ONE_KEY, ScriptedLab.ONE_PARTITION, GenericLab.PARTITIONS_ONE, GenericLab.PARTITIONS_MANY,

@@ -15,13 +15,11 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 @DisplayName("Lab 3B: key/value service with snapshots")
-@Timeout(300)
 class Lab3BTest {
     private static final KvScenario SPEED =
         ScriptedLab.SPEED.withMaxRaftState("3B-09", GenericLab.MAX_RAFT_STATE);

@@ -13,7 +13,6 @@ import io.balsa.raft.testkit.lab.SnapshotLab;
 import io.balsa.raft.testkit.lab.Tester;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,7 +35,6 @@ class RealLabTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("scenarios")
-    @Timeout(120)
     void holds(LabScenario scenario, @TempDir Path directory) {
         final AppliedLog applied = new AppliedLog();
         try (RealLab lab = new RealLab(scenario.servers(), directory, applied.serviceOf(scenario))) {

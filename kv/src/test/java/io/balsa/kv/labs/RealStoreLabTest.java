@@ -29,13 +29,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Labs 3B-01 and 3B-02 on real nodes: UDP, logs and snapshots on disk, clients over TCP, and the course's limits. */
 @Tag("real")
 @DisplayName("Lab 3B on real nodes")
-@Timeout(120)
 class RealStoreLabTest {
     private static final int SERVERS = 3;
     private static final int MAX_COMMAND_BYTES = 16 << 10;
@@ -55,7 +53,7 @@ class RealStoreLabTest {
         for (int server = 0; server < SERVERS; server++) {
             final Path dir = directory.resolve("node" + server);
             MmapStorage.format(dir, new Storage.Identity(clusterId, server, server + 1, true));
-            storages.add(new WatchedStorage(MmapStorage.open(dir, LOG), 0, (index, term, command, offset) -> { }));
+            storages.add(new WatchedStorage(MmapStorage.open(dir, LOG), 0, (index, term, command, offset) -> {}));
             links.setConnected(server, true);
         }
         store = new RealStore(IntStream.range(0, SERVERS).mapToObj(this::configOf).toList(), storages::get,

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Timeout;
  * pipelines, while leaders crash or are cut off and requests are lost and repeated. The history must be linearizable.
  * {@code -Dseeds=N} sets the soak's length.
  */
-@Timeout(300)
 class ScriptsLabTest {
     private static final int SERVERS = 3;
     private static final int CLIENTS = 6;

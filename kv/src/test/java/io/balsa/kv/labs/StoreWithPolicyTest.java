@@ -27,12 +27,10 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Storage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The store sets neither a lease nor priorities, but serves a group that has both. */
 @Tag("slow")
-@Timeout(300)
 class StoreWithPolicyTest {
     private static final int SERVERS = 3;
     private static final long CLUSTER_ID = 0x1EA5E;

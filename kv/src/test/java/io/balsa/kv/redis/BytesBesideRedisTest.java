@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
  * and {@code HeapCostTest} check that a node's figure is what its heap holds.
  */
 @Tag("processes")
-@Timeout(300)
 class BytesBesideRedisTest {
     private static final int UNITS = 20_000;
     private static final int PIPELINE = 500;

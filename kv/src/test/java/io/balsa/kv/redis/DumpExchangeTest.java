@@ -13,7 +13,6 @@ import java.util.List;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code target/dumps.txt}, in the form of the recordings that {@code RdbPayloadTest} reads.
  */
 @Tag("processes")
-@Timeout(300)
 class DumpExchangeTest {
     @Test
     void keysMigrateHereAndAreRestoredThere(@TempDir(factory = MemoryDir.class) Path dir) throws IOException {

@@ -11,10 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.testkit.HeldCarriers;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What a client's connection needs of the JVM around it. */
-@Timeout(60)
 final class RespConnectionTest {
     private static final int PATIENCE_MS = 20_000;
 

@@ -32,12 +32,10 @@ import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks users and their rights through the port. */
-@Timeout(60)
 class AclTest {
     private static final String NOAUTH = "-NOAUTH Authentication required.";
     private static final List<String> ADMINISTRATION = List.of("SAVE", "BGSAVE", "BALSA.SNAPSHOT", "BALSA.FETCH 1 0",

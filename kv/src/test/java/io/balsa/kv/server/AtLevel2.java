@@ -11,10 +11,8 @@ import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.Sessions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Timeout;
 
 /** Gives a test two nodes of a group at level 2, and a client of each. */
-@Timeout(120)
 public abstract class AtLevel2 {
     public static final long START = 1_800_000_000_000L;
     static final HeapShare SHARE = new HeapShare(24 << 20, 64 << 20);

@@ -26,10 +26,8 @@ import io.balsa.kv.server.net.ClientSocket;
 import io.balsa.kv.server.net.SocketLoop;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** New clients are served while others have work for every carrier of virtual threads. */
-@Timeout(60)
 class BusyCarriersTest {
     private static final int CARRIERS = Runtime.getRuntime().availableProcessors();
     private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(1);

@@ -26,10 +26,8 @@ import io.balsa.kv.server.FakeCluster.Fate;
 import io.balsa.kv.store.Commands;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Requests at a node that does not lead, and leaders that change. */
-@Timeout(60)
 class ForwardingTest {
     final FakeNodes nodes = new FakeNodes(3, Duration.ofSeconds(2));
 

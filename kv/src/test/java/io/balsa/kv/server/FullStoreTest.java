@@ -8,11 +8,9 @@ import io.balsa.harness.Exit;
 import io.balsa.harness.Jvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Runs {@link FullStore}, which a new command joins by its form in {@code RandomWords}. */
 @Tag("slow")
-@Timeout(300)
 final class FullStoreTest {
     private static final int LINES_SHOWN = 30;
 

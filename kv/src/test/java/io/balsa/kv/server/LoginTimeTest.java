@@ -22,10 +22,8 @@ import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.store.Caller;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Checks that a login spends a call's time only on what it needs. */
-@Timeout(60)
 class LoginTimeTest {
     @Test
     void onlyTheLeaderChecksThePasswordOfACallForTheLeader() throws IOException {

@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.harness.OwnThread;
 import io.balsa.kv.resp.HostPort;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Sends whole pipelines before it reads a reply, as Jedis and redis-py do. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class LongPipelineTest {
     private static final String VALUE = "v".repeat(200_000);
     /** More than the kernel's buffers hold in both directions. */

@@ -17,12 +17,10 @@ import java.util.List;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Asks a node what libraries and tools ask it, also as their Sentinel. */
-@Timeout(60)
 class NodeCommandsTest {
     private final GuardedNodes nodes = new GuardedNodes(GuardedNodes.keyed(GuardedNodes.CHEAP));
 

@@ -21,13 +21,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node and its clients, over real sockets. */
-@Timeout(30)
 class RespServerTest {
     private static final RespServer.Settings SHORT =
         new RespServer.Settings(Duration.ofSeconds(1), 4, 4 << 20);

@@ -16,15 +16,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.harness.OwnThread;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Clients that hold memory and make no progress, beside one that needs it. */
-@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 final class StalledClientsTest {
     private static final int BUDGET = 2 << 20;
     private static final String VALUE = "v".repeat(500_000);

@@ -18,10 +18,8 @@ import java.util.List;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.resp.KeyProof;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Has clients without a password replay, flood and guess, while a user is served. */
-@Timeout(60)
 class StrangersTest {
     @Test
     void aProofOfTheKeyCountsOnceAndOnlyWhereItWasAsked() throws IOException {

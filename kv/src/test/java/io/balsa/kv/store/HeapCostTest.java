@@ -7,7 +7,6 @@ import java.util.Random;
 
 import io.balsa.harness.Jvm;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,7 +15,6 @@ final class HeapCostTest {
     private static final double TOLERANCE = 0.05;
 
     @ParameterizedTest
-    @Timeout(30)
     @CsvSource({"-XX:+UseG1GC,40,1", "-XX:+UseG1GC,30000,2", "-XX:+UseG1GC,1048576,3", "-XX:+UseSerialGC,1048576,4",
         "-XX:-UseCompressedOops,40,5"})
     @Tag("slow")

@@ -14,7 +14,6 @@ import io.balsa.kv.data.KvReply;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Replays entries without an allowance under a heap that copies of their kept replies would not fit. */
 final class OldRepliesTest {
@@ -23,14 +22,12 @@ final class OldRepliesTest {
     private long lastClient;
 
     @Test
-    @Timeout(120)
     void keptRepliesShareTheirElements() throws Exception {
         replayInASmallHeap("some");
     }
 
     @Test
     @Tag("slow")
-    @Timeout(300)
     void soDoThoseOfEveryKindOfListing() throws Exception {
         replayInASmallHeap("others");
     }

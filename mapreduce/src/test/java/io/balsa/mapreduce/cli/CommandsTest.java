@@ -26,11 +26,9 @@ import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code mr} says and how it ends. */
-@Timeout(60)
 final class CommandsTest {
     @TempDir
     private Path dir;

@@ -11,11 +11,9 @@ import io.balsa.raft.testkit.NodeBuffers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lets coordinators join a service with processes, as the manual says. */
-@Timeout(180)
 @Tag("slow")
 final class CoordinatorJoinIT {
     private final int port = FreePorts.neighbours(6);

@@ -19,7 +19,6 @@ import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Each option and setting of Hadoop Streaming is heeded, or refused by its name. */
-@Timeout(60)
 final class HadoopOptionsTest {
     private static final String LIB = "org.apache.hadoop.mapred.lib.";
 

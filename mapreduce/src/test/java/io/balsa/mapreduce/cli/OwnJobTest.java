@@ -18,12 +18,10 @@ import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.code.ProbeJar;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** What {@code mr} does with a user's own job. */
-@Timeout(60)
 final class OwnJobTest {
     @TempDir
     private Path dir;

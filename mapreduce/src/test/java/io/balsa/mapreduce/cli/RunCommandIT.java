@@ -18,7 +18,6 @@ import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code mr run} from the shell: what it writes, how it ends, and that nothing of it is left. */
-@Timeout(150)
 @Execution(ExecutionMode.CONCURRENT)
 final class RunCommandIT {
     @TempDir(factory = MemoryDir.class)

@@ -19,14 +19,12 @@ import io.balsa.raft.testkit.NodeBuffers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A standing service from the shell: coordinator, worker, submit, status, cancel. */
 @Tag("processes")
-@Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
 final class ServiceIT {
     @TempDir(factory = MemoryDir.class)

@@ -29,13 +29,11 @@ import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.Worker;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** A job runs the jars that were submitted, with one loader that prefers them. */
-@Timeout(60)
 final class JobJarsTest {
     @TempDir
     private Path dir;

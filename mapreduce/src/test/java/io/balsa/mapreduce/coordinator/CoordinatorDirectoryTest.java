@@ -33,13 +33,11 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.DirectoryArchive;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds which directories a coordinator opens, and as a member of which group. */
-@Timeout(60)
 final class CoordinatorDirectoryTest {
     /** The members with which the recorded directories were founded. */
     private static final Map<Integer, String> RECORDED = Map.of(0, "127.7.1.43:17001");

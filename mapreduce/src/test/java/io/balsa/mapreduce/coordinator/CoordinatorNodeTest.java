@@ -39,11 +39,9 @@ import io.balsa.raft.spi.Storage;
 import io.balsa.raft.testkit.FreePorts;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A coordinator on a log on disk, in this process. */
-@Timeout(60)
 final class CoordinatorNodeTest {
     @TempDir
     private Path dir;

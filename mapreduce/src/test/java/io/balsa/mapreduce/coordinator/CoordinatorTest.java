@@ -25,10 +25,8 @@ import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mapreduce.wire.Request;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What a coordinator does beside its replicated state. Its thread runs only where a test starts it. */
-@Timeout(60)
 final class CoordinatorTest {
     private static final Duration TICK = Duration.ofMillis(50);
     private static final Duration LEASE = Duration.ofSeconds(10);
@@ -36,7 +34,7 @@ final class CoordinatorTest {
     private final SteeredReplica replica = new SteeredReplica();
     /** Goes on when a test says so. */
     private final AtomicLong nowNs = new AtomicLong();
-    private final Coordinator coordinator = new Coordinator(replica, false, LEASE, () -> { }, nowNs::get);
+    private final Coordinator coordinator = new Coordinator(replica, false, LEASE, () -> {}, nowNs::get);
     private boolean started;
     private long claims;
 
@@ -268,7 +266,7 @@ final class CoordinatorTest {
     @Test
     void nobodyWhoAnswersIsSaidInOneLine() {
         try (RemoteCoordination remote = RemoteCoordination.open(List.of("127.0.0.1:9"), Duration.ofMillis(1))) {
-            final var failure = remote.ask(new Request.Look(0)).handle((answer, e) -> e.getMessage()).join();
+            final String failure = remote.ask(new Request.Look(0)).handle((answer, e) -> e.getMessage()).join();
             assertTrue(failure.contains("127.0.0.1:9"), failure);
         }
     }

@@ -33,7 +33,6 @@ import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.mmap.LogDump;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -43,7 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The directory of a coordinator of each older commit opens whole, and its job goes on. {@code .ci/formats/record}
  * makes it again.
  */
-@Timeout(60)
 @ParameterizedClass
 @ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450"})
 class RecordedCoordinatorTest {

@@ -29,12 +29,10 @@ import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.Worker;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job whose first map ran on an older commit ends with its splits and files. {@code .ci/formats} makes it. */
-@Timeout(60)
 final class RecordedHalfJobTest {
     /** The recorded paths are relative. */
     private static final Path DIR = Path.of("target/recorded-half-job");

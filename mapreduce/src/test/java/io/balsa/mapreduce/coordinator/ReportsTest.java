@@ -35,10 +35,8 @@ import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What workers report has a budget: past it a job fails, and the service goes on. */
-@Timeout(60)
 final class ReportsTest {
     /** Leaves 2 MiB for jobs. */
     private static final long HEAP = 8 << 20;

@@ -52,11 +52,9 @@ import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which jobs a group takes, and in which format, by its level and its heap. */
-@Timeout(60)
 final class SubmissionTest {
     private static final long HEAP = 48 << 20;
     private static final int FILES = 200;

@@ -47,11 +47,9 @@ import io.balsa.raft.spi.Threads;
 import io.balsa.raft.testkit.HeldCarriers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A worker and a coordinator in one process, and tasks that do as tests say. */
-@Timeout(60)
 final class WorkerTest {
     private static final Duration LEASE = Duration.ofSeconds(2);
 

@@ -13,7 +13,6 @@ import io.balsa.mapreduce.coordinator.DyingCoordinator;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * run again, no worker may end early, and the output must be what it would have been. One of these points is tried in
  * every build; for the others {@code JobSimulationTest} has leaders crash at any command.
  */
-@Timeout(120)
 @Execution(ExecutionMode.CONCURRENT)
 final class CoordinatorLossIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * The seven tests of the course's lab 1: one coordinator, workers in processes, by the lab's rules. Five of them share
  * their processes, one job after the other.
  */
-@Timeout(120)
 @Execution(ExecutionMode.CONCURRENT)
 final class Lab1IT {
     /** The course's for one test. */
@@ -104,7 +102,6 @@ final class Lab1IT {
 
     /** A third of all calls end their process, a third dawdle. Four workers, each replaced when it ends. */
     @Test
-    @Timeout(240)
     void workersThatCrashAndDawdleCostTimeAndNothingElse() throws Exception {
         try (LabService service = new LabService(dir, 1, Main.class, "--lab", "--lease", "2s")) {
             service.startCoordinators();

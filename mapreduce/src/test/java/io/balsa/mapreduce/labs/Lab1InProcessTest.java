@@ -21,14 +21,12 @@ import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.worker.LocalRun;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Those of the seven tests that need no process to die or to be told from another, with workers in this one. (Map
  * parallelism counts processes, and the crash test ends them.)
  */
-@Timeout(60)
 final class Lab1InProcessTest {
     @TempDir
     private Path dir;

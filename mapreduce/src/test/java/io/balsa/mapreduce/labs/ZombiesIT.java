@@ -12,14 +12,12 @@ import io.balsa.mapreduce.cli.Main;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Workers that are stopped for longer than a lease and go on where they were: nothing they do may be seen. */
 @Tag("processes")
-@Timeout(150)
 @Execution(ExecutionMode.CONCURRENT)
 final class ZombiesIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);

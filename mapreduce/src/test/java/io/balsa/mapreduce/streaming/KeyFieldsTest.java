@@ -28,13 +28,11 @@ import io.balsa.mapreduce.Partitioner;
 import io.balsa.mapreduce.data.SequentialRun;
 import io.balsa.mapreduce.hadoop.KeyRules;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How Hadoop's rules cut, place and order the lines of commands. */
-@Timeout(60)
 final class KeyFieldsTest {
     private static final String PARTITIONER =
         "mapred.partitioner.class=org.apache.hadoop.mapred.lib.KeyFieldBasedPartitioner";

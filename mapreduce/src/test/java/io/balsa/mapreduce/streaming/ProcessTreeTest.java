@@ -30,7 +30,6 @@ import io.balsa.mapreduce.task.TaskFailed;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -38,7 +37,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** However a task ends, the processes of its command end too, and its working folder is removed. */
-@Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 final class ProcessTreeTest {
     /** Starts an orphan, a child and a child in another session, all deaf to SIGTERM, and lists them in a file. */

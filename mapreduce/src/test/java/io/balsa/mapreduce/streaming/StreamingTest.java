@@ -32,11 +32,9 @@ import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.TaskFailed;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands as mappers, combiners and reducers: what they read, and what becomes of what they write. */
-@Timeout(60)
 final class StreamingTest {
     private static final String SCRIPTS = "src/test/resources/streaming/";
     /** More than the pipes and all buffers hold. */

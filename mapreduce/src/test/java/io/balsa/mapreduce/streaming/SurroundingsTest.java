@@ -27,13 +27,11 @@ import io.balsa.mapreduce.task.MapTask;
 import io.balsa.mapreduce.task.Split;
 import io.balsa.mapreduce.task.TaskControl;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a command finds around it: variables, folders and side files, and what its stderr and status mean. */
-@Timeout(60)
 final class SurroundingsTest {
     private static final String MAY_FAIL = "stream.non.zero.exit.is.failure";
 

@@ -16,11 +16,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that a job gets its work directory, in a folder that the end of any other job removes if it is empty. */
-@Timeout(60)
 final class WorkDirTest {
     private static final int ROUNDS = 300;
 

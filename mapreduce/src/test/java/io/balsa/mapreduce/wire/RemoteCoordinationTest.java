@@ -15,11 +15,9 @@ import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who asks coordinators bears what they are like: slow, silent, gone, without a leader. */
-@Timeout(60)
 final class RemoteCoordinationTest {
     private static final Request QUESTION = new Request.Look(0);
     private static final Answer ANSWER = new Answer.Nothing(7, false);

@@ -6,10 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import java.util.concurrent.CompletableFuture;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The thread that makes the requests of slots. */
-@Timeout(60)
 final class RelayTest {
     @Test
     void whatACallThrowsIsToldAndLaterCallsRun() throws Exception {

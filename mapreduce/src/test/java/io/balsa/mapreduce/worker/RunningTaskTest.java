@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
+import io.balsa.harness.OwnThread;
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.JobFlags;
 import io.balsa.mapreduce.wire.TaskKind;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What becomes of a task's permit around {@code blocking}. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 final class RunningTaskTest {
     @Test
     void nestedCallsGiveUpOnePermitAndTakeOneBack() throws Exception {

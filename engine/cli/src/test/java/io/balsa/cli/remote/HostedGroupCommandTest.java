@@ -22,14 +22,12 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.Registers;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /** {@code balsa group}, as typed, to groups that share their hosts and client ports. */
 @ResourceLock(Resources.SYSTEM_OUT)
-@Timeout(300)
 final class HostedGroupCommandTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

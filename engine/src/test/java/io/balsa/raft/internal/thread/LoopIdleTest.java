@@ -13,9 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.balsa.raft.spi.Transport;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class LoopIdleTest {
     private static final long SECOND = 1_000_000_000;
 

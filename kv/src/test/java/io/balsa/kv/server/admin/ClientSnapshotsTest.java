@@ -6,10 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.concurrent.atomic.AtomicLong;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Limits how often clients have a snapshot taken. */
-@Timeout(30)
 class ClientSnapshotsTest {
     private final AtomicLong nowNs = new AtomicLong(Long.MAX_VALUE - 5); // such a clock overflows
     private final ClientSnapshots snapshots = new ClientSnapshots(nowNs::get);

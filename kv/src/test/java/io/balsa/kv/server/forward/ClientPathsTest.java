@@ -21,12 +21,10 @@ import io.balsa.kv.server.route.GrowthGate;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Looks from the follower 1 at the leader 0. */
-@Timeout(60)
 class ClientPathsTest {
     private final FakeNodes nodes = new FakeNodes(2, Duration.ofSeconds(30));
     private final ClientPaths paths = new ClientPaths(Optional.empty(),

@@ -34,12 +34,10 @@ import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends requests to a leader whose client port is closed, far away, or behind a firewall that forgets. */
-@Timeout(60)
 class FirewallsTest {
     private static final int LARGE = 1 << 20;
     private static final Duration DEADLINE = Duration.ofSeconds(10);

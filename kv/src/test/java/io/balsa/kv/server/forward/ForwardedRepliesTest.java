@@ -17,10 +17,8 @@ import io.balsa.kv.server.FakeNodes;
 import io.balsa.kv.server.RespServer;
 import io.balsa.kv.server.RespSocket;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Long answers that pass through a node take turns, and all come. */
-@Timeout(60)
 final class ForwardedRepliesTest {
     private static final int MIB = 1 << 20;
 

@@ -23,10 +23,8 @@ import io.balsa.kv.store.Sessions;
 import io.balsa.kv.wire.OpCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What a connection's sessions do where no client can see them. */
-@Timeout(30)
 class PipelineTest {
     private static final int KEPT_REPLIES = 1;
 

@@ -26,10 +26,8 @@ import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Publishes through the log to subscribers at the leader and at a follower. */
-@Timeout(120)
 class PubSubTest {
     private final GuardedNodes nodes = new GuardedNodes(GuardedNodes.keyed(GuardedNodes.CHEAP));
     private RespSocket publisher;

@@ -23,10 +23,8 @@ import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.Sessions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Memory ends as a disk does: writes are refused before anything is proposed, and all else goes on. */
-@Timeout(60)
 final class GrowthGateTest {
     private static final HeapShare LARGE = new HeapShare(1 << 30, 1 << 30);
     private static final HeapShare SMALL = new HeapShare(100_000, 1 << 20);

@@ -13,10 +13,8 @@ import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.wire.OpCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The replica in this process, asked without waiting. */
-@Timeout(30)
 class LocalRouteTest {
     private final FakeCluster cluster = new FakeCluster(1);
     private final LocalRoute route = new LocalRoute(cluster.member(0), cluster.machines.get(0),

@@ -26,10 +26,8 @@ import io.balsa.raft.spi.Storage;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Reads of several connections, and how often the replica is asked for them. */
-@Timeout(30)
 class SharedReadsTest {
     private final FakeCluster cluster = new FakeCluster(1);
     private final List<ReadCompletion> questions = new ArrayList<>();

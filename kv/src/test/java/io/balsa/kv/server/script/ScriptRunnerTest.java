@@ -32,12 +32,10 @@ import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Takes the steps of the {@link ScriptRunner} by hand, to see when a script is proposed and when it waits. */
-@Timeout(60)
 final class ScriptRunnerTest implements ScriptRunner.Driver {
     private static final long START = 1_800_000_000_000L;
     private static final String LONG = "v".repeat(900_000);

@@ -21,11 +21,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Where every write takes space, a full disk costs no more than where it does not: new commands, for a while. */
-@Timeout(60)
 class SpareSpaceTest {
     private static final int LENGTH = 100;
 

@@ -8,17 +8,17 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.harness.OwnThread;
 import io.balsa.mmap.PlainDisk;
 import io.balsa.mmap.Snapshots;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients fetch snapshots on virtual threads: while one waits for a disk that hangs, the others must not. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class SnapshotWaitTest {
     @TempDir
     private Path dir;

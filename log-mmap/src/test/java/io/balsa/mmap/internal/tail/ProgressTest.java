@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.balsa.raft.spi.Threads;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What the log thread tells the loop without a lock. */
-@Timeout(60)
 class ProgressTest {
     private static final long LAST = 2_000_000;
 

@@ -14,7 +14,6 @@ import io.balsa.raft.spi.ThreadOptions;
 import io.balsa.raft.testkit.MemoryDir;
 import org.agrona.concurrent.SleepingIdleStrategy;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The end of a batch wakes the log thread. */
@@ -43,7 +42,6 @@ class BatchWakeTest {
     }
 
     @Test
-    @Timeout(60)
     void noBatchWaitsForTheLogThreadsTimer() {
         try (MmapStorage storage = MmapStorage.open(Directories.formatted(temp.resolve("node")), Directories.SMALL)) {
             final RaftLog log = storage.log();

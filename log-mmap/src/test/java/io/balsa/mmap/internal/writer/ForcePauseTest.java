@@ -19,13 +19,11 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.testkit.MemoryDir;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Forces keep their distance where entries count in memory, unless something waits for one. */
-@Timeout(60)
 class ForcePauseTest {
     /** So many pauses take longer than a test may. */
     private static final int ROUNDS = 120;

@@ -30,11 +30,9 @@ import io.balsa.raft.spi.StorageException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Zeros go ahead of the records, and never where a record is. */
-@Timeout(60)
 class ZeroedAheadTest {
     private static final int SEGMENT = 16 << 20;
     private static final int STEP = 256 << 10;

@@ -19,10 +19,8 @@ import io.balsa.aeron.internal.seal.Gate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A reader spares the calls on a socket that the bell has found empty, and overlooks no datagram for that. */
-@Timeout(60)
 class SocketReaderTest {
     private static final long FOR_EVER_NS = TimeUnit.HOURS.toNanos(1);
 

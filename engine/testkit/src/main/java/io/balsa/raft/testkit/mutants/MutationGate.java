@@ -94,7 +94,7 @@ public final class MutationGate {
             final TestRun before = withoutMutant.computeIfAbsent(killer, test -> tests.run(test, asItIs));
             assertEquals(TestRun.End.PASSED, before.end(),
                 () -> killer + " must pass on the product as it is, but: " + before.says());
-            final TestRun after = tests.run(killer, planted);
+            final TestRun after = tests.runOnMutant(killer, planted);
             assertEquals(TestRun.End.REPORTED, after.end(), () -> "mutant " + mutant.id() + " (" + mutant.title()
                 + ") is not killed by " + killer + ", which says: " + after.says());
             reports.add(after);

@@ -26,7 +26,10 @@ import org.junit.platform.launcher.core.LauncherFactory;
 
 /** Runs single tests out of a class loader of ours, as JUnit would out of its own. */
 final class Tests {
-    private static final long LIMIT_SECONDS = 60;
+    /** The property with the seconds that a test waits for one event. */
+    private static final String PATIENCE = "test.patience";
+    private static final long PATIENCE_SECONDS = Long.getLong(PATIENCE, 60);
+    private static final long LIMIT_SECONDS = 4 * PATIENCE_SECONDS;
     private static final Pattern SCENARIO = Pattern.compile("T-\\d+");
 
     /** Nothing of the surrounding test run is picked up: its listeners would take our tests for theirs. */
@@ -41,6 +44,16 @@ final class Tests {
 
     Tests(String basePackage) {
         this.basePackage = basePackage;
+    }
+
+    /** Runs a test with a third of the patience, since a planted bug often shows as an event that stays away. */
+    TestRun runOnMutant(Mutant.Killer killer, ClassLoader planted) {
+        System.setProperty(PATIENCE, Long.toString(Math.ceilDiv(PATIENCE_SECONDS, 3)));
+        try {
+            return run(killer, planted);
+        } finally {
+            System.setProperty(PATIENCE, Long.toString(PATIENCE_SECONDS));
+        }
     }
 
     TestRun run(Mutant.Killer killer, ClassLoader classes) {
