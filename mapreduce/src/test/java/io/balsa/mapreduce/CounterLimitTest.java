@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ final class CounterLimitTest {
     }
 
     @Test
+    @Tag("system")
     void theCommandsOfAJobShareHadoopsLimit() throws Exception {
         assertFails("more than 120 counters; emit such figures as pairs, or raise -D " + SETTING,
             List.of(() -> MapReduce.run(commands(61)), () -> MapReduce.runSequentially(commands(61))));
@@ -79,6 +81,7 @@ final class CounterLimitTest {
     }
 
     @Test
+    @Tag("system")
     void classesMayUseMoreThanAMessageHolds() throws Exception {
         final Job job = classes(600).option("pad", "x".repeat(2000));
         assertEquals(1200, MapReduce.run(job).counters().values().size());

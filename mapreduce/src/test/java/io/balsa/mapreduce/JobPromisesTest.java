@@ -21,6 +21,7 @@ import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.samples.Samples;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.worker.LocalRun;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -165,6 +166,7 @@ final class JobPromisesTest {
     }
 
     @Test
+    @Tag("system")
     void aFullDiskEndsTheJobWithItsLineOrIsFreeAgainWhenTheTaskIsTriedAgain() throws Exception {
         write("in", "a line of text that takes its place\n".repeat(20_000));
         final Path disk = Files.createDirectory(dir.resolve("small-disk"));

@@ -24,6 +24,7 @@ import io.balsa.mapreduce.data.input.Splits;
 import io.balsa.mapreduce.samples.LabWordCount;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.Split;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,6 +159,7 @@ final class JobTest {
     }
 
     @Test
+    @Tag("system")
     void aPipeIsKeptAsAFile() throws Exception {
         final Path pipe = directory.resolve("pipe");
         Launch.of("mkfifo", pipe).run().expect(0);
@@ -178,6 +180,7 @@ final class JobTest {
     }
 
     @Test
+    @Tag("system")
     void aPipeThatIsRefusedLeavesNoCopy() throws Exception {
         final Path pipe = directory.resolve("pipe");
         Launch.of("mkfifo", pipe).run().expect(0);
@@ -198,6 +201,7 @@ final class JobTest {
     }
 
     @Test
+    @Tag("system")
     void aNameThatIsNoTextIsRefusedAtOnce() throws Exception {
         final Path in = Files.createDirectories(directory.resolve("names"));
         Launch.of("bash", "-c", "echo x >$'caf\\351.txt'").in(in).run().expect(0);

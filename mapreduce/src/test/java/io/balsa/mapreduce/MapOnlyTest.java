@@ -42,6 +42,7 @@ final class MapOnlyTest {
     }
 
     @Test
+    @Tag("system")
     void pairsStayInTheirOrderUncombined() throws Exception {
         final Job job = over(new WordCount().define(Map.of()), "b a b", "", "c");
         assertEquals(Levels.PACKED_JOBS, job.spec().firstLevel());
@@ -52,6 +53,7 @@ final class MapOnlyTest {
     }
 
     @Test
+    @Tag("system")
     void aJobNeedsNoReducerAndASkippedRecordLeavesNoLine() throws Exception {
         MapReduce
             .run(over(Job.named("doubles").mapper(Doubles.class).keys(LongCodec.class).skipRecords(1), "4\nx\n-1"));
@@ -59,6 +61,7 @@ final class MapOnlyTest {
     }
 
     @Test
+    @Tag("system")
     void aCommandsLinesStayAsTheyAreAlsoInTheLab() throws Exception {
         final Job job = over(Job.named("upper").mapperCommand("tr a-z A-Z"), "z\t\ny\tx\n\nno tab");
         MapReduce.run(job);
@@ -80,6 +83,7 @@ final class MapOnlyTest {
     }
 
     @Test
+    @Tag("system")
     void aFailureOfOneMapPublishesNothing() throws Exception {
         final Job job = over(Job.named("picky").mapperCommand("grep good"), "good", "bad", "good");
         assertThrows(JobFailedException.class, () -> MapReduce.run(job));

@@ -9,26 +9,38 @@ import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.samples.Indexer;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
+import io.balsa.mapreduce.worker.LocalRun;
+import io.balsa.mapreduce.worker.TaskClock;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a job asks for is done where it runs in the caller's process, as it is in a service. */
+@Tag("system")
 final class MapReduceTest {
     private static final String MARKS = "marks";
     private static final String TROUBLE = "trouble";
     private static final int FILES = 4;
     private static final int LINES = 30;
+    private static final Duration TIMEOUT = Duration.ofMillis(400);
+
+    /** Static, since the job makes its mappers itself. */
+    private static volatile TaskClock clock;
+    private static volatile CountDownLatch toldOfAMap;
 
     @TempDir
     private Path dir;
@@ -53,12 +65,18 @@ final class MapReduceTest {
                 case "throws once" -> throwIf(last && isFirst(output));
                 case "throws" -> throwIf(last && mark(output));
                 case "throws on some" -> throwIf(record.position() % 2 == 0);
-                case "hangs once" -> hangIf(last && isFirst(output));
-                case "is slow" -> TimeUnit.MILLISECONDS.sleep(25);
+                case "hangs once" -> hangIf(last && isFirst(output), output);
+                case "times out once" -> {
+                    if (last && isFirst(output)) {
+                        clock.hang(TIMEOUT);
+                    }
+                }
+                case "waits for the caller" -> toldOfAMap.await();
+                case "is slow" -> clock.pass(Duration.ofMillis(25));
                 case "thinks" -> {
                     final boolean thinks = last && isFirst(output);
                     for (int i = 0; thinks && i < 25; i++) {
-                        TimeUnit.MILLISECONDS.sleep(40);
+                        clock.pass(Duration.ofMillis(40));
                         output.progress();
                     }
                 }
@@ -74,9 +92,10 @@ final class MapReduceTest {
             }
         }
 
-        private static void hangIf(boolean condition) throws InterruptedException {
+        /** Frees its processor, which may be the only one. */
+        private static void hangIf(boolean condition, TaskContext context) throws Exception {
             if (condition) {
-                new CountDownLatch(1).await();
+                context.blocking(new CompletableFuture<>()::get);
             }
         }
 
@@ -145,25 +164,22 @@ final class MapReduceTest {
 
     @Test
     void aTaskThatHangsIsTriedAgainAfterItsTimeout() throws Exception {
-        isRight(run(job("hangs once").taskTimeout(400, TimeUnit.MILLISECONDS)));
-        assertEquals(1, end().map().failures());
+        assertEquals(1, mapsWithTimeout("times out once").failures());
     }
 
     @Test
     void recordsThatTakeLongAreProgress() throws Exception {
-        isRight(run(job("is slow").taskTimeout(400, TimeUnit.MILLISECONDS))); // each map takes longer than that
-        assertEquals(FILES, end().map().attempts());
+        assertEquals(FILES, mapsWithTimeout("is slow").attempts()); // each map takes longer than the timeout
     }
 
     @Test
     void whoSaysThatItGoesOnIsBelieved() throws Exception {
-        isRight(run(job("thinks").taskTimeout(700, TimeUnit.MILLISECONDS))); // one record takes longer than that
-        assertEquals(FILES, end().map().attempts());
+        assertEquals(FILES, mapsWithTimeout("thinks").attempts()); // one record takes longer than the timeout
     }
 
     @Test
     void aLateTaskIsTriedTwiceWhereTheJobAsksForIt() throws Exception {
-        isRight(run(job("hangs once").backups()));
+        isRight(MapReduce.run(job("hangs once").backups(), TaskThreads.platform(2), told::add));
         assertEquals(FILES + 1, end().map().attempts());
         assertEquals(0, end().map().failures());
     }
@@ -189,7 +205,13 @@ final class MapReduceTest {
 
     @Test
     void theCallerIsToldHowTheJobIsAndAtLastHowItEnded() throws Exception {
-        isRight(run(job("is slow")));
+        toldOfAMap = new CountDownLatch(1);
+        isRight(MapReduce.run(job("waits for the caller"), status -> {
+            told.add(status);
+            if (status.map().running() > 0) {
+                toldOfAMap.countDown();
+            }
+        }));
         assertTrue(told.stream().anyMatch(status -> status.ended() == Ended.RUNNING && status.map().running() > 0),
             told::toString);
         assertEquals(1, told.stream().filter(status -> status.ended() != Ended.RUNNING).count());
@@ -224,16 +246,30 @@ final class MapReduceTest {
         return MapReduce.run(job, told::add);
     }
 
+    /** Runs a job whose maps move the clock of their timeout, and checks its output. */
+    private JobStatus.Phase mapsWithTimeout(String trouble) throws Exception {
+        clock = new TaskClock();
+        final LocalRun.End end =
+            TaskClock.run(job(trouble).taskTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS), new Tasks(), clock);
+        assertEquals(Ended.DONE, end.status().ended(), end.status()::message);
+        areRight(end.outputs().stream().map(output -> dir.resolve("out").resolve(output.name())).toList());
+        return end.status().map();
+    }
+
     private JobStatus end() {
         return told.get(told.size() - 1);
     }
 
     private void isRight(JobResult result) throws Exception {
+        areRight(result.outputs());
+    }
+
+    private void areRight(List<Path> outputs) throws Exception {
         final JobResult expected = MapReduce.runSequentially(job("").output(dir.resolve("expected")));
         assertEquals(Texts.contents(dir.resolve("expected")), Texts.contents(dir.resolve("out")));
         assertEquals(expected.outputs().stream().map(Path::getFileName).toList(),
-            result.outputs().stream().map(Path::getFileName).toList());
-        assertTrue(result.outputs().stream().allMatch(Files::exists));
+            outputs.stream().map(Path::getFileName).toList());
+        assertTrue(outputs.stream().allMatch(Files::exists));
     }
 
     private Job job(String trouble) {

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.raft.spi.Threads;
@@ -72,6 +73,7 @@ final class TaskThreadsTest {
     }
 
     @Test
+    @Tag("system")
     void tasksThatWaitUnderAMonitorGetTheirProcessorBack() throws Exception {
         final int tasks = 8 * PROCESSORS;
         final JobResult result = MapReduce.run(job(tasks, context -> {
@@ -86,6 +88,7 @@ final class TaskThreadsTest {
     }
 
     @Test
+    @Tag("system")
     void tasksThatTakeEveryCarrierFailTheJobAndLaterOnesUntilTheyEnd() throws Exception {
         final AtomicBoolean released = new AtomicBoolean();
         final Job job = job(PROCESSORS, context -> {
@@ -110,7 +113,8 @@ final class TaskThreadsTest {
             released.set(true);
             used.forEach(Threads::join);
         }
-        assertEquals(PROCESSORS, MapReduce.run(job.taskTimeout(1, TimeUnit.MINUTES), threads).recordsIn());
+        assertEquals(PROCESSORS,
+            MapReduce.run(job.taskTimeout(Poll.NEVER.toSeconds(), TimeUnit.SECONDS), threads).recordsIn());
     }
 
     @Test

@@ -149,10 +149,15 @@ public final class CoordinatorNode implements AutoCloseable {
 
     /** @param around the machine that the log is applied to, which passes all on to the one it is given */
     static CoordinatorNode start(Options options, UnaryOperator<StateMachine<Answer>> around) {
+        return start(options, around, CoordinatorParts.ELECTION_TIMEOUT);
+    }
+
+    static CoordinatorNode start(Options options, UnaryOperator<StateMachine<Answer>> around,
+                                 Duration electionTimeout) {
         final JobStateMachine machine = new JobStateMachine();
         final RaftNode<Answer> raft;
         final Opened opened;
-        try (OpenNode node = CoordinatorParts.openRaft(options)) {
+        try (OpenNode node = CoordinatorParts.openRaft(options, electionTimeout)) {
             opened = Opened.of(options, node);
             node.advertise(opened.advertised); // so that its peers can send clients here
             raft = node.start(around.apply(machine));

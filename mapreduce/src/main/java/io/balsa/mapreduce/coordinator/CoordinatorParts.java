@@ -32,7 +32,7 @@ final class CoordinatorParts {
     private CoordinatorParts() {
     }
 
-    static OpenNode openRaft(CoordinatorNode.Options options) {
+    static OpenNode openRaft(CoordinatorNode.Options options, Duration electionTimeout) {
         final CoordinatorNode.Start start = options.start();
         final Optional<Storage.Identity> found = MmapStorage.identityOf(options.dir());
         final SortedMap<Integer, String> founders = founders(options, found);
@@ -51,7 +51,7 @@ final class CoordinatorParts {
             .joining(start.joining())
             .rebuild(start.rebuild())
             .log(log)
-            .raft(raft -> raft.electionTimeout(ELECTION_TIMEOUT).heartbeatInterval(HEARTBEAT)
+            .raft(raft -> raft.electionTimeout(electionTimeout).heartbeatInterval(HEARTBEAT)
                 .snapshotEveryBytes(SNAPSHOT_EVERY).keepLogBytes(KEEP_LOG))
             .network(network -> {
                 start.bind().ifPresent(bind -> Addresses.bind(bind, network));

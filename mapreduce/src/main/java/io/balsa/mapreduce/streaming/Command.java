@@ -254,7 +254,7 @@ final class Command {
      * processor is free meanwhile.
      */
     private Event awaitEvent() {
-        silentSinceNs = System.nanoTime();
+        silentSinceNs = control.nanoTime();
         watching = false;
         try {
             return control.blocking(() -> {
@@ -264,7 +264,7 @@ final class Command {
                         throw new InterruptedException(); // Spark may cancel a task without interrupting it
                     }
                     if (errors.hasReported() && !isLeftToChildren()) { // a forgotten heartbeat would never end
-                        silentSinceNs = System.nanoTime();
+                        silentSinceNs = control.nanoTime();
                         control.progress();
                     } else if (isOverdue() || areLeftoversIdle()) {
                         throw new TimeoutException();
@@ -285,7 +285,7 @@ final class Command {
     }
 
     private boolean isOverdue() {
-        return System.nanoTime() - silentSinceNs >= TimeUnit.MILLISECONDS.toNanos(rules.timeoutMs());
+        return control.nanoTime() - silentSinceNs >= TimeUnit.MILLISECONDS.toNanos(rules.timeoutMs());
     }
 
     private boolean isLeftToChildren() {
@@ -294,7 +294,7 @@ final class Command {
 
     /** A child such as sort is silent for long, so its processor time counts too, up to the task timeout. */
     private boolean areLeftoversIdle() {
-        final long nowNs = System.nanoTime();
+        final long nowNs = control.nanoTime();
         final long pauseNs = watching ? nowNs - lookedNs : nowNs - silentSinceNs;
         final long dueMs = watching ? Math.min(IDLE_MS, rules.timeoutMs() / 2) : LOOK_MS;
         if (pauseNs < TimeUnit.MILLISECONDS.toNanos(dueMs) || !isLeftToChildren() || !isHeld()) {

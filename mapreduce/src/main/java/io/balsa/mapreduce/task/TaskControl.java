@@ -19,6 +19,11 @@ public interface TaskControl {
         // nobody watches
     }
 
+    /** Returns the time by which the task's timeout is measured. */
+    default long nanoTime() {
+        return System.nanoTime();
+    }
+
     /** Whether the task should end with {@link TaskAborted} as soon as it can. */
     boolean cancelled();
 

@@ -33,12 +33,14 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
     private final KnownCoordinators known;
     private final Duration timeout;
     private final RequestLink link;
+    private final AttemptTimer timer;
     private volatile Endpoint leader;
 
-    private RemoteCoordination(List<Endpoint> addresses, Duration timeout, RequestLink link) {
+    RemoteCoordination(List<Endpoint> addresses, Duration timeout, RequestLink link, AttemptTimer timer) {
         this.known = new KnownCoordinators(addresses);
         this.timeout = timeout;
         this.link = link;
+        this.timer = timer;
         leader = addresses.get(0);
     }
 
@@ -62,7 +64,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         }
         final RequestLink link = RequestLink.open(bindFor(endpoints.get(0)), RequestLink.ANY_PORT,
             AeronConfig.defaultDirectoryBase(), key, RequestHandler.NONE);
-        return new RemoteCoordination(endpoints, timeout, link);
+        return new RemoteCoordination(endpoints, timeout, link, AttemptTimer.SYSTEM);
     }
 
     @Override
@@ -141,7 +143,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         private final Failover<Endpoint> failover;
 
         Asking(byte[] request, Duration limit, Function<byte[], T> decode, Function<T, Optional<String>> redirect) {
-            final long nowNs = System.nanoTime();
+            final long nowNs = timer.nanoTime();
             this.request = request;
             this.deadlineNs = nowNs + limit.toNanos();
             this.limit = limit;
@@ -152,7 +154,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
 
         /** Begins the attempt that is due, and sets the timer for the next one. */
         void advance() {
-            final long nowNs = System.nanoTime();
+            final long nowNs = timer.nanoTime();
             final Optional<Failover.Attempt<Endpoint>> attempt;
             final long dueNs;
             synchronized (this) {
@@ -164,8 +166,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
                 dueNs = failover.dueNs();
             }
             attempt.ifPresent(this::send);
-            CompletableFuture.delayedExecutor(Math.min(dueNs - nowNs, deadlineNs - nowNs), TimeUnit.NANOSECONDS,
-                Runnable::run).execute(() -> onTimer(dueNs));
+            timer.runAt(dueNs - deadlineNs < 0 ? dueNs : deadlineNs, () -> onTimer(dueNs));
         }
 
         private void onTimer(long dueNs) {
@@ -182,7 +183,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             if (answer.isDone()) {
                 return;
             }
-            if (System.nanoTime() - deadlineNs >= 0) {
+            if (timer.nanoTime() - deadlineNs >= 0) {
                 answer.completeExceptionally(new CoordinatorUnavailable(unavailable()));
             } else {
                 advance();
@@ -224,7 +225,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         /** Passes a refusal on, and returns whether the next attempt is due earlier for it. */
         private synchronized boolean bringsForward(Failover.Attempt<Endpoint> refused, Optional<Endpoint> hint) {
             final long dueNs = failover.dueNs();
-            failover.onRefused(refused, hint, System.nanoTime());
+            failover.onRefused(refused, hint, timer.nanoTime());
             return failover.dueNs() != dueNs;
         }
 

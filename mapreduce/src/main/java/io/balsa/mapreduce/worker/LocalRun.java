@@ -18,6 +18,7 @@ import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.raft.spi.Threads;
+import org.agrona.concurrent.NanoClock;
 
 /** One job in this process: the coordinator's rules without a log, and workers that are threads. */
 public final class LocalRun {
@@ -45,12 +46,17 @@ public final class LocalRun {
      */
     public static End run(JobSpec spec, TaskRunner tasks, TaskThreads threads, Consumer<JobStatus> watch)
         throws InterruptedException {
+        return run(spec, tasks, threads, watch, System::nanoTime);
+    }
+
+    static End run(JobSpec spec, TaskRunner tasks, TaskThreads threads, Consumer<JobStatus> watch, NanoClock taskClock)
+        throws InterruptedException {
         final long id = JobId.draw();
         try (Coordinator coordinator = Coordinator.inProcess()) {
             final Ledger ledger = new Ledger(tasks, coordinator, spec.reduces() == 0);
             final JobClient client = new JobClient(coordinator);
             client.submitInterruptibly(id, spec);
-            final Worker worker = Worker.ofThreads(ledger, ledger, CpuPermits.ofThisMachine(), threads);
+            final Worker worker = Worker.ofThreads(ledger, ledger, CpuPermits.ofThisMachine(), threads, taskClock);
             final Thread watcher = Thread.ofPlatform().daemon().name("mr-watch")
                 .start(() -> watch(client, id, status -> watch.accept(explained(status, worker))));
             try (worker) {

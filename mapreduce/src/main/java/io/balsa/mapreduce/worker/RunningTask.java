@@ -11,6 +11,7 @@ import io.balsa.mapreduce.task.Trace;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.JobFlags;
 import io.balsa.mapreduce.wire.TaskKind;
+import org.agrona.concurrent.NanoClock;
 
 /** A task on its thread, with its permit to compute, and what other threads know and want of it. */
 final class RunningTask implements TaskControl {
@@ -24,8 +25,9 @@ final class RunningTask implements TaskControl {
     private final JobFlags flags;
     private final JobSpec spec;
     private final CpuPermits permits;
+    private final NanoClock clock;
     private final Thread thread = Thread.currentThread();
-    private volatile long progressNs = System.nanoTime();
+    private volatile long progressNs;
     private volatile LongSupplier steps = () -> 0;
     /** As last seen by the worker's watch, the only one that uses it. */
     private long stepsSeen;
@@ -41,12 +43,14 @@ final class RunningTask implements TaskControl {
     private long cancelledNs;
 
     /** @param name of the task, for messages */
-    RunningTask(AttemptId id, String name, JobFlags flags, JobSpec spec, CpuPermits permits) {
+    RunningTask(AttemptId id, String name, JobFlags flags, JobSpec spec, CpuPermits permits, NanoClock clock) {
         this.id = id;
         this.name = name;
         this.flags = flags;
         this.spec = spec;
         this.permits = permits;
+        this.clock = clock;
+        progressNs = clock.nanoTime();
     }
 
     AttemptId id() {
@@ -86,7 +90,7 @@ final class RunningTask implements TaskControl {
         permits.acquire();
         synchronized (this) {
             holdsPermit = true;
-            cancelledNs = System.nanoTime();
+            cancelledNs = clock.nanoTime();
             progress();
             computing = true;
         }
@@ -139,7 +143,7 @@ final class RunningTask implements TaskControl {
     synchronized void cancel() {
         if (!cancelled) {
             cancelled = true;
-            cancelledNs = System.nanoTime();
+            cancelledNs = clock.nanoTime();
         }
         if (computing) {
             thread.interrupt();
@@ -176,12 +180,17 @@ final class RunningTask implements TaskControl {
 
     @Override
     public void progress() {
-        progressNs = System.nanoTime();
+        progressNs = clock.nanoTime();
     }
 
     @Override
     public void watch(LongSupplier steps) {
         this.steps = steps;
+    }
+
+    @Override
+    public long nanoTime() {
+        return clock.nanoTime();
     }
 
     @Override

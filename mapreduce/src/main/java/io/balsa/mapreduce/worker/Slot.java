@@ -84,7 +84,8 @@ final class Slot {
     }
 
     private RunningTask running(AttemptId id, JobFlags flags, JobSpec spec) {
-        return new RunningTask(id, nameOf(id) + " of job " + spec.name(), flags, spec, worker.permits());
+        return new RunningTask(id, nameOf(id) + " of job " + spec.name(), flags, spec, worker.permits(),
+            worker.taskClock());
     }
 
     /** One attempt: what it comes to, as it is reported. */

@@ -29,6 +29,7 @@ import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.raft.spi.GuardedLogger;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Asks a coordinator for tasks and runs them, some at a time, each on a thread. The watch, a platform thread, times
@@ -58,6 +59,8 @@ public final class Worker implements AutoCloseable {
     private final TaskRunner tasks;
     private final CpuPermits permits;
     private final TaskThreads threads;
+    /** Measures a task's timeout, and the grace that follows its interruption. */
+    private final NanoClock taskClock;
     private final Relay relay = new Relay(this::fail);
     /** Whether each slot passes for a worker: where a task has failed, or is late, another slot is somewhere else. */
     private final boolean slotsAreWorkers;
@@ -90,28 +93,30 @@ public final class Worker implements AutoCloseable {
      * @throws IllegalArgumentException for less than one slot
      */
     public Worker(Coordination coordination, TaskRunner tasks, CpuPermits permits, int slots) {
-        this(coordination, tasks, permits, TaskThreads.platform(slots), false, false);
+        this(coordination, tasks, permits, TaskThreads.platform(slots), false, false, System::nanoTime);
     }
 
-    private Worker(Coordination coordination, TaskRunner tasks, CpuPermits permits, TaskThreads threads,
-                   boolean slotsAreWorkers, boolean replaceable) {
+    Worker(Coordination coordination, TaskRunner tasks, CpuPermits permits, TaskThreads threads,
+           boolean slotsAreWorkers, boolean replaceable, NanoClock taskClock) {
         this.coordination = coordination;
         this.tasks = tasks;
         this.permits = permits;
         this.threads = threads;
         this.slotsAreWorkers = slotsAreWorkers;
         this.replaceable = replaceable;
+        this.taskClock = taskClock;
         slotsLeft = new CountDownLatch(threads.count());
     }
 
     /** As many workers as slots, for a job with no other worker that could try again what failed or is late. */
-    static Worker ofThreads(Coordination coordination, TaskRunner tasks, CpuPermits permits, TaskThreads threads) {
-        return new Worker(coordination, tasks, permits, threads, true, false);
+    static Worker ofThreads(Coordination coordination, TaskRunner tasks, CpuPermits permits, TaskThreads threads,
+                            NanoClock taskClock) {
+        return new Worker(coordination, tasks, permits, threads, true, false, taskClock);
     }
 
     /** A worker on virtual threads that ends when it {@link #mustBeReplaced}, for a process that can be replaced. */
     public static Worker ofProcess(Coordination coordination, TaskRunner tasks, CpuPermits permits, int slots) {
-        return new Worker(coordination, tasks, permits, TaskThreads.virtual(slots), false, true);
+        return new Worker(coordination, tasks, permits, TaskThreads.virtual(slots), false, true, System::nanoTime);
     }
 
     /**
@@ -267,8 +272,9 @@ public final class Worker implements AutoCloseable {
     }
 
     private void look(long nowNs) {
-        running.values().stream().filter(task -> task.isStuck(nowNs)).forEach(RunningTask::timeOut);
-        running.values().stream().filter(task -> task.abandonIfDeaf(nowNs)).forEach(this::abandon);
+        final long taskNs = taskClock.nanoTime();
+        running.values().stream().filter(task -> task.isStuck(taskNs)).forEach(RunningTask::timeOut);
+        running.values().stream().filter(task -> task.abandonIfDeaf(taskNs)).forEach(this::abandon);
         if (!lacksCarriers()) {
             for (final Iterator<Vacancy> each = vacancies.iterator(); each.hasNext();) {
                 if (fill(each.next(), nowNs)) {
@@ -341,6 +347,10 @@ public final class Worker implements AutoCloseable {
 
     CpuPermits permits() {
         return permits;
+    }
+
+    NanoClock taskClock() {
+        return taskClock;
     }
 
     void begin(RunningTask task) {

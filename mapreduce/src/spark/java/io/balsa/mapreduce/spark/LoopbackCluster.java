@@ -7,18 +7,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.balsa.harness.Children;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.Texts;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileStatus;
@@ -31,7 +29,6 @@ final class LoopbackCluster implements AutoCloseable {
     /** Keeps the start of each JVM short. */
     static final String QUICK = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String MASTER = "master.Master";
     private static final String WORKER = "worker.Worker";
 
@@ -67,19 +64,11 @@ final class LoopbackCluster implements AutoCloseable {
 
     private Matcher awaitLine(String name, String pattern) throws Exception {
         final Matcher line = Pattern.compile(pattern).matcher("");
-        await(name + " says " + pattern, () -> {
+        Poll.await(name + " says " + pattern, () -> {
             assertTrue(daemons.get(MASTER).isAlive() && daemons.get(name).isAlive(), daemons::logs);
             return line.reset(daemons.log(name)).find();
         });
         return line;
-    }
-
-    static void await(String what, Callable<Boolean> condition) throws Exception {
-        final long deadlineNs = System.nanoTime() + LIMIT.toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() - deadlineNs < 0, "waited in vain until " + what);
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
     }
 
     String master() {

@@ -1,6 +1,5 @@
 package io.balsa.mapreduce.spark;
 
-import static io.balsa.mapreduce.spark.LoopbackCluster.await;
 import static io.balsa.mapreduce.spark.LoopbackCluster.path;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -30,6 +29,7 @@ import example.Tally;
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobFailedException;
@@ -281,7 +281,7 @@ final class SparkClusterIT {
         final FutureTask<JobResult> run =
             new FutureTask<>(() -> SparkMapReduce.run(job.option("mapGate", directory + "/gate"), context));
         Thread.ofPlatform().start(run);
-        await("a map waits", () -> run.isDone() || Files.exists(directory.resolve("gate.reached")));
+        Poll.await("a map waits", () -> run.isDone() || Files.exists(directory.resolve("gate.reached")));
         return run;
     }
 
@@ -360,9 +360,10 @@ final class SparkClusterIT {
     void aSignalRemovesWhatTasksHaveUploaded() throws Exception {
         try (Child mr = mr("--input", "hdfs:///two", "--out", "hdfs:///stopped", "-D", "fail=b", "-D",
             "reduceGate=" + directory.resolve("gate"))) {
-            await("a reduce waits", () -> !mr.isAlive() || Files.exists(directory.resolve("gate.reached")));
+            Poll.await("a reduce waits", () -> !mr.isAlive() || Files.exists(directory.resolve("gate.reached")));
             assertTrue(mr.isAlive(), said());
-            await("another has uploaded", () -> cluster.files().getContentSummary(path("/stopped")).getLength() > 0);
+            Poll.await("another has uploaded",
+                () -> cluster.files().getContentSummary(path("/stopped")).getLength() > 0);
             mr.terminate();
             assertNotEquals(0, mr.awaitExit());
         }

@@ -24,7 +24,9 @@ import io.balsa.mapreduce.ReduceOutput;
 import io.balsa.mapreduce.Reducer;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
+import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,8 +120,10 @@ final class CommandsTest {
     }
 
     @Test
+    @Tag("system")
     void nobodyWhoAnswersIsTold() {
-        saysInOneLine(3, "127.0.0.1:9", "status", "--coordinators", "127.0.0.1:9", "--timeout", "50ms");
+        final String nobody = "127.0.0.1:" + FreePorts.neighbours(1);
+        saysInOneLine(3, nobody, "status", "--coordinators", nobody, "--timeout", "50ms");
     }
 
     @Test

@@ -31,7 +31,7 @@ final class CoordinatorJoinIT {
             "--listen", at(5), "--dir", dir + "/1", "--log-writer", "calls"};
         try (Mr first = Mr.start(dir, "coordinator", "--members", "0=" + at(0), "--listen", at(2), "--dir", dir + "/0",
             "--bootstrap")) {
-            first.await(() -> Said.by("member", "upgrade", "--coordinators", at(2)).status() == 0, "it does not lead");
+            first.await(() -> Said.at(at(2), "member", "upgrade").status() == 0, "it does not lead");
             try (Mr second = Mr.start(dir, joins)) {
                 second.await(() -> second.err().contains("coordinator 1 is a member"), "it was not admitted");
                 assertTrue(second.err().contains("log writer 'calls'"), second::err);
@@ -40,7 +40,7 @@ final class CoordinatorJoinIT {
         try (Mr again = Mr.start(dir, joins)) {
             again.await(() -> again.err().contains("is asked at"), "it has not started");
             assertEquals("node 1 voter " + at(3) + " leads\n",
-                Said.by("member", "list", "--coordinators", at(5)).out());
+                Said.at(at(5), "member", "list").out());
         }
     }
 
@@ -54,15 +54,15 @@ final class CoordinatorJoinIT {
             try (Mr first = Mr.start(dir, "coordinator", "--members", "0=" + at(0), "--listen", at(2), "--dir",
                 dir + "/0", "--bootstrap")) {
                 first.await(() -> learner.err().contains("coordinator 1 is a member"), "it was not admitted");
-                first.await(() -> Said.by("status", "--check", "--all", "--coordinators", at(2)).status() == 0,
+                first.await(() -> Said.at(at(2), "status", "--check", "--all").status() == 0,
                     "the learner lacks the log");
                 learner.close();
-                assertEquals(0, Said.by("member", "remove", "1", "--coordinators", at(2)).status());
+                assertEquals(0, Said.at(at(2), "member", "remove", "1").status());
                 Files.delete(dir.resolve("1/.admitted")); // as an older version left the directory
                 try (Mr again = Mr.start(dir, joins)) {
                     again.await(() -> again.err().contains("stays out"), "it does not say that it is out");
                     assertEquals("node 0 voter " + at(0) + " leads\n",
-                        Said.by("member", "list", "--coordinators", at(2)).out());
+                        Said.at(at(2), "member", "list").out());
                 }
             }
         } finally {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,18 +14,17 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import io.balsa.admin.Json;
 import io.balsa.admin.Newcomer;
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.Endpoint;
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.coordinator.Coordinator;
 import io.balsa.mapreduce.coordinator.CoordinatorNode;
+import io.balsa.mapreduce.coordinator.SteadyCoordinator;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;
@@ -35,6 +33,7 @@ import io.balsa.node.ExitStatus;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -43,6 +42,7 @@ import org.junit.jupiter.api.parallel.Resources;
 /** Runs the commands about coordinators, as typed, against real ones in this process. */
 @ResourceLock(Resources.SYSTEM_OUT)
 @ResourceLock(Resources.SYSTEM_ERR)
+@Tag("system")
 final class CoordinatorsTest {
     private static final int PLACES = 5;
 
@@ -86,17 +86,19 @@ final class CoordinatorsTest {
     void aClientOutlivesTheCoordinatorsThatItWasGiven() throws Exception {
         found(1);
         final String job = submit();
-        try (RemoteCoordination client = RemoteCoordination.open(List.of(link(0)), Duration.ofSeconds(30))) {
+        try (RemoteCoordination client = RemoteCoordination.open(List.of(link(0)), Poll.PATIENCE)) {
             join(1);
             assertEquals("node 0 voter " + raft(0) + " leads\nnode 1 voter " + raft(1) + "\n",
                 ok("member", "add", "1", raft(1)));
-            while (!client.addresses().contains(Endpoint.parse(link(1)))) {
+            Poll.await("the client learns of coordinator 1", () -> {
                 new JobClient(client).lookAtAll();
-            }
+                return client.addresses().contains(Endpoint.parse(link(1)));
+            });
 
             join(2);
             ok("member", "replace", "0", "2", raft(2));
-            await(() -> mr("status", "--members").out().contains("node 0 was removed"));
+            Poll.await("the status shows the removal",
+                () -> mr("status", "--members").out().contains("node 0 was removed"));
             ok("cancel", job);
             assertTrue(ok("status", job).contains("cancelled"), "the removed one is asked first, and knows less");
             stop(0);
@@ -127,10 +129,10 @@ final class CoordinatorsTest {
         final String job = submit();
         stop(2);
         start(2, 4, new TreeMap<>(), "2", start(Optional.of(raft(4)), false, false, OptionalLong.empty()));
-        await(() -> ok("member", "list").contains("node 2 voter " + raft(4)));
+        Poll.await("the group has the new address", () -> ok("member", "list").contains("node 2 voter " + raft(4)));
         awaitAllWell();
         assertEquals("node 2 leads\n", ok("leader", "move", "2"));
-        final Said seen = Said.by("status", "--coordinators", link(1));
+        final Said seen = Said.at(link(1), "status");
         assertTrue(seen.out().contains(job) && seen.out().matches("(?s).*\n2 +leader .*"), seen.out());
     }
 
@@ -153,7 +155,7 @@ final class CoordinatorsTest {
         found(1);
         final Said late = mr("member", "add", "1", raft(1), "--timeout", "2s");
         assertEquals(ExitStatus.UNAVAILABLE, late.status(), late.err());
-        await(() -> ok("member", "list").endsWith("a change of members is under way\n"));
+        Poll.await("the change begins", () -> ok("member", "list").endsWith("a change of members is under way\n"));
         assertEquals("node 0 voter " + raft(0) + " leads\n", ok("member", "cancel"));
     }
 
@@ -167,11 +169,11 @@ final class CoordinatorsTest {
         assertTrue(said.err().contains("start it with --rebuild"), said.err());
     }
 
-    private void found(int count) throws InterruptedException {
+    private void found(int count) {
         IntStream.range(0, count).forEach(id -> founders.put(id, raft(id)));
-        founders.keySet().forEach(id -> running.put(id, CoordinatorNode.start(new CoordinatorNode.Options(id, founders,
-            link(id), dir.resolve(id.toString()), true, false, Coordinator.LEASE))));
-        await(() -> mr("member", "upgrade").status() == ExitStatus.OK);
+        founders.keySet().forEach(id -> running.put(id, SteadyCoordinator.start(new CoordinatorNode.Options(id,
+            founders, link(id), dir.resolve(id.toString()), true, false, Coordinator.LEASE))));
+        Poll.await("the group is upgraded", () -> mr("member", "upgrade").status() == ExitStatus.OK);
     }
 
     private void join(int id) {
@@ -183,8 +185,8 @@ final class CoordinatorsTest {
 
     private CoordinatorNode start(int id, int place, SortedMap<Integer, String> members, String folder,
                                   CoordinatorNode.Start start) {
-        running.put(id, CoordinatorNode.start(new CoordinatorNode.Options(id, members, link(place), dir.resolve(folder),
-            false, false, Coordinator.LEASE, Optional.empty(), start)));
+        running.put(id, SteadyCoordinator.start(new CoordinatorNode.Options(id, members, link(place),
+            dir.resolve(folder), false, false, Coordinator.LEASE, Optional.empty(), start)));
         return running.get(id);
     }
 
@@ -212,14 +214,8 @@ final class CoordinatorsTest {
         return ok("submit", "wc", "--input", input.toString(), "--out", input + ".out").strip();
     }
 
-    private void awaitAllWell() throws InterruptedException {
-        await(() -> mr("status", "--check", "--all").status() == ExitStatus.OK);
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
+    private void awaitAllWell() {
+        Poll.await("all are well", () -> mr("status", "--check", "--all").status() == ExitStatus.OK);
     }
 
     private void assertRefused(String why, String... arguments) {
@@ -237,6 +233,6 @@ final class CoordinatorsTest {
     /** Runs a command at the coordinators that run. */
     private Said mr(String... arguments) {
         final String links = running.values().stream().map(CoordinatorNode::address).collect(Collectors.joining(","));
-        return Said.by(Stream.concat(Stream.of(arguments), Stream.of("--coordinators", links)).toArray(String[]::new));
+        return Said.at(links, arguments);
     }
 }

@@ -18,6 +18,7 @@ import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,7 @@ final class HadoopOptionsTest {
     }
 
     @Test
+    @Tag("system")
     void aCommandLineOfHadoopRuns() throws IOException {
         Files.writeString(dir.resolve("more"), "c\n");
         Files.writeString(dir.resolve("map.sh"), "cat - list\n");
@@ -159,6 +161,7 @@ final class HadoopOptionsTest {
         -jobconf mapred.task_timeout=1 | did you mean mapred.task.timeout?
         -D mapreduce.job.counterss.max=1 | did you mean mapreduce.job.counters.max?
         """)
+    @Tag("system")
     void whatCannotTakeEffectCausesOneWarning(String options, String text) {
         final List<String> warnings = warnings(options);
         assertEquals(1, warnings.size(), warnings::toString);
@@ -170,6 +173,7 @@ final class HadoopOptionsTest {
         "PARTS=-k1,1 ORDER=-k2,2n -D stream.num.map.output.key.fields=2",
         "PARTS=-k2,2 -D map.output.key.field.separator=.",
         "ORDER=-k2,2 -combiner cat -D stream.num.reduce.output.key.fields=2"})
+    @Tag("system")
     void whatMayTakeEffectCausesNone(String options) {
         assertEquals(List.of(), warnings(options));
     }
@@ -232,6 +236,7 @@ final class HadoopOptionsTest {
     }
 
     @Test
+    @Tag("system")
     void aTaskThatLacksMemoryNamesTheOption() {
         final Said said = Said.by("run", "-mapper", "cat /dev/zero", "--memory", "2m", "--workers", "1",
             "--max-attempts", "1", "-input", dir + "/in", "-output", dir + "/out");

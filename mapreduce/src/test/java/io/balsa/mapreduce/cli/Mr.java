@@ -23,9 +23,6 @@ import io.balsa.harness.Poll;
 
 /** {@code mapreduce/bin/mr} as a user runs it: a process of its own, from the jar that was built. */
 final class Mr implements AutoCloseable {
-    /** Beside other builds a process may take half of it to start, which is no test's matter. */
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-
     private final Path out;
     private final Path err;
     private final Child process;
@@ -86,7 +83,7 @@ final class Mr implements AutoCloseable {
         poll.until(() -> {
             noteWorkers();
             return condition.getAsBoolean();
-        }, LIMIT, otherwise);
+        }, Poll.PATIENCE, otherwise);
     }
 
     void signal(String name) throws Exception {

@@ -17,6 +17,7 @@ import io.balsa.harness.Jvm;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.HeldJars;
 import io.balsa.mapreduce.code.ProbeJar;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -56,6 +57,7 @@ final class OwnJobTest {
     }
 
     @Test
+    @Tag("system")
     void itIsLoadedOnceAndItsLogIsSeen() throws Exception {
         final Path temporary = Files.createDirectory(dir.resolve("tmp"));
         final String said = Jvm.withoutFlags(Main.class, "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",

@@ -43,6 +43,7 @@ final class RunCommandIT {
 
     @ParameterizedTest
     @CsvSource({"--processes,C,C", "--memory=128m,'',none"})
+    @Tag("system")
     void commandsGetTheCallersLocale(String how, String locale, String seen) throws Exception {
         try (Mr mr = Mr.run(words, Map.of("LC_ALL", locale), "run", "--mapper", "echo ${LC_ALL-none}",
             "--input", dir + "/in0.txt", "--out", dir + "/out", "--reduces", "0", "--workers", "1", how)) {
@@ -53,6 +54,7 @@ final class RunCommandIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"--processes", "--memory=128m"})
+    @Tag("system")
     void theOutputIsThatOfTheSequentialRunAndNobodyIsLeft(String how) throws Exception {
         try (Mr mr = Mr.run(words, "run", "wc", "--input", dir + "/in*.txt", "--out", dir + "/out", "--reduces", "3",
             "--workers", "2", how)) {
@@ -85,11 +87,11 @@ final class RunCommandIT {
     @Tag("processes")
     void aTaskThatDoesNotListenFailsItsJobAndLeavesNoProcess() throws Exception {
         final List<String> arguments = new ArrayList<>(List.of(scripted("hangs", "--processes")));
-        arguments.addAll(List.of("--task-timeout", "500ms"));
+        arguments.addAll(List.of("--task-timeout", "5s")); // a new JVM loads the job's code within this time
         try (Mr mr = Mr.run(words, arguments.toArray(String[]::new))) {
             assertEquals(1, mr.status(), mr::err);
             assertTrue(mr.err().contains("a new worker takes the place of this process"), mr::err);
-            assertTrue(mr.err().contains("/in0.txt: no record was read or written for 500 ms"), mr::err);
+            assertTrue(mr.err().contains("/in0.txt: no record was read or written for 5 s"), mr::err);
             assertTrue(mr.err().contains("ScriptedJob$Lines.map(ScriptedJob.java:"), mr::err);
             assertEquals(2, mr.workers(), "a process keeps its id");
             assertFalse(mr.leftWorkers());
@@ -150,6 +152,7 @@ final class RunCommandIT {
     }
 
     @Test
+    @Tag("system")
     void whatCannotBeRunAsItIsEndsWithStatusTwoAndOneLine() throws Exception {
         try (Mr mr = Mr.run(words, "run", "nonsense", "--input", dir + "/in*.txt", "--out", dir + "/out")) {
             assertEquals(2, mr.status(), mr::err);
@@ -188,10 +191,10 @@ final class RunCommandIT {
             mr.await(() -> Files.exists(dir.resolve("mark")) && mr.workers() == 2, "no task has begun");
             mr.signal("KILL");
             mr.awaitEnd();
-            final long goneNs = System.nanoTime();
             mr.await(() -> !mr.leftWorkers(), "workers have outlived the run");
-            assertTrue(System.nanoTime() - goneNs < 8_000_000_000L, "sooner than they give a silent coordinator up");
-            assertTrue(mr.err().contains("mr: the parent of this worker is gone, so the worker ends\n"), mr::err);
+            assertEquals(2,
+                mr.err().lines().filter("mr: the parent of this worker is gone, so the worker ends"::equals).count(),
+                () -> "both end before they give a silent coordinator up: " + mr.err());
         }
     }
 

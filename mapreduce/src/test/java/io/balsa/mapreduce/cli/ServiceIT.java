@@ -156,7 +156,7 @@ final class ServiceIT {
     }
 
     private Mr ask(Path words, int status, String... arguments) throws Exception {
-        final Mr mr = Mr.run(words, concat(arguments, "--coordinators", link));
+        final Mr mr = Mr.run(words, Said.asking(link, arguments));
         assertEquals(status, mr.status(), mr::err);
         return mr;
     }

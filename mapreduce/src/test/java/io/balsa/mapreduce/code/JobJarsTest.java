@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import example.Probe;
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.MapReduce;
@@ -28,6 +29,7 @@ import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.Worker;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -59,6 +61,7 @@ final class JobJarsTest {
     }
 
     @Test
+    @Tag("system")
     void itsLibrariesComeFirstButNeverItsCopiesOfTheApi() throws Exception {
         Files.copy(jarOf(CommandLine.class), Files.createDirectory(dir.resolve("lib")).resolve("library.jar"));
         assertEquals("""
@@ -71,6 +74,7 @@ final class JobJarsTest {
     }
 
     @Test
+    @Tag("system")
     void itsLoaderIsTheContextOnlyWhileItRuns() throws Exception {
         final ClassLoader before = Thread.currentThread().getContextClassLoader();
         assertEquals("plugins 1 1\n", answers(job("plugins")));
@@ -79,6 +83,7 @@ final class JobJarsTest {
     }
 
     @Test
+    @Tag("system")
     void itsTasksShareALoaderAndTheNextJobHasAnother() throws Exception {
         final String first = answers(job("load\n".repeat(6)));
         assertTrue(first.matches("\\S+ 6\n"), first);
@@ -86,6 +91,7 @@ final class JobJarsTest {
     }
 
     @Test
+    @Tag("system")
     void itHasAnSlf4jOfItsOwnIfItHasABinding() throws Exception {
         final Path api = jarOf(LoggerFactory.class);
         final Path binding = jarOf(Class.forName("org.slf4j.nop.NOPServiceProvider"));
@@ -95,6 +101,7 @@ final class JobJarsTest {
     }
 
     @Test
+    @Tag("system")
     void aWorkerRunsWhatWasSubmittedAndClosesItAfterwards() throws Exception {
         final Path side = Files.writeString(dir.resolve("side"), "side as submitted");
         try (Coordinator coordinator = Coordinator.inProcess();
@@ -111,9 +118,7 @@ final class JobJarsTest {
         assertEquals(3, answers.size(), answers::toString);
         assertFalse(Files.exists(dir.resolve("out/.mr")));
         assumeTrue(Files.isDirectory(Path.of("/proc/self/fd")), "this system does not list open files");
-        while (isOpen(dir.resolve("out"))) {
-            Thread.sleep(20);
-        }
+        Poll.await("the worker closes the jar", () -> !isOpen(dir.resolve("out")));
     }
 
     private static boolean isOpen(Path folder) throws IOException {
@@ -153,6 +158,7 @@ final class JobJarsTest {
     }
 
     @Test
+    @Tag("system")
     void aManifestsFolderThatHoldsTheJarIsLeftOut() throws Exception {
         Files.createSymbolicLink(dir.resolve("dangling"), dir.resolve("none"));
         Files.createDirectory(dir.resolve("conf"));

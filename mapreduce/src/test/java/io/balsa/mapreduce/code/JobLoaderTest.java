@@ -18,6 +18,7 @@ import java.util.zip.ZipOutputStream;
 import example.Probe;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ final class JobLoaderTest {
     }
 
     @Test
+    @Tag("system")
     void aSignedJarKeepsItsSignerAndItsPackageItsVersion() throws Exception {
         final Path jar = ProbeJar.write(dir.resolve("job.jar"), "first", "/none.jar\nImplementation-Version: 7");
         run("keytool", "-genkeypair -alias me -keyalg EC -dname CN=test");

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 import io.balsa.aeron.AeronConfig;
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.wire.JobClient;
@@ -32,12 +32,14 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.DirectoryArchive;
 import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds which directories a coordinator opens, and as a member of which group. */
+@Tag("system")
 final class CoordinatorDirectoryTest {
     /** The members with which the recorded directories were founded. */
     private static final Map<Integer, String> RECORDED = Map.of(0, "127.7.1.43:17001");
@@ -95,7 +97,7 @@ final class CoordinatorDirectoryTest {
     void theDirectoryOfAnotherProgramIsRefused() {
         final StateMachine<Long> other = (index, term, command, offset, length) -> index;
         try (RaftNode<Long> node = BalsaNode.development(dir.resolve("c0")).start(other)) {
-            assertInstanceOf(Outcome.Committed.class, node.propose(new byte[16], Duration.ofSeconds(30)));
+            assertInstanceOf(Outcome.Committed.class, node.propose(new byte[16], Poll.PATIENCE));
         }
         final String why = assertThrows(RaftException.class,
             () -> start(Map.of(0, raft), Optional.empty(), OptionalLong.empty())).getMessage();
@@ -117,6 +119,6 @@ final class CoordinatorDirectoryTest {
     }
 
     private static RemoteCoordination connect(CoordinatorNode node) {
-        return RemoteCoordination.open(List.of(node.address()), Duration.ofSeconds(30));
+        return RemoteCoordination.open(List.of(node.address()), Poll.PATIENCE);
     }
 }

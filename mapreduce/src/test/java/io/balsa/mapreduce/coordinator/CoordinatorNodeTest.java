@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +24,7 @@ import java.util.function.UnaryOperator;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.Endpoint;
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mapreduce.wire.Request;
@@ -38,10 +38,12 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.testkit.FreePorts;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A coordinator on a log on disk, in this process. */
+@Tag("system")
 final class CoordinatorNodeTest {
     @TempDir
     private Path dir;
@@ -56,9 +58,13 @@ final class CoordinatorNodeTest {
         try (CoordinatorNode again = start(false, machine -> new Waiting(machine, applies));
              RemoteCoordination remote = connect(again)) {
             final CompletableFuture<Answer> look = remote.ask(new Request.Look(JOB));
-            // It leads within some hundred milliseconds, and does not know the job as yet.
-            assertThrows(TimeoutException.class, () -> look.get(2, TimeUnit.SECONDS));
-            applies.countDown();
+            try {
+                assertEquals(0, remote.group().list().leader());
+                // It leads, and does not know the job as yet.
+                assertThrows(TimeoutException.class, () -> look.get(2, TimeUnit.SECONDS));
+            } finally {
+                applies.countDown();
+            }
             assertEquals(3, assertInstanceOf(Answer.Seen.class, look.join()).jobs().get(0).map().tasks());
         }
     }
@@ -97,12 +103,12 @@ final class CoordinatorNodeTest {
             Coordinator.LEASE, key);
         try (CoordinatorNode node = CoordinatorNode.start(options); RemoteCoordination stranger = connect(node);
              RemoteCoordination holder =
-                 RemoteCoordination.open(List.of(node.address()), Duration.ofSeconds(30), key)) {
+                 RemoteCoordination.open(List.of(node.address()), Poll.PATIENCE, key)) {
             final CompletableFuture<Answer> refused = stranger.ask(Play.submit(JOB, 7, 1, Play.RENEWED));
             final String counted = "cluster key " + key.get().fingerprints() + "; .*: [1-9]\\d* unsealed.*";
-            while (!holder.keyReports().get(Endpoint.parse(node.address())).orElseThrow().matches(counted)) {
-                assertFalse(refused.isDone());
-            }
+            Poll.await("the coordinator counts the stranger's datagrams",
+                () -> holder.keyReports().get(Endpoint.parse(node.address())).orElseThrow().matches(counted));
+            assertFalse(refused.isDone());
             assertEquals(Answer.Heard.ACCEPTED, holder.ask(Play.submit(JOB, 3, 1, Play.RENEWED)).join());
             final Answer seen = holder.ask(new Request.Look(JOB)).join();
             assertEquals(3, assertInstanceOf(Answer.Seen.class, seen).jobs().getFirst().map().tasks());
@@ -115,7 +121,7 @@ final class CoordinatorNodeTest {
     }
 
     private static RemoteCoordination connect(CoordinatorNode node) {
-        return RemoteCoordination.open(List.of(node.address()), Duration.ofSeconds(30));
+        return RemoteCoordination.open(List.of(node.address()), Poll.PATIENCE);
     }
 
     /** Applies nothing until it may. */

@@ -18,12 +18,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 import io.balsa.aeron.RequestLink;
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.JobFlags;
 import io.balsa.mapreduce.wire.RemoteCoordination;
 import io.balsa.mapreduce.wire.Request;
+import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a coordinator does beside its replicated state. Its thread runs only where a test starts it. */
@@ -248,11 +251,12 @@ final class CoordinatorTest {
     }
 
     @Test
+    @Tag("system")
     void otherProcessesAskOverTheLink() {
         start();
         try (RequestLink link = coordinator.serve("127.0.0.1", RequestLink.ANY_PORT);
              RemoteCoordination remote =
-                 RemoteCoordination.open(List.of(link.address().toString()), Duration.ofSeconds(20))) {
+                 RemoteCoordination.open(List.of(link.address().toString()), Poll.PATIENCE)) {
             assertEquals(Answer.Heard.ACCEPTED, remote.ask(Play.submit(JOB, 500, 3, Play.RENEWED)).join());
             final Answer.RunMap map = assertInstanceOf(Answer.RunMap.class,
                 remote.ask(new Request.Claim(worker(1), 1)).join());
@@ -264,10 +268,12 @@ final class CoordinatorTest {
     }
 
     @Test
+    @Tag("system")
     void nobodyWhoAnswersIsSaidInOneLine() {
-        try (RemoteCoordination remote = RemoteCoordination.open(List.of("127.0.0.1:9"), Duration.ofMillis(1))) {
+        final String nobody = "127.0.0.1:" + FreePorts.neighbours(1);
+        try (RemoteCoordination remote = RemoteCoordination.open(List.of(nobody), Duration.ofMillis(1))) {
             final String failure = remote.ask(new Request.Look(0)).handle((answer, e) -> e.getMessage()).join();
-            assertTrue(failure.contains("127.0.0.1:9"), failure);
+            assertTrue(failure.contains(nobody), failure);
         }
     }
 

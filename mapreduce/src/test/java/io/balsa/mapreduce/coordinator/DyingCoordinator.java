@@ -6,12 +6,12 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
@@ -38,7 +38,7 @@ public final class DyingCoordinator {
         final Path mark = Path.of(option(options, "--mark"));
         final CoordinatorNode node = CoordinatorNode.start(
             new CoordinatorNode.Options(id, members, option(options, "--listen"), Path.of(option(options, "--dir")),
-                options.contains("--bootstrap"), true, Duration.ofSeconds(10)),
+                options.contains("--bootstrap"), true, Poll.NEVER),
             machine -> new Stopping(machine, point, mark, id));
         System.out.println("coordinator " + id + " is asked at " + node.address());
         while (!node.isOver()) {

@@ -38,8 +38,14 @@ class JobSimulationTest {
             + " -Dseed=" + seed);
 
     @Test
+    @Tag("system")
     void everySeedKeepsEveryPromise() throws InterruptedException {
         Seeds.playOrReplay(simulation, SEEDS);
+    }
+
+    @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        Seeds.play(simulation, 1, 3, System.out::println);
     }
 
     @Test
@@ -50,6 +56,7 @@ class JobSimulationTest {
 
     /** Otherwise the runs above would prove little. */
     @Test
+    @Tag("slow")
     void randomRequestsBringJobsToEveryEnd() {
         final JobStateMachine machine = new JobStateMachine();
         final SplittableRandom random = new SplittableRandom(1);

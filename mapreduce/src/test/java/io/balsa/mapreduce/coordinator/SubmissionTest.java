@@ -26,6 +26,7 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.logging.Logger;
 
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobSpec;
@@ -197,7 +198,7 @@ final class SubmissionTest {
             request -> !(request instanceof Request.Submit submit) || submit.spec().bytes()[0] == 1 ? ask(request)
                 : new Answer.Refused("a job is written in version 100, this program reads version 1; use the same "
                     + "program everywhere");
-        client(old, Duration.ofSeconds(30)).submit(JOB, job(1).spec());
+        client(old, Poll.PATIENCE).submit(JOB, job(1).spec());
         assertTrue(Files.notExists(dir.resolve("out")), "it would remove no plan");
         assertEquals(FILES, group.jobs().find(JOB).orElseThrow().submit().splits().size());
     }
@@ -206,7 +207,7 @@ final class SubmissionTest {
     void whatASubmitterMakesForAServiceTakesTheRightsOfItsParent() throws IOException {
         Files.setAttribute(dir, "unix:mode", Integer.parseInt("1770", 8));
         final JobSpec spec = job(1).file(dir + "/in/a").spec();
-        client(this::ask, Duration.ofSeconds(30)).submit(JOB, spec);
+        client(this::ask, Poll.PATIENCE).submit(JOB, spec);
         final Path submitted = JobFiles.submittedDir(spec, JOB);
         final int checksum = group.jobs().find(JOB).orElseThrow().submit().spec().plan().orElseThrow().checksum();
         assertEquals("1770 1770 770 770 750 640", modes(dir.resolve("out"), submitted.getParent(), submitted,
@@ -246,7 +247,7 @@ final class SubmissionTest {
         new JarOutputStream(Files.newOutputStream(jar), new Manifest()).close();
         try (HeldJars held = HeldJars.of(List.of(jar.toString()))) {
             final Job job = job(1).work(dir.resolve("in/a/work")).jar(held.paths().getFirst());
-            client(this::ask, Duration.ofSeconds(30)).submit(JOB, job.spec());
+            client(this::ask, Poll.PATIENCE).submit(JOB, job.spec());
         }
         assertEquals(List.of(jar.toString()), group.jobs().find(JOB).orElseThrow().submit().spec().decode().jars());
     }
@@ -254,7 +255,7 @@ final class SubmissionTest {
     @Test
     void aSubmitterThatCannotWriteListsItsSplits() {
         final Job job = job(1).work(dir.resolve("in/a/work")); // not even root can make it
-        final JobClient client = client(this::ask, Duration.ofSeconds(30));
+        final JobClient client = client(this::ask, Poll.PATIENCE);
         client.submit(JOB, job.spec());
         assertEquals(FILES, group.jobs().find(JOB).orElseThrow().submit().splits().size());
         final String message = assertThrows(InvalidJobException.class,
@@ -266,7 +267,7 @@ final class SubmissionTest {
     void aSubmissionThatReachesNobodyLeavesNothing() {
         final JobClient client = client(request -> {
             throw new CoordinatorUnavailable("nobody answers");
-        }, Duration.ofSeconds(30));
+        }, Poll.PATIENCE);
         assertThrows(CoordinatorUnavailable.class, () -> client.submit(JOB, job(1).spec()));
         assertTrue(Files.notExists(dir.resolve("out")));
     }
@@ -279,7 +280,7 @@ final class SubmissionTest {
         client(request -> {
             group.level = asked.incrementAndGet() < 4 ? Levels.FIRST : Levels.PACKED_JOBS;
             return ask(request);
-        }, Duration.ofSeconds(30)).submit(JOB, job(1).spec());
+        }, Poll.PATIENCE).submit(JOB, job(1).spec());
         assertTrue(group.jobs().find(JOB).orElseThrow().submit().spec().isIndexed());
     }
 
@@ -293,7 +294,7 @@ final class SubmissionTest {
         GuardedLogger.flush();
         logger.setFilter(said -> !warnings.add(said.getMessage()));
         try {
-            client(service, Duration.ofSeconds(30)).submit(id, spec);
+            client(service, Poll.PATIENCE).submit(id, spec);
             GuardedLogger.flush();
         } finally {
             logger.setFilter(null);
@@ -350,7 +351,7 @@ final class SubmissionTest {
     @Test
     void belowLevelThreeNoJobFollowsHadoopsRules() {
         group.level = Levels.MEMBERS;
-        final JobClient client = client(this::ask, Duration.ofSeconds(30));
+        final JobClient client = client(this::ask, Poll.PATIENCE);
         client.submit(1, job(1).spec().withHadoopRules(""));
         assertFalse(followsHadoop(1));
         final String message = assertThrows(InvalidJobException.class,

@@ -3,6 +3,7 @@ package io.balsa.mapreduce.coordinator;
 import static io.balsa.mapreduce.coordinator.Play.JOB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
@@ -14,11 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.task.LostMapOutput;
@@ -42,19 +46,24 @@ import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.worker.CpuPermits;
+import io.balsa.mapreduce.worker.TaskClock;
 import io.balsa.mapreduce.worker.Worker;
 import io.balsa.raft.spi.Threads;
 import io.balsa.raft.testkit.HeldCarriers;
+import org.agrona.concurrent.NanoClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A worker and a coordinator in one process, and tasks that do as tests say. */
+@Tag("system")
 final class WorkerTest {
-    private static final Duration LEASE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofMillis(100);
+    private static final int PERMITS = 2;
 
     @TempDir
     private Path out;
+    private final TaskClock clock = new TaskClock();
 
     /** What tests make of tasks; by default they are done at once. */
     private abstract static class Scripted implements TaskRunner {
@@ -92,14 +101,27 @@ final class WorkerTest {
     @Tag("slow")
     void tasksThatKeepEveryProcessorBusyLoseNoLease() throws Exception {
         final int processors = Runtime.getRuntime().availableProcessors();
-        final JobStatus end = run(processors, 600_000, processors, new Scripted() {
+        final Duration lease = Duration.ofSeconds(1);
+        final AtomicLong nowNs = new AtomicLong();
+        final TaskRunner busy = new Scripted() {
             @Override
             void map(MapTask task, TaskControl control) {
-                compute(control, LEASE.plusMillis(500));
+                while (nowNs.get() <= lease.plusMillis(500).toNanos()) {
+                    control.progress(); // computes, and never waits: no virtual thread gets its processor
+                }
             }
-        });
-        assertEquals(Ended.DONE, end.ended());
-        assertEquals(processors, end.map().attempts(), "no task was handed out twice");
+        };
+        try (Coordinator coordinator = started(lease, nowNs::get); Worker worker = new Worker(request -> {
+            if (request instanceof Request.Renew renew && renew.running().size() == processors) {
+                nowNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(400)); // a longer step would pass for a pause
+            }
+            return coordinator.ask(request);
+        }, busy, CpuPermits.ofThisMachine(), processors)) {
+            submit(coordinator, processors, 600_000);
+            worker.run();
+            assertEquals(Ended.DONE, look(coordinator).ended());
+            assertEquals(processors, look(coordinator).map().attempts(), "no task was handed out twice");
+        }
     }
 
     @Test
@@ -110,11 +132,12 @@ final class WorkerTest {
             @Override
             void map(MapTask task, TaskControl control) throws InterruptedException {
                 most.accumulateAndGet(now.incrementAndGet(), Math::max);
+                Poll.await("all permits are in use", () -> most.get() >= PERMITS);
                 Thread.sleep(20);
                 now.decrementAndGet();
             }
         });
-        assertEquals(Runtime.getRuntime().availableProcessors(), most.get());
+        assertEquals(PERMITS, most.get());
     }
 
     @Test
@@ -132,11 +155,11 @@ final class WorkerTest {
 
     @Test
     void aTaskWithoutProgressHasFailed() throws Exception {
-        final JobStatus end = run(1, 300, 1, new Scripted() {
+        final JobStatus end = run(1, TIMEOUT.toMillis(), 1, new Scripted() {
             @Override
             void map(MapTask task, TaskControl control) throws InterruptedException {
                 if (task.attempt() < 3) {
-                    new CountDownLatch(1).await();
+                    clock.hang(TIMEOUT);
                 }
             }
         });
@@ -146,12 +169,12 @@ final class WorkerTest {
 
     @Test
     void whatATaskMakesOfAnInterruptionDoesNotCount() throws Exception {
-        final JobStatus end = run(1, 300, 1, new Scripted() {
+        final JobStatus end = run(1, TIMEOUT.toMillis(), 1, new Scripted() {
             @Override
             void map(MapTask task, TaskControl control) {
                 try {
                     if (task.attempt() == 1) {
-                        new CountDownLatch(1).await();
+                        clock.hang(TIMEOUT);
                     }
                 } catch (InterruptedException e) {
                     // as code does that goes on with the next record
@@ -166,9 +189,12 @@ final class WorkerTest {
     @Test
     void aTaskThatDoesNotListenIsReportedWithItsStackAndItsSlotServesOthers() throws Exception {
         final AtomicBoolean isOver = new AtomicBoolean();
-        final JobStatus end = run(3, 100, 1, new Scripted() {
+        final JobStatus end = run(3, TIMEOUT.toMillis(), 1, new Scripted() {
             @Override
             void map(MapTask task, TaskControl control) {
+                if (task.map() == 0) {
+                    outlastTimeoutAndGrace();
+                }
                 while (task.map() == 0 && !isOver.get()) {
                     Thread.onSpinWait();
                 }
@@ -193,13 +219,15 @@ final class WorkerTest {
             void map(MapTask task, TaskControl control) {
                 spinning.add(Thread.currentThread());
                 while (!isOver.get()) {
-                    Thread.onSpinWait();
+                    if (spinning.size() == processors) {
+                        clock.advance(Duration.ofNanos(1_000));
+                    }
                 }
             }
         };
         try (Coordinator coordinator = started();
-             Worker worker = Worker.ofProcess(coordinator, deaf, CpuPermits.ofThisMachine(), processors)) {
-            submit(coordinator, processors, 300);
+             Worker worker = clock.workerOfProcess(coordinator, deaf, CpuPermits.ofThisMachine(), processors)) {
+            submit(coordinator, processors, TIMEOUT.toMillis());
             worker.run();
             assertTrue(worker.mustBeReplaced());
             assertTrue(spinning.get(0).isVirtual());
@@ -213,31 +241,34 @@ final class WorkerTest {
     @Test
     void aTaskThatWaitsForAProcessorDoesNotTimeOut() throws Exception {
         final CountDownLatch secondComputes = new CountDownLatch(1);
-        final AtomicInteger begun = new AtomicInteger();
+        final CompletableFuture<Thread> first = new CompletableFuture<>();
         final TaskRunner tasks = new Scripted() {
             @Override
             void map(MapTask task, TaskControl control) throws TaskException {
-                if (begun.incrementAndGet() == 1) {
+                if (first.complete(Thread.currentThread())) {
                     awaitBlocking(control, secondComputes);
                 } else {
                     secondComputes.countDown();
-                    compute(control, Duration.ofMillis(1_500));
+                    Poll.await("the first task waits for the processor",
+                        () -> first.join().getState() == Thread.State.TIMED_WAITING);
+                    for (int step = 0; step < 3; step++) {
+                        clock.pass(Duration.ofMillis(500));
+                        control.progress();
+                    }
                 }
             }
         };
         try (Coordinator coordinator = started();
-             Worker worker = new Worker(coordinator, tasks, new CpuPermits(1), 2)) {
+             Worker worker = clock.worker(coordinator, tasks, new CpuPermits(1), 2)) {
             submit(coordinator, 2, 1_000);
             worker.run();
             assertEquals(2, look(coordinator).map().attempts());
         }
     }
 
-    private static void compute(TaskControl control, Duration time) {
-        final long untilNs = System.nanoTime() + time.toNanos();
-        while (System.nanoTime() - untilNs < 0) {
-            control.progress(); // computes, and never waits: no virtual thread gets its processor
-        }
+    private void outlastTimeoutAndGrace() {
+        assertThrows(InterruptedException.class, () -> clock.hang(TIMEOUT));
+        clock.advance(TIMEOUT);
     }
 
     private static void awaitBlocking(TaskControl control, CountDownLatch latch) throws TaskFailed {
@@ -262,6 +293,10 @@ final class WorkerTest {
                 @Override
                 void map(MapTask task, TaskControl control) {
                     runs.countDown();
+                    if (task.jobId() == JOB) {
+                        assertThrows(InterruptedException.class, () -> Thread.sleep(Poll.PATIENCE));
+                        clock.advance(Duration.ofSeconds(2)); // its grace
+                    }
                     while (task.jobId() == JOB && !isOver.get()) {
                         Thread.onSpinWait();
                     }
@@ -472,7 +507,7 @@ final class WorkerTest {
         final CompletableFuture<Integer> isOver = new CompletableFuture<>();
         final CompletableFuture<Integer> renewedAgain = new CompletableFuture<>();
         try (Coordinator coordinator = started()) {
-            submit(coordinator, 1, 300);
+            submit(coordinator, 1, TIMEOUT.toMillis());
             work(request -> {
                 if ((request instanceof Request.Renew && renewals.incrementAndGet() == 1)
                     || (request instanceof Request.TaskFailed && reports.incrementAndGet() == 1)) {
@@ -486,9 +521,8 @@ final class WorkerTest {
                 @Override
                 void map(MapTask task, TaskControl control) {
                     if (task.attempt() == 1) {
-                        while (!renewedAgain.isDone()) {
-                            control.progress();
-                        }
+                        renewedAgain.join();
+                        outlastTimeoutAndGrace();
                         isOver.join(); // ignores its interruption
                     }
                 }
@@ -510,7 +544,11 @@ final class WorkerTest {
     }
 
     private static Coordinator started() {
-        final Coordinator coordinator = new Coordinator(new SingleReplica(), true, LEASE, () -> {}, System::nanoTime);
+        return started(Poll.NEVER, System::nanoTime);
+    }
+
+    private static Coordinator started(Duration lease, NanoClock leaseClock) {
+        final Coordinator coordinator = new Coordinator(new SingleReplica(), true, lease, () -> {}, leaseClock);
         coordinator.start();
         return coordinator;
     }
@@ -531,8 +569,8 @@ final class WorkerTest {
             false, spec.options());
     }
 
-    private static void work(Coordination coordinator, int slots, TaskRunner tasks) {
-        try (Worker worker = new Worker(coordinator, tasks, CpuPermits.ofThisMachine(), slots)) {
+    private void work(Coordination coordinator, int slots, TaskRunner tasks) {
+        try (Worker worker = clock.worker(coordinator, tasks, new CpuPermits(PERMITS), slots)) {
             worker.run();
         } catch (InterruptedException e) {
             throw new AssertionError(e);

@@ -46,6 +46,7 @@ import io.balsa.mapreduce.task.TaskRunner;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.worker.LocalRun;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,6 +177,7 @@ final class TasksTest {
     }
 
     @Test
+    @Tag("system")
     void aLostRunIsMadeAgainAndTheJobGoesOn() throws Exception {
         MapReduce.runSequentially(job().output(directory.resolve("expected")));
         final List<String> lost = new ArrayList<>();
@@ -205,6 +207,7 @@ final class TasksTest {
     }
 
     @Test
+    @Tag("system")
     void whatTheMapperThrowsIsOneLineWithFileAndPosition() throws Exception {
         final String text = Files.readString(directory.resolve("a.txt"));
         final String word = text.substring(0, text.indexOf(' '));
@@ -222,6 +225,7 @@ final class TasksTest {
     }
 
     @Test
+    @Tag("system")
     void whatTheReducerThrowsIsOneLineAndLeavesNoOutput() throws Exception {
         final String word = Files.readString(directory.resolve("a.txt")).split("[ ,.\r\n]+")[4];
         final JobFailedException failed = assertThrows(JobFailedException.class,
@@ -232,6 +236,7 @@ final class TasksTest {
     }
 
     @Test
+    @Tag("system")
     void badRecordsAreLeftOutWithAllTheirPairsAndReported() throws Exception {
         Files.writeString(directory.resolve("c.txt"), "one two\nthree bad four\nbad\nfive");
         final Job job = job().input(directory + "/c.txt").option("bad", "bad").skipRecords(2);
@@ -311,6 +316,7 @@ final class TasksTest {
     }
 
     @Test
+    @Tag("system")
     void manyRunsAreMergedAFewAtATime() throws Exception {
         // 600 splits where 8 files are merged at once: three rounds.
         final Job job = job().splitBytes(100).taskMemory(JobSpec.MIN_TASK_MEMORY);
@@ -321,6 +327,7 @@ final class TasksTest {
     }
 
     @Test
+    @Tag("system")
     void aJobEndsWhenItsCallerIsInterrupted() throws Exception {
         Thread.currentThread().interrupt();
         assertThrows(InterruptedException.class, () -> MapReduce.run(job()));

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
 import io.balsa.harness.Child;
@@ -25,8 +24,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 final class CoordinatorLossIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-
     @TempDir(factory = MemoryDir.class)
     private Path dir;
 
@@ -67,15 +64,15 @@ final class CoordinatorLossIT {
             service.startCoordinators();
             final List<Child> workers = service.startWorkers(2);
             final long job = service.submit(LabApps.jobCount(service.marks()));
-            service.await(() -> service.look(job).map().done() >= 2, LIMIT, "no two maps are done");
+            service.await(() -> service.look(job).map().done() >= 2, "no two maps are done");
             for (int id = 0; id < 3; id++) {
                 service.killCoordinator(id);
             }
             service.startCoordinators();
             assertTrue(service.look(job).map().done() >= 2, "what was done is forgotten");
-            service.awaitCoordinators(LIMIT);
+            service.awaitCoordinators();
             assertEquals(List.of("a 8"), service.lines());
-            service.awaitWorkers(Duration.ofSeconds(20));
+            service.awaitWorkers();
             workers.forEach(worker -> assertEquals(0, worker.status()));
         }
     }
@@ -86,7 +83,7 @@ final class CoordinatorLossIT {
             service.startWorkers(4);
             service.submit(LabApps.jobCount(service.marks()));
             killLeaderAtThePoint(service);
-            service.awaitCoordinators(LIMIT);
+            service.awaitCoordinators();
             assertEquals(List.of("a 8"), service.lines());
             workersEndedWell(service);
         }
@@ -98,7 +95,7 @@ final class CoordinatorLossIT {
             service.startWorkers(2);
             service.submit(LabApps.wc());
             killLeaderAtThePoint(service);
-            service.awaitCoordinators(LIMIT);
+            service.awaitCoordinators();
             assertEquals(service.sequentially(LabApps.wc()), service.lines());
             workersEndedWell(service);
         }
@@ -110,13 +107,13 @@ final class CoordinatorLossIT {
     }
 
     private void killLeaderAtThePoint(LabService service) throws Exception {
-        service.await(() -> Files.exists(mark()) && mark().toFile().length() > 0, LIMIT, "nobody came to the point");
+        service.await(() -> Files.exists(mark()) && mark().toFile().length() > 0, "nobody came to the point");
         service.killCoordinator(Integer.parseInt(Files.readString(mark())));
         assertEquals(2, service.coordinatorsLeft(), "the others go on");
     }
 
     private static void workersEndedWell(LabService service) throws InterruptedException {
-        service.awaitWorkers(Duration.ofSeconds(20));
+        service.awaitWorkers();
         service.workers().forEach(worker -> assertEquals(0, worker.status(), service.messages()));
     }
 

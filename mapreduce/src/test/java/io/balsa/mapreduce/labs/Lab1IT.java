@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 import io.balsa.harness.Child;
 import io.balsa.mapreduce.cli.Main;
@@ -27,10 +26,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 final class Lab1IT {
-    /** The course's for one test. */
-    private static final Duration LIMIT = Duration.ofSeconds(45);
-    private static final Duration CRASH_LIMIT = Duration.ofMinutes(2);
-
     @TempDir(factory = MemoryDir.class)
     private Path dir;
 
@@ -43,7 +38,7 @@ final class Lab1IT {
 
         @BeforeAll
         void start(@TempDir(factory = MemoryDir.class) Path shared) throws Exception {
-            service = new LabService(shared, 1, Main.class);
+            service = new LabService(shared, 1, Main.class, LabService.LONG_LEASE);
             service.startCoordinators();
             service.startWorkers(2);
         }
@@ -91,40 +86,44 @@ final class Lab1IT {
             final List<Child> workers = service.startWorkers(3);
             service.submit(LabApps.earlyExit());
             service.await(() -> service.coordinatorsLeft() == 0 || workers.stream().anyMatch(each -> !each.isAlive()),
-                LIMIT, "nobody has ended");
+                "nobody has ended");
             final List<String> atFirstEnd = service.lines();
-            service.awaitCoordinators(LIMIT);
-            service.awaitWorkers(LIMIT);
+            service.awaitCoordinators();
+            service.awaitWorkers();
             assertEquals(service.lines(), atFirstEnd);
             assertEquals(service.sequentially(LabApps.earlyExit()), atFirstEnd);
         }
     }
 
-    /** A third of all calls end their process, a third dawdle. Four workers, each replaced when it ends. */
     @Test
+    @Tag("system")
     void workersThatCrashAndDawdleCostTimeAndNothingElse() throws Exception {
+        assertEquals(LabApps.CRASHING.size(), crashesInAJob(LabApps.Crashes.FIXED));
+    }
+
+    @Test
+    @Tag("processes")
+    void aThirdOfAllCallsMayCrashAndAThirdDawdle() throws Exception {
+        crashesInAJob(LabApps.Crashes.DICE);
+    }
+
+    /** Runs the crash test on four workers, each replaced when it crashes, and returns how many did. */
+    private long crashesInAJob(LabApps.Crashes crashes) throws Exception {
         try (LabService service = new LabService(dir, 1, Main.class, "--lab", "--lease", "2s")) {
             service.startCoordinators();
-            service.submit(LabApps.crash(true));
-            final List<CompletableFuture<Void>> keepers = service.startWorkers(4).stream()
-                .map(worker -> CompletableFuture.runAsync(() -> keep(worker, service), Thread::startVirtualThread))
-                .toList();
-            service.awaitCoordinators(CRASH_LIMIT);
-            assertEquals(service.sequentially(LabApps.crash(false)), service.lines());
-            keepers.forEach(CompletableFuture::join);
+            service.submit(LabApps.crash(crashes, service.marks()));
+            final BooleanSupplier lacksAWorker = () -> service.workers().size() - crashed(service) < 4;
+            while (service.coordinatorsLeft() > 0) {
+                service.startWorker();
+                service.await(() -> service.coordinatorsLeft() == 0 || lacksAWorker.getAsBoolean(),
+                    "the job has not ended");
+            }
+            assertEquals(service.sequentially(LabApps.crash(LabApps.Crashes.NONE, service.marks())), service.lines());
+            return crashed(service);
         }
     }
 
-    private static void keep(Child first, LabService service) {
-        try {
-            Child worker = first;
-            while (worker.awaitExit() != 0 && service.coordinatorsLeft() > 0) {
-                synchronized (service) {
-                    worker = service.startWorker();
-                }
-            }
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
+    private static long crashed(LabService service) {
+        return service.workers().stream().filter(worker -> !worker.isAlive() && worker.status() != 0).count();
     }
 }

@@ -5,11 +5,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.InputRecord;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.MapOutput;
@@ -24,6 +26,11 @@ public final class LabApps {
     static final String MARKS = "marks";
     /** The option that makes tasks crash and dawdle. */
     static final String CRASHES = "crashes";
+    /** The files of two maps, and the key of a reduce. */
+    static final Set<String> CRASHING = Set.of("pg-grimm.txt", "pg-tom_sawyer.txt", "b");
+
+    private static final Set<String> DAWDLING = Set.of("pg-frankenstein.txt", "pg-metamorphosis.txt", "c");
+    private static final String SEED = "seed";
     private static final Pattern NO_LETTERS = Pattern.compile("\\P{L}+");
 
     private LabApps() {
@@ -53,8 +60,18 @@ public final class LabApps {
         return job("early_exit", FileNameMap.class, SlowReduce.class);
     }
 
-    static Job crash(boolean crashes) {
-        return job("crash", CrashMap.class, CrashReduce.class).option(CRASHES, Boolean.toString(crashes));
+    /** Says which calls of the crash test end their process or dawdle. */
+    enum Crashes {
+        NONE,
+        /** The first call for each of {@link LabApps#CRASHING} and {@link LabApps#DAWDLING}. */
+        FIXED,
+        /** A third of all calls each, as in the course; {@code -Dseed=N} throws other dice. */
+        DICE
+    }
+
+    static Job crash(Crashes crashes, Path marks) {
+        return job("crash", CrashMap.class, CrashReduce.class).option(CRASHES, crashes.name())
+            .option(MARKS, marks.toString()).option(SEED, Long.getLong(SEED, 1).toString());
     }
 
     private static Job job(String name, Class<?> mapper, Class<?> reducer) {
@@ -132,7 +149,7 @@ public final class LabApps {
         @Override
         public void map(InputRecord record, MapOutput<String, String> output) throws Exception {
             Files.createTempFile(marks(output), "jobcount-", "");
-            sleep(output, 1_000 + ThreadLocalRandom.current().nextInt(1_500));
+            sleep(output, 1_000 + new SplittableRandom(fileName(record).hashCode()).nextInt(1_500));
             output.emit("a", "x");
         }
     }
@@ -164,7 +181,7 @@ public final class LabApps {
     public static final class CrashMap implements Mapper<String, String> {
         @Override
         public void map(InputRecord record, MapOutput<String, String> output) throws Exception {
-            maybeCrash(output);
+            maybeCrash(fileName(record), output);
             output.emit("a", fileName(record));
             output.emit("b", Integer.toString(fileName(record).length()));
             output.emit("c", Integer.toString(record.length()));
@@ -175,7 +192,7 @@ public final class LabApps {
     public static final class CrashReduce implements Reducer<String, String> {
         @Override
         public void reduce(String key, Iterable<String> values, ReduceOutput output) throws Exception {
-            maybeCrash(output);
+            maybeCrash(key, output);
             final List<String> sorted = listOf(values);
             sorted.sort(null);
             output.line(key, String.join(" ", sorted));
@@ -189,29 +206,48 @@ public final class LabApps {
     }
 
     /** No task dawdles for longer than the lease that its test gives. */
-    private static void maybeCrash(TaskContext context) throws Exception {
-        if (Boolean.parseBoolean(context.option(CRASHES, "false"))) {
-            final int dice = ThreadLocalRandom.current().nextInt(1_000);
-            if (dice < 330) {
-                System.exit(1);
-            } else if (dice < 660) {
-                sleep(context, ThreadLocalRandom.current().nextInt(2_000));
-            }
+    private static void maybeCrash(String input, TaskContext context) throws Exception {
+        final Crashes crashes = Crashes.valueOf(context.option(CRASHES, ""));
+        if (crashes == Crashes.NONE) {
+            return;
+        }
+        final int call = countCall(input, context);
+        final SplittableRandom dice = new SplittableRandom((context.option(SEED, "") + input + call).hashCode());
+        if (crashes == Crashes.DICE ? dice.nextInt(3) == 0 : call == 0 && CRASHING.contains(input)) {
+            System.exit(1);
+        } else if (crashes == Crashes.DICE ? dice.nextBoolean() : call == 0 && DAWDLING.contains(input)) {
+            sleep(context, dice.nextInt(2_000));
         }
     }
 
+    /** Counts a call for this input, and returns how many all processes have made before it. */
+    private static int countCall(String input, TaskContext context) throws IOException {
+        int call = 0;
+        while (!marks(context).resolve("call-" + input + "-" + call).toFile().createNewFile()) {
+            call++;
+        }
+        return call;
+    }
+
     /**
-     * Leaves a mark with this process's id for half a second; counts the processes whose marks are there and that live.
+     * Leaves a mark with this process's id, and counts the processes whose marks are there and that live. The first
+     * calls of two processes wait for each other.
      */
     private static int atOnce(String phase, TaskContext context) throws Exception {
         final String prefix = "worker-" + phase + "-";
         final Path own = marks(context).resolve(prefix + ProcessHandle.current().pid());
         Files.writeString(own, "");
+        meet("begun-" + phase + "-", context);
         final int count = (int) list(marks(context), prefix).stream()
             .filter(mark -> ProcessHandle.of(Long.parseLong(mark.substring(prefix.length()))).isPresent()).count();
-        sleep(context, 500);
+        meet("counted-" + phase + "-", context);
         Files.delete(own);
         return count;
+    }
+
+    private static void meet(String prefix, TaskContext context) throws IOException {
+        Files.writeString(marks(context).resolve(prefix + ProcessHandle.current().pid()), "");
+        Poll.await("a second process leaves " + prefix, () -> list(marks(context), prefix).size() >= 2);
     }
 
     private static Path marks(TaskContext context) {

@@ -33,11 +33,12 @@ import io.balsa.raft.testkit.NodeBuffers;
 
 /** Coordinators and workers as processes, and eight books for them to read. */
 final class LabService implements AutoCloseable {
+    /** The option for a lease that outlasts every test. */
+    static final String LONG_LEASE = "--lease=" + Poll.NEVER.toSeconds() + "s";
+
     private static final String HOST = "127.0.0.1";
     private static final List<String> BOOKS = List.of("being_ernest", "dorian_gray", "frankenstein", "grimm",
         "huckleberry_finn", "metamorphosis", "sherlock_holmes", "tom_sawyer");
-
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
     private final Path dir;
     private final Children processes;
@@ -67,7 +68,7 @@ final class LabService implements AutoCloseable {
 
     /** One that ends with its jobs. */
     LabService(Path dir, int coordinators) throws IOException {
-        this(dir, coordinators, Main.class, "--lab");
+        this(dir, coordinators, Main.class, "--lab", LONG_LEASE);
     }
 
     /** Where tasks leave what others are to see. */
@@ -86,7 +87,7 @@ final class LabService implements AutoCloseable {
             startCoordinator(id);
         }
         await(() -> timesTheyServed() == before + coordinators.length || coordinatorsLeft() < coordinators.length,
-            START_LIMIT, "the coordinators do not serve");
+            "the coordinators do not serve");
     }
 
     private int timesTheyServed() {
@@ -113,7 +114,7 @@ final class LabService implements AutoCloseable {
     }
 
     Child startWorker() throws IOException {
-        return startWorker("60s");
+        return startWorker(Poll.PATIENCE.toSeconds() + "s");
     }
 
     /** @param patience how long it looks for a coordinator that answers */
@@ -166,16 +167,16 @@ final class LabService implements AutoCloseable {
     }
 
     /** Waits for the coordinators' own end, which is when outputs must be what they stay. */
-    void awaitCoordinators(Duration timeout) {
-        await(() -> coordinatorsLeft() == 0, timeout, "the coordinators have not ended");
+    void awaitCoordinators() {
+        await(() -> coordinatorsLeft() == 0, "the coordinators have not ended");
     }
 
-    void awaitWorkers(Duration timeout) {
-        await(() -> workers.stream().noneMatch(Child::isAlive), timeout, "the workers have not ended");
+    void awaitWorkers() {
+        await(() -> workers.stream().noneMatch(Child::isAlive), "the workers have not ended");
     }
 
-    void await(BooleanSupplier condition, Duration timeout, String otherwise) {
-        poll.until(condition, timeout, otherwise);
+    void await(BooleanSupplier condition, String otherwise) {
+        poll.until(condition, Poll.PATIENCE, otherwise);
     }
 
     /** All lines of all outputs, sorted, as the course's tester compares them. */
@@ -223,7 +224,7 @@ final class LabService implements AutoCloseable {
 
     private JobClient client() {
         if (coordination == null) {
-            coordination = RemoteCoordination.open(List.of(links().split(",")), Duration.ofSeconds(40));
+            coordination = RemoteCoordination.open(List.of(links().split(",")), Poll.PATIENCE);
         }
         return new JobClient(coordination);
     }

@@ -25,6 +25,7 @@ import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Texts;
 import io.balsa.mapreduce.data.Warnings;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ final class SamplesTest {
     @ParameterizedTest
     @CsvSource({"wc,words,letters", "wc,words,spaces", "wc-typed,,", "wc-lab,,", "indexer,,", "grep,pattern,[ab]c.*d",
         "sort,,", "inverted-index,,"})
+    @Tag("system")
     void isTheSequentialRunByteForByteHoweverLittleMemoryItHas(String name, String option, String value)
         throws Exception {
         final Map<String, String> options = option == null ? Map.of() : Map.of(option, value);
@@ -82,6 +84,7 @@ final class SamplesTest {
     }
 
     @Test
+    @Tag("system")
     void theThreeWordCountsAgree() throws Exception {
         MapReduce.run(job("wc", Map.of(), "a"));
         MapReduce.run(job("wc-typed", Map.of(), "b"));
@@ -92,6 +95,7 @@ final class SamplesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"letters", "spaces"})
+    @Tag("system")
     void aCountInMemoryIsTheCountWithFiles(String words) throws Exception {
         final ByteArrayOutputStream lines = new ByteArrayOutputStream();
         MapReduce.runInMemory(job("wc", Map.of("words", words), "unused"), lines);
@@ -102,6 +106,7 @@ final class SamplesTest {
     }
 
     @Test
+    @Tag("system")
     void countsWhatIsThere() throws Exception {
         Files.writeString(directory.resolve("small.txt"), "b a\nb, c-b 'a\n");
         MapReduce.run(Samples.named("wc").orElseThrow().define(Map.of()).input(directory + "/small.txt")
@@ -111,6 +116,7 @@ final class SamplesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"wc", "wc-typed"})
+    @Tag("system")
     void aMarkBelongsToItsLetterExceptInTheLab(String sample) throws Exception {
         final Path text = Files.writeString(directory.resolve("marks.txt"),
             "\u092d\u093e\u0937\u093e re\u0301sume\u0301 1\u20e3");
@@ -125,6 +131,7 @@ final class SamplesTest {
     }
 
     @Test
+    @Tag("system")
     void tellsWhereWordsAre() throws Exception {
         Files.writeString(directory.resolve("two.txt"), "x yy\nx x\n");
         MapReduce.run(Samples.named("inverted-index").orElseThrow().define(Map.of()).input(directory + "/two.txt")
@@ -133,6 +140,7 @@ final class SamplesTest {
     }
 
     @Test
+    @Tag("system")
     void sortedOutputsOneAfterTheOtherAreAllLinesInOrder() throws Exception {
         MapReduce.run(job("sort", Map.of(), "sorted").splitBytes(50_000));
         final List<String> lines = new ArrayList<>();
@@ -144,6 +152,7 @@ final class SamplesTest {
     }
 
     @Test
+    @Tag("system")
     void sortedOutputsAreInOrderAsAShellNamesThem() throws Exception {
         MapReduce.run(job("sort", Map.of(), "shell").reduces(23));
         final List<String> lines = Texts.contents(directory.resolve("shell")).values().stream().flatMap(String::lines)
@@ -153,6 +162,7 @@ final class SamplesTest {
     }
 
     @Test
+    @Tag("system")
     void filesOfOneNameStayTwo() throws Exception {
         for (final String name : List.of("one/a/notes.txt", "one/b/notes.txt")) {
             Files.createDirectories(directory.resolve(name).getParent());
@@ -169,6 +179,7 @@ final class SamplesTest {
     }
 
     @Test
+    @Tag("system")
     void findsTheGreatestCounts() throws Exception {
         MapReduce.run(job("wc", Map.of(), "counts"));
         final Map<String, String> counts = Texts.contents(directory.resolve("counts"));

@@ -27,6 +27,7 @@ import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.Partitioner;
 import io.balsa.mapreduce.data.SequentialRun;
 import io.balsa.mapreduce.hadoop.KeyRules;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ final class KeyFieldsTest {
     }
 
     @Test
+    @Tag("system")
     void theFirstFieldsChooseTheReduceAndAllAreSorted() throws Exception {
         assertEquals("|11.14.2.2\t\n11.14.2.3\t\n|11.11.4.1\t\n|11.12.1.1\t\n11.12.1.2\t\n",
             output(job(ADDRESSES, "stream.map.output.field.separator=.", "stream.num.map.output.key.fields=4", DOTS,
@@ -78,6 +80,7 @@ final class KeyFieldsTest {
     }
 
     @Test
+    @Tag("system")
     void keysThatCompareAsEqualKeepTheirOrderUnlessValuesAreSorted() throws Exception {
         final Job job = job(ADDRESSES, DOTS, COMPARATOR, ORDER + "-k2,2nr").reducerCommand("xargs");
         assertEquals("11.14.2.3 11.14.2.2 11.12.1.2 11.12.1.1 11.11.4.1\n", output(job));
@@ -85,6 +88,7 @@ final class KeyFieldsTest {
     }
 
     @Test
+    @Tag("system")
     void aSecondarySortHoldsAcrossMapsSpillsAndACombiner() throws Exception {
         final SplittableRandom random = new SplittableRandom(1);
         final List<String> lines = Stream.generate(() -> "k" + random.nextInt(10) + "\t"
@@ -102,6 +106,7 @@ final class KeyFieldsTest {
     }
 
     @Test
+    @Tag("system")
     void aCombinerReadsInTheComparatorsOrderAndIsCutAsAReducer() throws Exception {
         assertEquals("a\t9 a 10\n", output(job("a\t10\na\t9\n", TWO_FIELDS, COMPARATOR, ORDER + "-k2n")
             .combinerCommand("xargs | sed 's/ /\t/'")));
@@ -110,6 +115,7 @@ final class KeyFieldsTest {
     }
 
     @Test
+    @Tag("system")
     void eachSeparatorStandsWhereHadoopPutsIt() throws Exception {
         final String comma = "mapreduce.output.textoutputformat.separator=,";
         assertEquals("a\tb:c\n", output(job("a::b:c", "stream.map.output.field.separator=::")));
@@ -125,6 +131,7 @@ final class KeyFieldsTest {
     }
 
     @Test
+    @Tag("system")
     void aCarriageReturnEndsALineOfEveryCommand() throws Exception {
         final String returns = "printf 'b\\t1\\r\\na\\rc\\r\\n'";
         assertEquals("a\t\nb\t1\nc\t\n", output(job("x").mapperCommand(returns)));
@@ -138,6 +145,7 @@ final class KeyFieldsTest {
 
     /** The manual names both as differences from Hadoop, which gives "0" and two lines. */
     @Test
+    @Tag("system")
     void anEmptyFileStartsAMapperAndAFileNamedTwiceIsReadOnce() throws Exception {
         assertEquals("0\t\n", output(job("").mapperCommand("echo 0")));
         assertEquals("a\t\n", output(job("a").input(dir.resolve("in").toString())));
@@ -157,6 +165,7 @@ final class KeyFieldsTest {
     }
 
     @Test
+    @Tag("system")
     void aJobOfAnEarlierVersionKeepsItsRules() throws Exception {
         final JobSpec former = job("x", "mapred.input.format.class=TextInputFormat")
             .mapperCommand("printf 'a\\r\\n'").reducerCommand("cat; printf 'end\\r\\n'").reduces(2).spec()

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -19,14 +20,19 @@ import io.balsa.aeron.ClusterKey;
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.MapReduce;
 import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.cli.Main;
+import io.balsa.mapreduce.data.Tasks;
 import io.balsa.mapreduce.data.scope.Ending;
 import io.balsa.mapreduce.task.TaskFailed;
+import io.balsa.mapreduce.wire.Ended;
+import io.balsa.mapreduce.worker.LocalRun;
+import io.balsa.mapreduce.worker.TaskClock;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** However a task ends, the processes of its command end too, and its working folder is removed. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("system")
 final class ProcessTreeTest {
     /** Starts an orphan, a child and a child in another session, all deaf to SIGTERM, and lists them in a file. */
     private static final String FAMILY = """
@@ -66,18 +73,36 @@ final class ProcessTreeTest {
     }
 
     private List<String> awaitList() throws Exception {
-        while (!Files.exists(dir.resolve("list")) || Files.size(dir.resolve("list")) == 0) {
-            Thread.sleep(10);
-        }
+        Poll.await("the command lists its processes", this::isListed);
         return Files.readAllLines(dir.resolve("list"));
+    }
+
+    /** Returns whether the list has the folder and a process. */
+    private boolean isListed() {
+        try {
+            return Files.readAllLines(dir.resolve("list")).size() > 1;
+        } catch (final IOException missing) {
+            return false;
+        }
+    }
+
+    /** Runs a job that must fail, on a clock that starts once its command has listed its processes. */
+    private LocalRun.End failAfterListing(Job job) throws InterruptedException {
+        final CompletableFuture<Long> listedNs = new CompletableFuture<>();
+        final LocalRun.End end = TaskClock.run(job, new Tasks(), () -> {
+            if (isListed()) {
+                listedNs.complete(System.nanoTime());
+            }
+            return listedNs.isDone() ? System.nanoTime() - listedNs.join() : 0;
+        });
+        assertEquals(Ended.FAILED, end.status().ended());
+        return end;
     }
 
     private void awaitNothingLeft() throws Exception {
         final List<String> list = awaitList();
-        assertTrue(list.size() > 1, list::toString);
-        while (Files.exists(Path.of(list.getFirst())) || list.stream().skip(1).anyMatch(ProcessTreeTest::runs)) {
-            Thread.sleep(10);
-        }
+        Poll.await("the folder and the processes of " + list + " are gone",
+            () -> !Files.exists(Path.of(list.getFirst())) && list.stream().skip(1).noneMatch(ProcessTreeTest::runs));
     }
 
     /** A container's first process may leave a dead orphan unreaped, which the JDK takes for alive. */
@@ -128,12 +153,12 @@ final class ProcessTreeTest {
     void aSilentChildThatHoldsTheOutputFailsTheTask(String child) throws Exception {
         StreamingTest.assumeProgram("bash");
         final Job job = job(child + " & { pwd; echo $!; } >\"$list\"").taskTimeout(2, TimeUnit.SECONDS);
-        final JobFailedException failure = assertThrows(JobFailedException.class, () -> MapReduce.run(job));
-        final String message = failure.getMessage();
+        final LocalRun.End end = failAfterListing(job);
+        final String message = end.status().message();
         assertTrue(message.matches(".* has exited, but process.* " + awaitList().getLast()
             + " \\(.*sleep .* still held its output, so its processes were killed; .*"), message);
         // Without this cause, a worker that notices the timeout first would put its own message in place.
-        assertInstanceOf(TimeoutException.class, failure.getCause().getCause());
+        assertInstanceOf(TimeoutException.class, end.cause().orElseThrow().getCause());
         awaitNothingLeft();
     }
 
@@ -145,9 +170,7 @@ final class ProcessTreeTest {
         try (Child server = Launch.of("sh", "-c", "read pid <ask; exec 3>/proc/$pid/fd/2; echo >answer; exec sleep 600")
             .in(dir).start()) {
             final long started = ProcessEntry.read(server.pid()).orElseThrow().started();
-            while (startOfANewProcess() <= started) {
-                Thread.onSpinWait(); // the system counts in hundredths of a second
-            }
+            Poll.await("the next hundredth of a second begins", () -> startOfANewProcess() > started);
             final JobResult result = MapReduce.run(job("cd " + dir + "; echo $$ >ask; read _ <answer; cat"));
             assertEquals("a\t\n", Files.readString(result.outputs().getFirst()));
             assertTrue(server.isAlive());
@@ -171,7 +194,7 @@ final class ProcessTreeTest {
     @Test
     void whenItTimesOut() throws Exception {
         final Job job = job("echo waiting >&2\n" + FAMILY).taskTimeout(2, TimeUnit.SECONDS);
-        assertTimedOut(assertThrows(JobFailedException.class, () -> MapReduce.run(job)).getCause());
+        assertTimedOut(failAfterListing(job).cause().orElseThrow());
     }
 
     /** As on Spark. */
@@ -190,9 +213,8 @@ final class ProcessTreeTest {
 
     @Test
     void butAStatusIsProgress() throws Exception {
-        final JobResult result = MapReduce.run(job("for i in $(seq 25); do echo reporter:status:$i >&2; sleep 0.1; "
-            + "done; cat").taskTimeout(2, TimeUnit.SECONDS));
-        assertEquals("a\t\n", Files.readString(result.outputs().getFirst()));
+        ReportingCommand.run(job("cat"), "reporter:status:$i", dir);
+        assertEquals("a\t\n", Files.readString(dir.resolve("out/mr-out-0")));
     }
 
     @ParameterizedTest
@@ -213,7 +235,8 @@ final class ProcessTreeTest {
 
     @Test
     void whenItsBackupWins() throws Exception {
-        final Job job = job("read line; if [ $line = a ] && mkdir \"$list.first\"; then\n" + FAMILY + "fi\necho $line")
+        final Job job = job("read line; if [ $line = a ] && mkdir \"$list.first\"; then\n" + FAMILY
+            + "fi\nuntil [ -e \"$list\" ]; do sleep 0.05; done; echo $line")
             .splitBytes(2).backups();
         Files.writeString(dir.resolve("in"), "a\nb\nc\n");
         assertEquals("a\t\nb\t\nc\t\n", Files.readString(MapReduce.run(job, TaskThreads.virtual(2)).outputs().get(0)));

@@ -31,10 +31,12 @@ import io.balsa.mapreduce.samples.LabWordCount;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.TaskFailed;
 import io.balsa.raft.spi.Levels;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands as mappers, combiners and reducers: what they read, and what becomes of what they write. */
+@Tag("system")
 final class StreamingTest {
     private static final String SCRIPTS = "src/test/resources/streaming/";
     /** More than the pipes and all buffers hold. */

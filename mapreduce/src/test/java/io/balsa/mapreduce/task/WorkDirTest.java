@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ final class WorkDirTest {
     private Path dir;
 
     @Test
+    @Tag("system")
     void theEndOfAnotherJobDoesNotFailAJobThatBegins() throws IOException, InterruptedException {
         final Path shared = Files.createDirectory(dir.resolve(".mr"));
         final Set<PosixFilePermission> usual = Files.getPosixFilePermissions(shared);
@@ -36,7 +38,7 @@ final class WorkDirTest {
                 shared.toFile().delete();
             });
             while (!began.get()) {
-                Thread.onSpinWait();
+                Thread.onSpinWait(); // a thread that parks would wake too late for the race
             }
             final Path work = JobFiles.makeWorkDir(shared.resolve("job"));
             otherJob.join();
@@ -60,7 +62,7 @@ final class WorkDirTest {
 
     @Test
     void aFolderOfAnotherAccountIsRefused() throws IOException {
-        assumeTrue("root".equals(System.getProperty("user.name")));
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root may give a folder away");
         assertRefused(Files.setAttribute(Files.createDirectory(dir.resolve("job")), "unix:uid", 54_321));
     }
 

@@ -1,136 +1,184 @@
 package io.balsa.mapreduce.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.balsa.aeron.RequestHandler;
 import io.balsa.aeron.RequestLink;
+import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who asks coordinators bears what they are like: slow, silent, gone, without a leader. */
+@Tag("system")
 final class RemoteCoordinationTest {
     private static final Request QUESTION = new Request.Look(0);
     private static final Answer ANSWER = new Answer.Nothing(7, false);
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration ATTEMPT = Duration.ofSeconds(1);
 
     @TempDir
     private Path dir;
-    private final AtomicInteger asked = new AtomicInteger();
+    private final ManualTimer timer = new ManualTimer();
+    /** Answers each copy of a request that a {@link #holding} coordinator has got, in the order of arrival. */
+    private final List<Consumer<Answer>> held = new CopyOnWriteArrayList<>();
 
     @Test
     void anAnswerThatTakesLongerThanAnAttemptIsHeard() {
-        try (RequestLink slow = coordinator(answersAfter(1_600, ANSWER));
-             RemoteCoordination remote = connect(TIMEOUT, slow)) {
-            assertEquals(ANSWER, remote.ask(QUESTION).join());
-            assertTrue(asked.get() >= 2, "it was asked again meanwhile, or this has shown nothing");
+        try (RequestLink slow = holding(); RemoteCoordination remote = connect(Poll.NEVER, slow)) {
+            final CompletableFuture<Answer> answer = remote.ask(QUESTION);
+            final Consumer<Answer> first = copy(0);
+            timer.pass(ATTEMPT);
+            copy(1);
+            first.accept(ANSWER);
+            assertAnswered(answer);
         }
     }
 
     @Test
     void aCoordinatorThatSaysNothingIsPassedOverAndNotAskedFirstAgain() {
-        final AtomicInteger silentAsked = new AtomicInteger();
-        try (RequestLink silent = coordinator((request, reply) -> silentAsked.incrementAndGet());
-             RequestLink leader = coordinator(answersAfter(0, ANSWER));
-             RemoteCoordination remote = connect(TIMEOUT, silent, leader)) {
-            assertEquals(ANSWER, remote.ask(QUESTION).join());
-            assertEquals(1, silentAsked.get());
-            assertEquals(ANSWER, remote.ask(QUESTION).join());
-            assertEquals(1, silentAsked.get());
+        try (RequestLink silent = holding(); RequestLink leader = answering(ANSWER);
+             RemoteCoordination remote = connect(Poll.NEVER, silent, leader)) {
+            final CompletableFuture<Answer> answer = remote.ask(QUESTION);
+            copy(0);
+            timer.pass(ATTEMPT);
+            assertAnswered(answer);
+            assertAnswered(remote.ask(QUESTION));
+            assertEquals(1, held.size());
         }
     }
 
     @Test
     void whoDoesNotLeadSaysWhoDoes() {
-        try (RequestLink leader = coordinator(answersAfter(0, ANSWER));
-             RequestLink follower = coordinator(answersAfter(0, new Answer.NotLeader(leader.address().toString())));
-             RemoteCoordination remote = connect(TIMEOUT, follower)) {
-            assertEquals(ANSWER, remote.ask(QUESTION).join());
+        try (RequestLink leader = answering(ANSWER);
+             RequestLink follower = answering(new Answer.NotLeader(leader.address().toString()));
+             RemoteCoordination remote = connect(Poll.NEVER, follower)) {
+            assertAnswered(remote.ask(QUESTION));
         }
     }
 
     @Test
     void whoLeadsIsAskedThoughTheWordOfItComesLate() {
-        try (RequestLink leader = coordinator(answersAfter(0, ANSWER));
-             RequestLink slow = coordinator(answersAfter(1_500, new Answer.NotLeader(leader.address().toString())));
-             RemoteCoordination remote = connect(Duration.ofSeconds(8), slow)) {
-            assertEquals(ANSWER, remote.ask(QUESTION).join());
-        }
-    }
-
-    @Test
-    void whoWaitsNoMoreAsksNoMore() throws InterruptedException {
-        final CountDownLatch isAsked = new CountDownLatch(1);
-        try (RequestLink silent = coordinator((request, reply) -> {
-            asked.incrementAndGet();
-            isAsked.countDown();
-        });
-             RemoteCoordination remote = connect(TIMEOUT, silent)) {
+        try (RequestLink leader = answering(ANSWER); RequestLink slow = holding();
+             RemoteCoordination remote = connect(Poll.NEVER, slow)) {
             final CompletableFuture<Answer> answer = remote.ask(QUESTION);
-            isAsked.await();
-            answer.cancel(false);
-            final int before = asked.get();
-            TimeUnit.MILLISECONDS.sleep(2_200); // for that long nothing may happen
-            assertTrue(asked.get() <= before + 1, () -> "asked " + asked + " times"); // one may have been on its way
+            timer.pass(ATTEMPT);
+            refuse(0, leader.address().toString());
+            timer.pass(ATTEMPT);
+            assertAnswered(answer);
         }
     }
 
     @Test
-    @Tag("slow")
+    void whoWaitsNoMoreAsksNoMore() {
+        try (RequestLink silent = holding(); RemoteCoordination remote = connect(Poll.NEVER, silent)) {
+            final CompletableFuture<Answer> answer = remote.ask(QUESTION);
+            copy(0);
+            answer.cancel(false);
+            timer.pass(ATTEMPT.multipliedBy(2));
+            assertEquals(0, timer.waiting());
+            assertCopies(1, remote);
+        }
+    }
+
+    @Test
     void anOldWordOfWhoDoesNotLeadIsNoReasonToAskEverMoreOften() {
-        try (RequestLink slow = coordinator(answersAfter(1_500, new Answer.NotLeader("")));
-             RemoteCoordination remote = connect(Duration.ofSeconds(4), slow)) {
-            assertTrue(failure(remote).contains("none of the coordinators"));
-            assertTrue(asked.get() <= 5, () -> "asked " + asked + " times in four seconds");
+        try (RequestLink slow = holding(); RemoteCoordination remote = connect(ATTEMPT.multipliedBy(4), slow)) {
+            final CompletableFuture<Answer> answer = remote.ask(QUESTION);
+            timer.pass(ATTEMPT);
+            for (int old = 0; old < 3; old++) {
+                copy(old + 1);
+                refuse(old, "");
+                timer.pass(ATTEMPT.dividedBy(2));
+                timer.pass(ATTEMPT.dividedBy(2));
+            }
+            assertTrue(failure(answer).contains("none of the coordinators"));
+            assertCopies(4, remote);
         }
     }
 
     @Test
     void silenceAndTheLackOfALeaderAreToldApartInOneLineAndInTime() {
-        try (RequestLink silent = coordinator((request, reply) -> {});
-             RemoteCoordination remote = connect(Duration.ofMillis(300), silent)) {
-            assertEquals("no coordinator of [" + silent.address() + "] has answered for 300 ms; "
-                + "is a majority of them running there, with the same cluster key?",
-                failure(remote));
-        }
-        try (RequestLink leaderless = coordinator(answersAfter(0, new Answer.NotLeader("")));
-             RemoteCoordination remote = connect(Duration.ofMillis(300), leaderless)) {
-            assertEquals("none of the coordinators [" + leaderless.address() + "] leads, for 300 ms; "
-                + "is a majority of them running, and can they reach each other?", failure(remote));
+        final Duration timeout = Duration.ofMillis(300);
+        try (RequestLink coordinator = holding(); RemoteCoordination remote = connect(timeout, coordinator)) {
+            final CompletableFuture<Answer> unanswered = remote.ask(QUESTION);
+            copy(0);
+            timer.pass(timeout.minusNanos(1));
+            assertFalse(unanswered.isDone());
+            timer.pass(Duration.ofNanos(1));
+            assertEquals("no coordinator of [" + coordinator.address() + "] has answered for 300 ms; "
+                + "is a majority of them running there, with the same cluster key?", failure(unanswered));
+
+            final CompletableFuture<Answer> refused = remote.ask(QUESTION);
+            refuse(1, "");
+            Poll.await("the pause after the refusal begins", () -> timer.waiting() == 2);
+            timer.pass(timeout);
+            assertEquals("none of the coordinators [" + coordinator.address() + "] leads, for 300 ms; "
+                + "is a majority of them running, and can they reach each other?", failure(refused));
         }
     }
 
-    private static String failure(RemoteCoordination remote) {
-        return remote.ask(QUESTION).handle((answer, e) -> e.getMessage()).join();
+    /** Waits for the copy with this number, from 0, and returns what answers it. */
+    private Consumer<Answer> copy(int number) {
+        Poll.await("copy " + number + " arrives", () -> held.size() > number);
+        return held.get(number);
     }
 
-    private RequestLink coordinator(RequestHandler handler) {
-        return RequestLink.open("127.0.0.1", RequestLink.ANY_PORT, dir, (request, reply) -> {
+    /** Refuses a copy, and waits until the client notes the time of that. */
+    private void refuse(int number, String leader) {
+        final int reads = timer.reads();
+        copy(number).accept(new Answer.NotLeader(leader));
+        Poll.await("the refusal arrives", () -> timer.reads() > reads);
+    }
+
+    /** Counts the copies so far by a new request, which arrives behind them all. */
+    private void assertCopies(int count, RemoteCoordination remote) {
+        final CompletableFuture<Answer> next = remote.ask(QUESTION);
+        copy(count).accept(ANSWER);
+        assertAnswered(next);
+    }
+
+    private static void assertAnswered(CompletableFuture<Answer> answer) {
+        Poll.await("the answer arrives", answer::isDone);
+        assertEquals(ANSWER, answer.join());
+    }
+
+    private static String failure(CompletableFuture<Answer> answer) {
+        assertTrue(answer.isCompletedExceptionally());
+        return answer.exceptionNow().getMessage();
+    }
+
+    private RequestLink holding() {
+        return coordinator(held::add);
+    }
+
+    private RequestLink answering(Answer answer) {
+        return coordinator(copy -> copy.accept(answer));
+    }
+
+    private RequestLink coordinator(Consumer<Consumer<Answer>> onCopy) {
+        return link((request, reply) -> {
             if (!GroupMessages.isQuestion(request)) { // as an older coordinator, which names no members
-                handler.onRequest(request, reply);
+                onCopy.accept(answer -> reply.send(AnswerCodec.encode(answer)));
             }
         });
     }
 
-    private RequestHandler answersAfter(long ms, Answer answer) {
-        return (request, reply) -> {
-            asked.incrementAndGet();
-            CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS)
-                .execute(() -> reply.send(AnswerCodec.encode(answer)));
-        };
+    private RemoteCoordination connect(Duration timeout, RequestLink... coordinators) {
+        return new RemoteCoordination(Stream.of(coordinators).map(RequestLink::address).toList(), timeout,
+            link(RequestHandler.NONE), timer);
     }
 
-    private static RemoteCoordination connect(Duration timeout, RequestLink... coordinators) {
-        return RemoteCoordination.open(
-            List.of(coordinators).stream().map(each -> each.address().toString()).toList(), timeout);
+    private RequestLink link(RequestHandler handler) {
+        return RequestLink.open("127.0.0.1", RequestLink.ANY_PORT, dir, handler);
     }
 }

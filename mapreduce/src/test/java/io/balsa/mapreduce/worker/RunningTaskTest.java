@@ -9,11 +9,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.InputFormat;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.JobFlags;
 import io.balsa.mapreduce.wire.TaskKind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of a task's permit around {@code blocking}. */
@@ -47,15 +49,14 @@ final class RunningTaskTest {
     }
 
     @Test
+    @Tag("system")
     void aTaskThatIsCancelledLeavesTheWaitForAPermit() throws Exception {
         final CpuPermits permits = new CpuPermits(1);
         final RunningTask task = begun(permits);
         task.blocking(() -> {
             permits.acquire();
             return Thread.ofPlatform().daemon().start(() -> {
-                while (task.thread().getState() != Thread.State.TIMED_WAITING) {
-                    Thread.onSpinWait();
-                }
+                Poll.await("the task waits", () -> task.thread().getState() == Thread.State.TIMED_WAITING);
                 task.cancel();
             });
         });
@@ -70,8 +71,8 @@ final class RunningTaskTest {
             new JobSpec.JobClasses("M", "R", Optional.empty(), Optional.empty(), "K", "V"), List.of(),
             InputFormat.WHOLE_FILES, List.of("/in/*"), 1, "/out", "/work", 1 << 20, 1 << 20, false, false, 0, 3,
             600_000, false, new TreeMap<>());
-        final RunningTask task =
-            new RunningTask(new AttemptId(1, TaskKind.MAP, 0, 1), "map 0", new JobFlags(false, false), spec, permits);
+        final RunningTask task = new RunningTask(new AttemptId(1, TaskKind.MAP, 0, 1), "map 0",
+            new JobFlags(false, false), spec, permits, () -> 0);
         task.begin();
         return task;
     }

@@ -25,6 +25,7 @@ import io.balsa.mapreduce.Mapper;
 import io.balsa.mapreduce.samples.WordCount;
 import io.balsa.mapreduce.task.MapInput;
 import io.balsa.mapreduce.task.Split;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,6 +115,7 @@ final class InputPlanTest {
     }
 
     @Test
+    @Tag("system")
     void eachPackedFileHasItsOwnMapperNameSkipsAndWarningOnEveryEngine() throws Exception {
         final Path in = Files.createDirectory(dir.resolve("in"));
         final int files = 1100;

@@ -18,6 +18,7 @@ import io.balsa.mapreduce.LongCodec;
 import io.balsa.mapreduce.StringCodec;
 import io.balsa.mapreduce.data.scope.Partitions;
 import io.balsa.mapreduce.data.segment.PairSink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -201,8 +202,8 @@ final class PairBufferTest {
             final List<String> expected = new ArrayList<>();
             reference.drain(expected);
             final List<String> actual = new ArrayList<>();
-            table.drain(into(actual, (bytes, offset, length) ->
-                new String(bytes, offset, length, StandardCharsets.UTF_8)));
+            table.drain(
+                into(actual, (bytes, offset, length) -> new String(bytes, offset, length, StandardCharsets.UTF_8)));
             assertEquals(expected, actual);
             // A pair that found no room is still waiting.
             assertTrue(table.settle());
@@ -212,6 +213,7 @@ final class PairBufferTest {
 
     /** A table that is full but for one batch, in which one key comes so often that it is combined. */
     @Test
+    @Tag("slow")
     void combiningLeavesFreeWhatTheRestOfABatchNeeds() throws Exception {
         for (long budget = 300_000; budget < 400_000; budget += 250) {
             final long last = fill(budget, Integer.MAX_VALUE) - 2 * KeyTable.BATCH;

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ten times the memory a task has, in one split: it spills, and nobody sees a difference. */
+@Tag("system")
 final class SpillTest {
     @TempDir
     private static Path directory;
