@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the unpacked tar.gz; {@link StatefulSetIT} runs a cluster from it. */
+@Tag("system")
 final class DistributionIT {
     @TempDir
     private static Path root;

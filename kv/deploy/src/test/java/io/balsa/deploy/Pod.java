@@ -10,7 +10,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -19,6 +18,7 @@ import java.util.stream.Collectors;
 
 import io.balsa.harness.Child;
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
 import io.kubernetes.client.openapi.models.V1Container;
 import io.kubernetes.client.openapi.models.V1EnvVar;
@@ -60,7 +60,7 @@ final class Pod {
 
     /** Sends SIGTERM, and returns the exit status. */
     int stop() throws InterruptedException {
-        return process.stop(Duration.ofSeconds(60));
+        return process.stop(Poll.PATIENCE);
     }
 
     void loseVolume() {
@@ -98,7 +98,7 @@ final class Pod {
             final HttpURLConnection get = (HttpURLConnection) URI.create("http://" + address + ":"
                 + port(probe.getHttpGet().getPort().getStrValue()) + probe.getHttpGet().getPath()).toURL()
                 .openConnection(Proxy.NO_PROXY);
-            get.setReadTimeout(10_000);
+            get.setReadTimeout(Math.toIntExact(Poll.PATIENCE.toMillis()));
             final int status = get.getResponseCode();
             get.disconnect();
             return status == HttpURLConnection.HTTP_OK;

@@ -7,14 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.balsa.aeron.ClusterKey;
+import io.balsa.harness.Poll;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.KvClient;
 import org.junit.jupiter.api.AfterEach;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("processes")
 @Timeout(900)
 final class StatefulSetIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String WAITS = "waits for a member";
 
     @TempDir
@@ -59,7 +57,7 @@ final class StatefulSetIT {
             final Pod pod = new Pod(installed, Manifest.parse(Manifest.example()), index);
             pod.start();
             pods.add(pod);
-            await("an empty volume waits", () -> !pod.isReady() && pod.log().contains(WAITS));
+            Poll.await("an empty volume waits", () -> !pod.isReady() && pod.log().contains(WAITS));
         }
     }
 
@@ -67,13 +65,14 @@ final class StatefulSetIT {
     private void found() throws Exception {
         for (final Pod pod : pods.subList(0, 2)) {
             pod.exec("init /var/lib/balsa");
-            await("a founder starts without any name", () -> pod.isLive() && pod.log().contains("founding member"));
+            Poll.await("a founder starts without any name",
+                () -> pod.isLive() && pod.log().contains("founding member"));
             assertFalse(pod.isReady());
         }
         publishNames();
-        await("all are ready", () -> pods.stream().allMatch(Pod::isReady));
+        Poll.await("all are ready", () -> pods.stream().allMatch(Pod::isReady));
         assertTrue(pods.getLast().exec("init /var/lib/balsa").endsWith("is left as it is"));
-        await("the members are in the log", () -> status(pods.getLast()).get("level").getAsInt() > 1);
+        Poll.await("the members are in the log", () -> status(pods.getLast()).get("level").getAsInt() > 1);
     }
 
     private Pod stopLeader() throws Exception {
@@ -88,11 +87,11 @@ final class StatefulSetIT {
     private void returnWithEmptyVolume(Pod pod) throws Exception {
         pod.loseVolume();
         pod.start();
-        await("it is rebuilt", () -> pod.isLive() && pod.log().contains("is being rebuilt"));
+        Poll.await("it is rebuilt", () -> pod.isLive() && pod.log().contains("is being rebuilt"));
         assertFalse(status(pod).get("voter").getAsBoolean());
         assertFalse(pod.isReady());
         publishNames();
-        await("it votes again", () -> pod.isReady() && pod.log().contains("votes now"));
+        Poll.await("it votes again", () -> pod.isReady() && pod.log().contains("votes now"));
         assertTrue(pod.exec("get city --reads stale --timeout 2m --cluster " + pod.clientAddress())
             .contains("Guayaquil"));
     }
@@ -106,7 +105,7 @@ final class StatefulSetIT {
             pod.loseVolume();
             pod.start();
             publishNames();
-            await("it founds no second cluster", () -> !pod.isReady() && pod.log().contains(WAITS));
+            Poll.await("it founds no second cluster", () -> !pod.isReady() && pod.log().contains(WAITS));
         }
     }
 
@@ -115,15 +114,7 @@ final class StatefulSetIT {
     }
 
     private JsonObject status(Pod pod) {
-        return JsonParser.parseString(KvClient.status(pod.clientAddress(), PATIENCE,
+        return JsonParser.parseString(KvClient.status(pod.clientAddress(), Poll.PATIENCE,
             Credentials.NONE.withClusterKey(ClusterKey.read(root.resolve("etc/balsa/cluster.key"))))).getAsJsonObject();
-    }
-
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() - deadlineNs < 0, what);
-            Thread.sleep(250);
-        }
     }
 }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 import io.balsa.harness.Launch;
 import io.balsa.raft.testkit.SeeRaft;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +36,14 @@ final class CommandsTest {
 
     @ParameterizedTest
     @MethodSource("io.balsa.manual.Page#all")
-    void commandsParse(Page page) throws Exception {
-        Launch.of("bash", "-n", "-c", page.shell()).run().expect(0);
+    @Tag("system")
+    void bashAcceptsTheSyntax(Page page) throws Exception {
+        Launch.of("bash", "-n", Files.writeString(dir.resolve("page.sh"), page.shell())).run().expect(0);
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.balsa.manual.Page#all")
+    void commandsParse(Page page) {
         check(page.shell(), true);
         page.inlineCode().stream().filter(code -> code.contains(" ")).forEach(code -> check(code, false));
     }

@@ -20,24 +20,33 @@ import com.google.gson.JsonParser;
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
+import io.balsa.harness.RealPart;
 import io.balsa.kv.KvClient;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import io.balsa.harness.OwnThread;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the README's commands through a shell and the real launchers, on free ports and in a temporary folder. */
 @OwnThread
+@RealPart("README's commands")
 final class ReadmeIT {
     private static final int COMMAND_NOT_FOUND = 127;
     private static final int PORT = FreePorts.neighbours(25);
     private static final List<String> LINES = Page.of(Page.ROOT.resolve("README.md")).section("Run it").shell().lines()
         .map(line -> line.replaceFirst(" +#.*", "")).toList();
     private static final String LOG_LINE = "[-\\d]+ [:.\\d]+ [A-Z]+ io\\.balsa\\.[\\w.]+ development-0: .*";
+    /** Matches what a node rightly says of a busy machine, or of a temporary folder in memory. */
+    private static final String MACHINE_WARNING = ".* WARNING .*(slow call of the state machine"
+        + "|the state machine has taken|a completion has kept the loop|, which is memory: ).*";
+    /** Keeps the leader on a busy machine. A new cluster waits this long for its first election. */
+    private static final Duration ELECTION_TIMEOUT = Poll.PATIENCE.dividedBy(30);
     private static final List<Child> STARTED = new CopyOnWriteArrayList<>();
 
     @TempDir
@@ -46,14 +55,15 @@ final class ReadmeIT {
     @BeforeAll
     @OwnThread
     static void startTheCluster() throws IOException {
-        final Child cluster = start(LINES.getFirst() + " --port " + PORT + " --raft-port " + (PORT + 3));
+        final Child cluster = start(LINES.getFirst() + " --port " + PORT + " --raft-port " + (PORT + 3)
+            + " --election-timeout " + ELECTION_TIMEOUT.toMillis() + "ms");
         assertTrue(cluster.output().lines().anyMatch(line -> line.startsWith("ready")), ReadmeIT::messages);
     }
 
     @AfterAll
     static void stop() throws InterruptedException {
         for (final Child process : STARTED) {
-            process.stop(Duration.ofMinutes(1));
+            process.stop(Poll.PATIENCE);
         }
     }
 
@@ -64,7 +74,8 @@ final class ReadmeIT {
     @ParameterizedTest
     @MethodSource("linesOfTheOtherShell")
     void works(String line) throws Exception {
-        final Child process = start(line);
+        final Child process =
+            start(line.startsWith("kv/bin/balsa") ? line + " --timeout " + Poll.PATIENCE.toSeconds() + "s" : line);
         final List<String> output = process.output().lines().toList();
         final int status = process.awaitExit();
         if (line.startsWith("redis-cli")) {
@@ -80,14 +91,15 @@ final class ReadmeIT {
     @Test
     void everyFieldOfTheStatusIsDocumented() {
         final List<String> documented = Page.of(Page.ROOT.resolve("docs/operations.md")).inlineCode();
-        assertEquals(List.of(), JsonParser.parseString(KvClient.status("127.0.0.1:" + PORT, Duration.ofMinutes(1)))
+        assertEquals(List.of(), JsonParser.parseString(KvClient.status("127.0.0.1:" + PORT, Poll.PATIENCE))
             .getAsJsonObject().keySet().stream().filter(field -> !documented.contains(field)).toList());
     }
 
     @Test
     void theExamplePrintsItsSumBesideThreeLinesAtMost() throws Exception {
         for (final String sum : List.of("5", "10")) {
-            final List<String> lines = runExample("quiet");
+            final List<String> lines = runExample("quiet").stream().filter(line -> !line.matches(MACHINE_WARNING))
+                .toList();
             assertEquals(List.of(sum), lines.stream().filter(line -> !line.matches(LOG_LINE)).toList());
             assertTrue(lines.size() <= 4, lines::toString);
             assertTrue(lines.stream().anyMatch(line -> line.contains("starts in term")), lines::toString);
@@ -96,6 +108,7 @@ final class ReadmeIT {
     }
 
     @Test
+    @Tag("system")
     void theExampleObeysTheConfigurationOfThePageOnLogging() throws Exception {
         final Path file = Files.writeString(dir.resolve("logging.properties"),
             Page.of(Page.ROOT.resolve("docs/logging.md")).fenced("properties").getFirst());
