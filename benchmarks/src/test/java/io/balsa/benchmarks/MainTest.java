@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import io.balsa.harness.OwnThread;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ final class MainTest {
     }
 
     @Test
+    @Tag("system")
     void everyBenchmarkRunsAndHasItsRow(@TempDir Path dir) throws IOException {
         final Path json = dir.resolve("results.json");
         assertEquals(0,

@@ -48,8 +48,13 @@ final class Arrivals {
      *
      * @return completes when all calls have ended
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // the action only counts
     CompletableFuture<Void> openLoop(double perSecond, Window window) {
+        return openLoop(perSecond, window, System.nanoTime());
+    }
+
+    /** Does the same with a first call that is due at {@code startNs}. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the action only counts
+    CompletableFuture<Void> openLoop(double perSecond, Window window, long startNs) {
         final CompletableFuture<Void> ended = new CompletableFuture<>();
         final AtomicLong open = new AtomicLong(1);
         final Runnable onEnd = () -> {
@@ -57,7 +62,6 @@ final class Arrivals {
                 ended.complete(null);
             }
         };
-        final long startNs = System.nanoTime();
         Thread.ofPlatform().daemon().name("arrivals").start(() -> {
             long next = 0;
             while (dueAfterNs(next, perSecond) < window.toNs() - startNs) {

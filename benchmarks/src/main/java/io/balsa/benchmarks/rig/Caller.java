@@ -2,6 +2,7 @@ package io.balsa.benchmarks.rig;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
 
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.IdleStrategy;
@@ -39,7 +40,6 @@ final class Caller implements Answers {
     private int freeCount;
     private int outstanding;
     private int nextCommand;
-    private long untilNs;
     private volatile int wakeAt = Integer.MAX_VALUE;
     private volatile String failure;
     private volatile boolean trying;
@@ -99,8 +99,15 @@ final class Caller implements Answers {
      * took; the histogram is overwritten by the next run.
      */
     Histogram closedLoop(Operation operation, int width, long ns) throws Exception {
-        long now = begin(width, ns);
-        while (now - untilNs < 0) {
+        return closedLoopWhile(operation, width, elapsedNs -> elapsedNs < ns);
+    }
+
+    /** Does the same for as long as a condition holds, which is given the nanoseconds since the start. */
+    Histogram closedLoopWhile(Operation operation, int width, LongPredicate goesOn) throws Exception {
+        begin(width);
+        final long startNs = System.nanoTime();
+        long now = startNs;
+        while (goesOn.test(now - startNs)) {
             final Slot slot = freeSlot(width);
             now = System.nanoTime();
             slot.startNs = now;
@@ -112,7 +119,7 @@ final class Caller implements Answers {
 
     /** Writes each command once, with at most {@code width} under way, and waits for the last of them. */
     void writeOnce(Command[] commands, int width) throws Exception {
-        begin(width, 0);
+        begin(width);
         for (Command command : commands) {
             final Slot slot = freeSlot(width);
             slot.startNs = System.nanoTime();
@@ -130,7 +137,7 @@ final class Caller implements Answers {
      * @return how many were never sent
      */
     int openLoop(Operation operation, Timeline planned) throws Exception {
-        begin(MOST_OUTSTANDING, 0);
+        begin(MOST_OUTSTANDING);
         timeline = planned;
         final long giveUpNs = planned.span().toNs() + CATCH_UP_NS;
         int sent = 0;
@@ -199,16 +206,13 @@ final class Caller implements Answers {
         }
     }
 
-    private long begin(int width, long ns) {
+    private void begin(int width) {
         for (freeCount = 0; freeCount < width; freeCount++) {
             free[freeCount] = slots[freeCount];
         }
         outstanding = 0;
         timeline = null;
         latencies.reset();
-        final long now = System.nanoTime();
-        untilNs = now + ns;
-        return now;
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // nothing relies on it: the nodes may need this processor

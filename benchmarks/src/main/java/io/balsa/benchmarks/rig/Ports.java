@@ -20,7 +20,7 @@ final class Ports {
     /** The property with the first port. */
     static final String PROPERTY = "rig.port";
 
-    private static final int FIRST = Integer.getInteger(PROPERTY, 19_400);
+    private static final int DEFAULT_FIRST = 19_400;
     private static final int EACH = 10;
     private static final int RANGE_FIRST = 28_000;
     private static final int RANGE = 200;
@@ -36,7 +36,7 @@ final class Ports {
 
     /** Port {@code number}, 0 to 9, of node {@code id}. */
     static int of(int id, int number) {
-        return FIRST + EACH * id + number;
+        return Integer.getInteger(PROPERTY, DEFAULT_FIRST) + EACH * id + number;
     }
 
     /** The same port, with its address. */

@@ -16,13 +16,16 @@ import java.util.Optional;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks real namespaces, by counts and by bounds that a busy machine cannot break. */
 @OwnThread
+@Tag("system")
 final class HostsTest {
     private static final int PACKETS = 2000;
     private static final int PACKET_BYTES = 1000;
@@ -140,9 +143,7 @@ final class HostsTest {
 
     private void sendAll() throws Exception {
         probe(PACKETS);
-        while (hosts.traffic(1).addressed() < PACKETS * PACKET_BYTES) {
-            Thread.onSpinWait();
-        }
+        Poll.await("all packets are counted", () -> hosts.traffic(1).addressed() >= PACKETS * PACKET_BYTES);
     }
 
     private String probe(int packets) throws Exception {

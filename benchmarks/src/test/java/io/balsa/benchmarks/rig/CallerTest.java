@@ -10,10 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.harness.Poll;
 import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** That the clock of the rig tells the truth, of a subject that is known. */
+@Tag("system")
 final class CallerTest {
     private static final Command[] COMMANDS = Command.all(64);
     private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(300);
@@ -26,6 +29,8 @@ final class CallerTest {
         private final int stallAt;
         private final String refusal;
         private Thread answering;
+        /** The first answer waits until so many operations are under way. */
+        private int awaited;
 
         /** Pauses before the answer of that number; with a refusal, it is all that is ever answered. */
         Stalling(int stallAt, String refusal) {
@@ -45,6 +50,7 @@ final class CallerTest {
         private void answer(Answers answers, int count) {
             try {
                 final int slot = handed.take();
+                Poll.await(awaited + " operations are under way", () -> mostUnderWay.get() >= awaited);
                 if (count == stallAt) {
                     stall();
                 }
@@ -110,10 +116,9 @@ final class CallerTest {
     void soManyOperationsAreUnderWayAsWasAskedFor() throws Exception {
         try (Stalling subject = new Stalling(-1, null)) {
             final Caller caller = new Caller(subject);
+            subject.awaited = 16;
             subject.start(caller);
-            final Histogram latencies =
-                caller.closedLoop(caller.writes(COMMANDS), 16, TimeUnit.MILLISECONDS.toNanos(100));
-            assertTrue(latencies.getTotalCount() > 16, latencies.getTotalCount() + " operations");
+            CountedLoop.run(caller, caller.writes(COMMANDS), 16);
             assertEquals(16, subject.mostUnderWay.get());
             assertEquals(0, subject.underWay.get(), "the last answers were waited for");
         }
@@ -125,7 +130,7 @@ final class CallerTest {
             final Caller caller = new Caller(subject);
             subject.start(caller);
             final IllegalStateException failed = assertThrows(IllegalStateException.class,
-                () -> caller.closedLoop(caller.writes(COMMANDS), 4, TimeUnit.SECONDS.toNanos(10)));
+                () -> caller.closedLoop(caller.writes(COMMANDS), 4, Poll.PATIENCE.toNanos()));
             assertEquals("an operation failed: no leader", failed.getMessage());
         }
     }
@@ -134,6 +139,7 @@ final class CallerTest {
     void theFirstAnswerIsTimedAndLateOnesDoNotReachTheNextRun() throws Exception {
         try (Stalling subject = new Stalling(0, null)) {
             final Caller caller = new Caller(subject);
+            subject.awaited = 2;
             subject.start(caller);
             final long startNs = System.nanoTime();
             final long firstNs = caller.firstAnswer(caller.writes(COMMANDS)) - startNs;

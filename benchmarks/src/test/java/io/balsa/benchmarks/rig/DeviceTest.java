@@ -1,7 +1,6 @@
 package io.balsa.benchmarks.rig;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,8 +34,7 @@ final class DeviceTest {
 
     @Test
     void aFileSystemInMemoryHasNoFigure() throws IOException {
-        assumeTrue(Files.isDirectory(Path.of("/dev/shm")), "needs /dev/shm");
-        final Device device = Device.under(Path.of("/dev/shm"));
+        final Device device = Device.numbered(0x1A); // Linux gives such file systems the major number 0
         assertEquals(Map.of(), device.figureSince(device.writtenBytes(), 3, 1));
     }
 }

@@ -2,16 +2,16 @@ package io.balsa.benchmarks.rig;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A caller, a gate and a member that answers at once, over a real connection. */
+@Tag("system")
 final class GateTest {
     private static final int NODE = 1;
 
@@ -78,6 +78,7 @@ final class GateTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theCallerFindsTheLeaderAndEveryOperationIsAnsweredOnce(boolean sleeps) throws Exception {
+        OwnPorts.claim();
         final ByThread nodes = new ByThread(sleeps);
         try (GateSubject subject = new GateSubject(nodes, sleeps)) {
             final Caller caller = new Caller(subject);
@@ -87,11 +88,9 @@ final class GateTest {
             assertEquals(NODE, subject.leader());
             assertArrayEquals(commands[7].bytes(), nodes.member.last.get());
 
-            final long written = caller.closedLoop(caller.writes(commands), 64, TimeUnit.MILLISECONDS.toNanos(200))
-                .getTotalCount();
-            assertTrue(written > 64, written + " writes");
-            final long read = caller.closedLoop(subject::read, 64, TimeUnit.MILLISECONDS.toNanos(200)).getTotalCount();
-            assertEquals(nodes.member.reads.get(), read);
+            CountedLoop.run(caller, caller.writes(commands), 64);
+            CountedLoop.run(caller, subject::read, 64);
+            assertEquals(CountedLoop.OPERATIONS, nodes.member.reads.get());
 
             final Command[] large = Command.some(9, 1_000_000);
             caller.writeOnce(large, 8);

@@ -142,12 +142,14 @@ final class HostsLayoutTest {
     }
 
     @Test
+    @Tag("system")
     void aMissingProgramIsNamedInOneLine(@TempDir Path dir) throws Exception {
         assertEquals("rig: hosts need the program unshare on the PATH: install util-linux, iproute2 and gcc\n",
             rig(dir).variable("PATH", dir).run().expect(69).output());
     }
 
     @Test
+    @Tag("system")
     void helpListsTheOptionsAndMeasuresNothing(@TempDir Path dir) throws Exception {
         assertHas(rig(dir).with("--help").run().expect(0).output(), "--rmem-max=BYTES");
         assertFalse(Files.exists(dir.resolve("data")));

@@ -8,10 +8,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +28,7 @@ final class MembersTest {
     }
 
     @Test
+    @Tag("system")
     void aFailedSnapshotFailsTheRun(@TempDir Path dir) throws Exception {
         final Setting setting = new Setting(dir, dir, true, false, false, TRIM_NS);
         SnapshotRequests.make(setting, TRIM_NS);
@@ -35,7 +36,7 @@ final class MembersTest {
         SnapshotRequests.follow(0, setting, () -> {
             throw new IOException("planted");
         });
-        Await.first(List.of(dir.resolve("snapshots-failed")), Files::exists, "the failure");
+        Poll.await("the failure is noted", () -> Files.exists(dir.resolve("snapshots-failed")));
         assertThrows(IllegalStateException.class, () -> SnapshotRequests.requireServed(setting));
     }
 
@@ -43,6 +44,7 @@ final class MembersTest {
     @Tag("slow")
     void aTypedStreamIsAnsweredWhileEveryMemberTakesSnapshots(@TempDir Path disk, @TempDir Path memory)
         throws Exception {
+        OwnPorts.claim();
         final Setting setting = new Setting(disk, memory, true, false, false, TRIM_NS);
         try (Subject subject = Contender.STREAM.subject(Layout.JVM, setting)) {
             final Caller caller = new Caller(subject);
@@ -50,7 +52,7 @@ final class MembersTest {
             assertTrue(subject.blockingWrite().isEmpty());
             SnapshotRequests.make(setting, TRIM_NS);
             caller.writeOnce(Command.all(64), 64);
-            Await.first(List.of(disk), MembersTest::allHaveSnapshots, "a snapshot at each member");
+            Poll.await("each member has a snapshot", () -> allHaveSnapshots(disk));
             SnapshotRequests.withdraw(setting);
         }
     }

@@ -13,6 +13,8 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 
 import io.balsa.benchmarks.rig.Entrance.Ending;
+import io.balsa.harness.Poll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the arithmetic of the overload benchmark on servers whose behaviour is known. */
@@ -80,6 +82,7 @@ final class OverloadTest {
     }
 
     @Test
+    @Tag("system")
     void callsArriveWhileEarlierOnesWait() throws Exception {
         final CountDownLatch arrived = new CountDownLatch(20);
         final CompletableFuture<Ending> answer = new CompletableFuture<>();
@@ -87,12 +90,12 @@ final class OverloadTest {
             arrived.countDown();
             return CompletableFuture.completedFuture(answer.join());
         }, 0, Duration.ofSeconds(1));
-        final CompletableFuture<Void> ended =
-            arrivals.openLoop(1000, arrivals.window(Duration.ZERO, Duration.ofMillis(200)));
-        assertTrue(arrived.await(30, TimeUnit.SECONDS));
+        final Window window = arrivals.window(Duration.ZERO, Duration.ofMillis(200));
+        final CompletableFuture<Void> ended = arrivals.openLoop(1000, window, window.toNs() - 200 * MS);
+        assertTrue(arrived.await(Poll.PATIENCE.toSeconds(), TimeUnit.SECONDS));
         assertFalse(ended.isDone());
         answer.complete(Ending.ANSWERED);
-        ended.get(30, TimeUnit.SECONDS);
+        ended.get(Poll.PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test

@@ -14,13 +14,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
+import io.balsa.harness.Poll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a server with many clients is sent. */
+@Tag("system")
 final class RespSubjectTest {
     private static final int CONNECTIONS = 5;
     private static final String VALUE = "v".repeat(50);
@@ -56,18 +58,17 @@ final class RespSubjectTest {
 
     @Test
     void eachOperationUnderWayHasAConnection() throws Exception {
-        final long ns = TimeUnit.MILLISECONDS.toNanos(200);
-        assertTrue(caller.closedLoop(caller.writes(Command.all(64)), CONNECTIONS, ns).getTotalCount() > CONNECTIONS);
+        CountedLoop.run(caller, caller.writes(Command.all(64)), CONNECTIONS);
         assertEquals(CONNECTIONS, writers.size());
-        assertTrue(caller.closedLoop(subject::read, CONNECTIONS, ns).getTotalCount() > CONNECTIONS);
-        assertTrue(caller.closedLoop(subject::ping, 1, ns).getTotalCount() > 1);
+        CountedLoop.run(caller, subject::read, CONNECTIONS);
+        CountedLoop.run(caller, subject::ping, 1);
     }
 
     @Test
     void anErrorEndsTheRun() {
         toSet = "-ERR no\r\n";
         final Exception failure = assertThrows(IllegalStateException.class,
-            () -> caller.closedLoop(caller.writes(Command.all(64)), 1, TimeUnit.SECONDS.toNanos(30)));
+            () -> caller.closedLoop(caller.writes(Command.all(64)), 1, Poll.PATIENCE.toNanos()));
         assertTrue(failure.getMessage().endsWith("-ERR no"), failure.getMessage());
     }
 
