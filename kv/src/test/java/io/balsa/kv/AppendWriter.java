@@ -9,8 +9,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Optional;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
 
 /**
@@ -18,6 +19,9 @@ import io.balsa.kv.server.RespSocket;
  * of each. APPEND is what shows a command that ran twice: its token stands in the value twice.
  */
 final class AppendWriter {
+    /** Looks often, since the time of the first acknowledgement is a measurement. */
+    private static final Poll POLL = new Poll(Duration.ofNanos(100_000), () -> "");
+
     /** What became of one token. */
     private enum Told {
         DONE, NOT_DONE, UNKNOWN
@@ -118,14 +122,8 @@ final class AppendWriter {
      * @return when the acknowledgement came, by {@link System#nanoTime}
      */
     long awaitDoneSince(long sinceNs, Duration timeout) {
-        Done done = lastDone;
-        while (done.startedNs - sinceNs < 0) {
-            assertTrue(System.nanoTime() - sinceNs < timeout.toNanos(),
-                () -> name + " had nothing acknowledged for " + timeout);
-            LockSupport.parkNanos(100_000);
-            done = lastDone;
-        }
-        return done.endedNs;
+        return POLL.first(() -> Optional.of(lastDone).filter(done -> done.startedNs - sinceNs >= 0), timeout,
+            name + " had nothing acknowledged").endedNs;
     }
 
     /** How many were acknowledged; after {@link #stop}. */

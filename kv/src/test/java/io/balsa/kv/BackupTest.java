@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static io.balsa.kv.store.Commands.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,7 +13,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,13 +42,13 @@ import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.VoteStore;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store saved to a file and made anew from it; alone in its group. */
+@Tag("system")
 class BackupTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
     @TempDir
     private Path dir;
     private Path file;
@@ -67,7 +67,7 @@ class BackupTest {
             total == 0 ? 0 : Math.round(100.0 * done / total));
         try (KvNode node = KvNode.start(old); RespSocket client = socket(node)) {
             client.ask("SET", "k", "v".repeat(300_000));
-            Backup.save(file, List.of(node.respAddress()), node.respAddress(), TIMEOUT, Credentials.NONE, progress);
+            Backup.save(file, List.of(node.respAddress()), node.respAddress(), PATIENCE, Credentials.NONE, progress);
         }
         Backup.restore(file, Map.of(0, dir.resolve("new")), old.members(), "new", OptionalLong.empty(), progress);
         assertEquals("{NODE writes a snapshot=0, fetching the snapshot=100, verifying the backup=100, "
@@ -183,7 +183,7 @@ class BackupTest {
         try (KvNode node = KvNode.start(old); KvClient client = client(node)) {
             save(node);
             client.set(bytes("k"), bytes("v"));
-            Backup.save(newer, List.of(node.respAddress()), node.respAddress(), TIMEOUT);
+            Backup.save(newer, List.of(node.respAddress()), node.respAddress(), PATIENCE);
         }
         final SortedMap<Integer, String> members = new TreeMap<>(Map.of(0, "127.0.0.1:1", 1, "127.0.0.1:3"));
         final RestoredCluster first = Backup.restore(file, Map.of(0, dir.resolve("0")), members, "new");
@@ -246,7 +246,7 @@ class BackupTest {
         final KvNode.Options another = options(dir.resolve("another")).withBootstrap(true).withClusterName("another");
         try (KvNode node = KvNode.start(old); KvNode stranger = KvNode.start(another)) {
             final RaftException refused = assertThrows(RaftException.class, () -> Backup.save(file,
-                List.of(node.respAddress()), stranger.respAddress(), TIMEOUT));
+                List.of(node.respAddress()), stranger.respAddress(), PATIENCE));
             assertTrue(refused.getMessage().contains(stranger.respAddress() + " belongs to cluster "
                 + Long.toHexString(stranger.status().clusterId())), refused.getMessage());
             assertFalse(Files.exists(file));
@@ -341,7 +341,7 @@ class BackupTest {
     }
 
     private Backup.Contents save(KvNode node) {
-        return Backup.save(file, List.of(node.respAddress()), node.respAddress(), TIMEOUT);
+        return Backup.save(file, List.of(node.respAddress()), node.respAddress(), PATIENCE);
     }
 
     private KvNode.Options restored(String name) throws IOException {
@@ -351,7 +351,7 @@ class BackupTest {
     }
 
     private static KvClient client(KvNode node) {
-        return KvClient.connect(List.of(node.respAddress()), TIMEOUT);
+        return KvClient.connect(List.of(node.respAddress()), PATIENCE);
     }
 
     private static RespSocket socket(KvNode node) throws IOException {

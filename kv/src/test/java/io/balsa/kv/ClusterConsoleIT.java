@@ -17,11 +17,13 @@ import io.balsa.node.ExitStatus;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.NodeBuffers;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks what {@code balsa cluster} shows of its nodes' messages. One node is enough for that. */
 @OwnThread
+@Tag("system")
 class ClusterConsoleIT {
     private final int port = FreePorts.neighbours(3);
     @TempDir

@@ -1,14 +1,15 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
+import io.balsa.harness.RealPart;
 import io.balsa.kv.server.RespSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three node processes over real UDP and real disks, and {@code kill -9}. */
 final class ClusterIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     /** One leader after the other, so many with {@code -Dkills=N}. */
     private static final int KILLS = Integer.getInteger("kills", 1);
 
@@ -38,6 +38,7 @@ final class ClusterIT {
     }
 
     @Test
+    @RealPart("a leader's kill -9")
     void nothingAcknowledgedIsLostOrDoneTwiceWhenLeadersAreKilled() throws Exception {
         final Map<String, AppendWriter> writers = new LinkedHashMap<>();
         for (final String name : new String[] {"client-1", "client-2"}) {
@@ -49,6 +50,8 @@ final class ClusterIT {
         }
 
         for (int kill = 0; kill < KILLS; kill++) {
+            final long roundNs = System.nanoTime();
+            writers.values().forEach(writer -> writer.awaitDoneSince(roundNs, PATIENCE));
             final int leader = cluster.awaitLeader(PATIENCE).node();
             cluster.kill(leader);
             final long killedNs = System.nanoTime();
@@ -74,7 +77,11 @@ final class ClusterIT {
     }
 
     @Test
+    @RealPart("a Redis client")
     void everyNodeAnswersAndSeesTheNewestWriteOfAnother() throws Exception {
+        for (int node = 0; node < cluster.size(); node++) {
+            cluster.awaitCaughtUp(node, PATIENCE); // a plain client connects only once
+        }
         for (int node = 0; node < cluster.size(); node++) {
             try (RespSocket here = new RespSocket(cluster.respPort(node));
                  RespSocket there = new RespSocket(cluster.respPort((node + 1) % cluster.size()))) {

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
 
 /**
@@ -23,6 +24,8 @@ import io.balsa.kv.server.RespSocket;
  */
 final class CountingWriter implements AutoCloseable {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** A long series of calls may outlast the patience of one wait. */
+    private static final int CALLS_PER_WAIT = 200;
 
     private record Call(long startedNs, long endedNs) {
     }
@@ -72,12 +75,18 @@ final class CountingWriter implements AutoCloseable {
         for (int i = 0; i < goals.length; i++) {
             final CountingWriter writer = writers.get(i);
             while (writer.count.get() < goals[i]) {
-                if (writer.task.isDone()) {
-                    throw new AssertionError(writer.key + " failed", writer.task.exceptionNow());
-                }
-                LockSupport.parkNanos(5 * INTERVAL_NS);
+                writer.awaitCount(Math.min(goals[i], writer.count.get() + CALLS_PER_WAIT));
             }
         }
+    }
+
+    private void awaitCount(long goal) {
+        Poll.await(key + " has made " + goal + " calls", () -> {
+            if (task.isDone()) {
+                throw new AssertionError(key + " failed", task.exceptionNow());
+            }
+            return count.get() >= goal;
+        });
     }
 
     /** Returns how many milliseconds the calls took that overlap a period, in ascending order. */

@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("soak")
 final class FailoverSoakIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int ROUNDS = 20;
     private static final long WORST_MS = 1_000;
 

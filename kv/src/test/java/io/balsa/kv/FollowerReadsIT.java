@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static io.balsa.kv.store.Commands.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.testkit.linearizability.LinearizabilityChecker;
 import io.balsa.raft.testkit.linearizability.Recorder;
@@ -39,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("processes")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class FollowerReadsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int ROUNDS = Integer.getInteger("rounds", 5);
     /** With five, a leader that is cut off can keep a follower that goes on asking it. */
     private static final int NODES = 5;
@@ -130,14 +130,12 @@ final class FollowerReadsIT {
     }
 
     private void await(String what, BooleanSupplier condition) {
-        final long startNs = System.nanoTime();
-        while (!condition.getAsBoolean()) {
+        Poll.await(what, () -> {
             clients.stream().filter(Future::isDone).findAny().ifPresent(client -> {
                 throw new AssertionError("a client failed", client.exceptionNow());
             });
-            assertTrue(System.nanoTime() - startNs < PATIENCE.toNanos(), "no " + what);
-            LockSupport.parkNanos(PACE_NS);
-        }
+            return condition.getAsBoolean();
+        });
     }
 
     private void write(ProcessCluster cluster) {

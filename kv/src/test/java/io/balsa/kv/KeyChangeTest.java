@@ -1,10 +1,10 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Gives a key to a cluster that runs, one node at a time. */
 @Tag("slow")
 class KeyChangeTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String KEY = "A".repeat(43) + "=";
 
     @TempDir
@@ -65,13 +64,13 @@ class KeyChangeTest {
     }
 
     private void write() {
-        try (KvClient client = KvClient.connect(nodes.values().stream().map(KvNode::respAddress).toList(), TIMEOUT)) {
+        try (KvClient client = KvClient.connect(nodes.values().stream().map(KvNode::respAddress).toList(), PATIENCE)) {
             assertEquals(++writes, client.increment("writes".getBytes(UTF_8), 1));
         }
     }
 
     private JsonObject seal() {
-        return JsonParser.parseString(KvClient.status(nodes.get(0).respAddress(), TIMEOUT)).getAsJsonObject()
+        return JsonParser.parseString(KvClient.status(nodes.get(0).respAddress(), PATIENCE)).getAsJsonObject()
             .getAsJsonObject("seal");
     }
 }

@@ -10,10 +10,12 @@ import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.kv.example.Visits;
 import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the example that docs/kv.md quotes. */
+@Tag("system")
 final class KvClientExampleTest {
     @Test
     void theClientCountsAndReads(@TempDir Path dir) throws Exception {

@@ -1,11 +1,11 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static io.balsa.kv.store.Commands.bytes;
 import static io.balsa.kv.store.Commands.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -24,30 +24,29 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-import io.balsa.kv.client.ClientCalls;
+import io.balsa.harness.Poll;
 import io.balsa.kv.data.Limits;
-import io.balsa.kv.resp.Connector;
-import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.CuttingProxy;
+import io.balsa.kv.server.FakeCluster;
 import io.balsa.kv.server.FakeCluster.Fate;
 import io.balsa.kv.server.FakeNodes;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.kv.store.Commands;
 import io.balsa.kv.store.Sessions;
+import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The client library: what it answers, and what it says when it cannot know. */
+@Tag("system")
 class KvClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    /** Keeps a pause of the JVM from causing a second attempt. A call must still end within {@link #TIMEOUT}. */
-    private static final Duration PATIENCE = Duration.ofSeconds(24);
     private static final Sessions.Bounds BOUNDS = new Sessions.Bounds(2, 1_024, 1 << 20, 64 << 20);
 
-    private final FakeNodes nodes = new FakeNodes(3, Duration.ofMillis(200), BOUNDS);
+    private final ManualClock clock = new ManualClock();
+    private final FakeNodes nodes = new FakeNodes(new FakeCluster(3, BOUNDS), Duration.ofMillis(200), clock);
 
     @AfterEach
     void stop() {
@@ -99,7 +98,7 @@ class KvClientTest {
     @Test
     void aWriteWhoseReplyIsLostRunsOnce() throws IOException {
         try (CuttingProxy proxy = new CuttingProxy(nodes.servers.get(0).port());
-             KvClient client = KvClient.connect(List.of(proxy.address()), TIMEOUT)) {
+             KvClient client = clock.client(List.of(proxy.address()), TIMEOUT)) {
             for (int i = 1; i <= 5; i++) {
                 proxy.repliesToLose.set(2);
                 assertEquals(i, client.append(bytes("k"), bytes("x")));
@@ -111,13 +110,12 @@ class KvClientTest {
 
     @Test
     void theLeaderIsFoundFromAnyNodeAndAfterEachChange() {
-        try (FakeNodes patient = new FakeNodes(3, PATIENCE, BOUNDS);
-             KvClient client = patientClient(patient.address(2))) {
+        try (KvClient client = clientOf(nodes.address(2))) {
             for (int i = 0; i < 6; i++) {
-                patient.cluster.lead(i % 3);
-                assertEquals(i + 1, assertTimeout(TIMEOUT, () -> client.append(bytes("k"), bytes("x"))));
+                nodes.cluster.lead(i % 3);
+                assertEquals(i + 1, client.append(bytes("k"), bytes("x")));
             }
-            assertEquals(7, patient.cluster.applied(), "one session, six writes");
+            assertEquals(7, nodes.cluster.applied(), "one session, six writes");
         }
     }
 
@@ -135,8 +133,7 @@ class KvClientTest {
     void theNodeThatAnsweredIsAskedFirstNextTime() throws IOException {
         final AtomicInteger asked = new AtomicInteger();
         try (ServerSocket gone = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-             FakeNodes patient = new FakeNodes(3, PATIENCE, BOUNDS);
-             KvClient client = patientClient("127.0.0.1:" + gone.getLocalPort(), patient.address(0))) {
+             KvClient client = clientOf("127.0.0.1:" + gone.getLocalPort(), nodes.address(0))) {
             Thread.ofVirtual().start(() -> {
                 while (!gone.isClosed()) {
                     try {
@@ -149,7 +146,7 @@ class KvClientTest {
                 }
             });
             for (int i = 1; i <= 10; i++) {
-                assertEquals(i, assertTimeout(TIMEOUT, () -> client.append(bytes("k"), bytes("x"))));
+                assertEquals(i, client.append(bytes("k"), bytes("x")));
             }
             assertEquals(1, asked.get());
         }
@@ -158,11 +155,11 @@ class KvClientTest {
     @Test
     void aNodeThatTakesConnectionsAndIsSilentCostsLittleOfALongTimeout() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-             KvClient client = KvClient.connect(
+             KvClient client = clock.client(
                  List.of("127.0.0.1:" + silent.getLocalPort(), nodes.address(0)), Duration.ofSeconds(24))) {
-            final long startNs = System.nanoTime();
+            clock.expireNextWait();
             assertEquals(1, client.append(bytes("k"), bytes("x")));
-            final Duration taken = Duration.ofNanos(System.nanoTime() - startNs);
+            final Duration taken = Duration.ofNanos(clock.nowNs());
             assertTrue(taken.compareTo(Duration.ofSeconds(4)) < 0, taken::toString);
         }
     }
@@ -170,7 +167,7 @@ class KvClientTest {
     @Test
     @Tag("slow")
     void anOutcomeThatNobodyCanTellIsUnknownAndNeverRunAgain() {
-        try (KvClient client = KvClient.connect(nodes.addresses(), TIMEOUT)) {
+        try (KvClient client = client()) {
             client.set(bytes("other"), bytes(""));
             nodes.cluster.fates.add(Fate.COMMIT_AND_LOSE);
             for (int i = 0; i < 1_000; i++) {
@@ -189,7 +186,7 @@ class KvClientTest {
         final Queue<String> replies = new ConcurrentLinkedQueue<>(List.of("+OK", ":1", "*0", "-UNKNOWN lost"));
         final AtomicInteger refusals = new AtomicInteger();
         try (ServerSocket node = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-             KvClient client = KvClient.connect(List.of("127.0.0.1:" + node.getLocalPort()), TIMEOUT)) {
+             KvClient client = clock.client(List.of("127.0.0.1:" + node.getLocalPort()), TIMEOUT)) {
             Thread.ofVirtual().start(() -> answer(node, replies, refusals));
             assertThrows(KvException.Unknown.class, () -> client.append(bytes("k"), bytes("x")));
             assertTrue(refusals.get() > 0, "it asked on");
@@ -220,7 +217,7 @@ class KvClientTest {
     @Test
     @Tag("slow")
     void withoutALeaderACallIsUnavailableAndNotExecutedLater() {
-        try (KvClient client = KvClient.connect(nodes.addresses(), TIMEOUT)) {
+        try (KvClient client = client()) {
             client.set(bytes("k"), bytes(""));
             nodes.cluster.leadNobody();
             assertThrows(KvException.Unavailable.class, () -> client.append(bytes("k"), bytes("x")));
@@ -232,21 +229,21 @@ class KvClientTest {
 
     @Test
     void noNodeAtAllIsUnavailable() {
-        try (KvClient client = KvClient.connect(List.of("127.0.0.1:1"), Duration.ofMillis(200))) {
+        final String closed = "127.0.0.1:" + FreePorts.neighbours(1);
+        try (KvClient client = clock.client(List.of(closed), Duration.ofMillis(200))) {
             final KvException failure =
                 assertThrows(KvException.Unavailable.class, () -> client.set(bytes("k"), bytes("v")));
-            assertTrue(failure.getMessage().contains("127.0.0.1:1"), failure.getMessage());
+            assertTrue(failure.getMessage().contains(closed), failure.getMessage());
         }
     }
 
     @Test
     void aSessionThatExpiredBetweenCallsIsReplaced() throws IOException {
-        try (FakeNodes patient = new FakeNodes(3, PATIENCE, BOUNDS);
-             KvClient client = patientClient(patient.address(0)); RespSocket other = patient.client(0)) {
-            assertTimeout(TIMEOUT, () -> client.append(bytes("k"), bytes("x")));
+        try (KvClient client = clientOf(nodes.address(0)); RespSocket other = nodes.client(0)) {
+            client.append(bytes("k"), bytes("x"));
             other.ask("BALSA.OPEN");
             other.ask("BALSA.OPEN");
-            assertEquals(2, assertTimeout(TIMEOUT, () -> client.append(bytes("k"), bytes("y"))));
+            assertEquals(2, client.append(bytes("k"), bytes("y")));
         }
     }
 
@@ -254,7 +251,7 @@ class KvClientTest {
     void aSessionThatExpiredWithACallUnderWayIsUnknown() throws Exception {
         try (CuttingProxy proxy = new CuttingProxy(nodes.servers.get(0).port());
              RespSocket other = nodes.client(0);
-             KvClient client = KvClient.connect(List.of(proxy.address()), Duration.ofSeconds(5))) {
+             KvClient client = clock.client(List.of(proxy.address()), Poll.NEVER)) {
             client.set(bytes("k"), bytes(""));
             proxy.repliesToLose.set(1_000_000);
             final Thread expiry = Thread.ofVirtual().start(() -> {
@@ -291,19 +288,18 @@ class KvClientTest {
 
     @Test
     void closingAClientClosesItsSession() {
-        try (FakeNodes patient = new FakeNodes(3, PATIENCE, BOUNDS)) {
-            final KvClient client = patientClient(patient.address(0));
-            assertTimeout(TIMEOUT, () -> client.set(bytes("k"), bytes("v")));
-            assertEquals(1, patient.cluster.machines.get(0).sessionCount());
-            assertTimeout(TIMEOUT, client::close);
-            assertEquals(0, patient.cluster.machines.get(0).sessionCount());
+        try (KvClient client = clientOf(nodes.address(0))) {
+            client.set(bytes("k"), bytes("v"));
+            assertEquals(1, nodes.cluster.machines.get(0).sessionCount());
         }
+        assertEquals(0, nodes.cluster.machines.get(0).sessionCount());
     }
 
     @Test
     void theStatusIsThatOfTheNodeAsked() {
-        assertTrue(KvClient.status(nodes.address(2), TIMEOUT).startsWith("{\"id\":2,\"role\":\"follower\""));
-        assertThrows(KvException.Unavailable.class, () -> KvClient.status("127.0.0.1:1", TIMEOUT));
+        assertTrue(KvClient.status(nodes.address(2), PATIENCE).startsWith("{\"id\":2,\"role\":\"follower\""));
+        final String closed = "127.0.0.1:" + FreePorts.neighbours(1);
+        assertThrows(KvException.Unavailable.class, () -> KvClient.status(closed, PATIENCE));
     }
 
     @Test
@@ -318,11 +314,10 @@ class KvClientTest {
     }
 
     private KvClient client() {
-        return KvClient.connect(nodes.addresses(), TIMEOUT);
+        return clock.client(nodes.addresses(), TIMEOUT);
     }
 
-    private static KvClient patientClient(String... addresses) {
-        return new KvClient(
-            new ClientCalls(Stream.of(addresses).map(HostPort::parse).toList(), PATIENCE, PATIENCE, Connector.PLAIN));
+    private KvClient clientOf(String... addresses) {
+        return clock.client(List.of(addresses), TIMEOUT);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static io.balsa.kv.store.Commands.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,18 +17,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.store.Commands;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node as it is shipped: real log, real transport, real clients; alone in its group. */
+@Tag("system")
 class KvNodeTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
     @TempDir
     private Path dir;
 
@@ -89,12 +91,11 @@ class KvNodeTest {
     void onceTheLogNamesTheMembersAStartNeedNotAndOthersAreOnlyAskedFirst() throws IOException {
         final KvNode.Options options = options(dir).withBootstrap(true);
         try (KvNode node = KvNode.start(options); KvClient client = client(node)) {
-            while (node.status().members().membership().level() < 2) {
-                client.increment(bytes("k"), 0); // until the group of one has written that down
-            }
+            Poll.await("the log names the members", () -> node.status().members().membership().level() >= 2);
             client.set(bytes("k"), bytes("x"));
         }
-        final Map<Integer, String> others = Map.of(1, "127.0.0.1:1", 2, options.members().get(0));
+        final Map<Integer, String> others =
+            Map.of(1, "127.0.0.1:" + FreePorts.neighbours(2), 2, options.members().get(0));
         for (final Map<Integer, String> members : List.of(Map.<Integer, String>of(), others)) {
             try (KvNode node = KvNode.start(KvNode.Options.of(0, members, 0, dir)); KvClient client = client(node)) {
                 assertEquals("x", client.get(bytes("k")).map(Commands::text).orElseThrow());
@@ -173,7 +174,7 @@ class KvNodeTest {
     }
 
     private static KvClient client(KvNode node) {
-        return KvClient.connect(List.of(node.respAddress()), TIMEOUT);
+        return KvClient.connect(List.of(node.respAddress()), PATIENCE);
     }
 
     private static KvNode.Options options(Path dir) throws IOException {

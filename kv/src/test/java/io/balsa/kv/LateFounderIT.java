@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +36,7 @@ class LateFounderIT {
             out.readLine();
             final long third = Long.parseLong(out.readLine().split(" ")[3]);
             Child.signal("STOP", third);
-            try (KvClient client = KvClient.connect(List.of("127.0.0.1:" + port), Duration.ofSeconds(60))) {
+            try (KvClient client = KvClient.connect(List.of("127.0.0.1:" + port), Poll.PATIENCE)) {
                 for (int i = 1; i <= 1_000; i++) {
                     assertEquals(i, client.increment(new byte[] {'n'}, 1));
                 }

@@ -1,5 +1,7 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
+import static io.balsa.harness.Poll.await;
 import static io.balsa.kv.store.Commands.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -19,8 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -38,8 +39,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes as they are shipped, in this JVM, whose group changes while a client writes. */
+@Tag("system")
 class LivingClusterTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    /** Outlasts a pause of the JVM, so that the leader changes only when a test asks for it. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
     private static final byte[] COUNTER = bytes("counter");
 
     @TempDir
@@ -57,7 +60,7 @@ class LivingClusterTest {
         final Map<Integer, String> founders = new TreeMap<>(addresses);
         founders.remove(3);
         for (final int id : founders.keySet()) {
-            nodes.put(id, KvNode.start(KvNode.Options.of(id, founders, 0, dir(id)).withBootstrap(true)));
+            nodes.put(id, KvNode.start(options(id, founders).withBootstrap(true)));
         }
         await("the new group uses all that its nodes know",
             () -> nodes.values().stream()
@@ -72,33 +75,33 @@ class LivingClusterTest {
     @Test
     void aNewNodeTakesTheDeadOnesPlaceAndNothingIsLost() throws Exception {
         final AtomicBoolean enough = new AtomicBoolean();
-        final long[] acknowledged = {0};
+        final AtomicLong acknowledged = new AtomicLong();
         final List<String> clients = respAddresses();
         final Thread writer = Thread.ofPlatform().start(() -> {
-            try (KvClient client = KvClient.connect(clients, TIMEOUT)) {
+            try (KvClient client = KvClient.connect(clients, PATIENCE)) {
                 while (!enough.get()) {
-                    acknowledged[0] = client.increment(COUNTER, 1);
+                    acknowledged.set(client.increment(COUNTER, 1));
                 }
             }
         });
         nodes.remove(2).close();
 
-        final KvGroup group = KvGroup.of(respAddresses(), TIMEOUT);
-        final KvNode.Options asked = KvNode.Options.of(3, Map.of(3, addresses.get(3)), 0, dir(3));
+        final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
+        final KvNode.Options asked = options(3, Map.of(3, addresses.get(3)));
         nodes.put(3, KvNode.start(group.joining(asked, OptionalInt.of(2))));
         assertEquals("0 voter, 1 voter, 3 voter", members(group.change(Change.replace(2, 3, addresses.get(3)))));
 
         nodes.remove(0).close(); // the new one counts: without it there is no majority
-        final long before = acknowledged[0];
-        await("the writer goes on", () -> acknowledged[0] > before + 10);
+        final long before = acknowledged.get();
+        await("the writer goes on", () -> acknowledged.get() > before + 10);
         enough.set(true);
         writer.join();
 
         nodes.remove(3).close();
-        nodes.put(3, KvNode.start(KvNode.Options.of(3, Map.of(), 0, dir(3)))); // its directory knows the rest
+        nodes.put(3, KvNode.start(options(3, Map.of()))); // its directory knows the rest
         assertEquals(addresses.get(3), nodes.get(3).raftAddress());
-        try (KvClient client = KvClient.connect(respAddresses(), TIMEOUT)) {
-            assertEquals(acknowledged[0] + 1, client.increment(COUNTER, 1));
+        try (KvClient client = KvClient.connect(respAddresses(), PATIENCE)) {
+            assertEquals(acknowledged.get() + 1, client.increment(COUNTER, 1));
         }
         assertTrue(nodes.get(3).status().voter());
     }
@@ -106,8 +109,8 @@ class LivingClusterTest {
     @Test
     @Tag("slow")
     void aDamagedNodeIsRebuiltWithoutBeingToldWhoTheMembersAreNow() throws IOException {
-        final KvGroup group = KvGroup.of(respAddresses(), TIMEOUT);
-        final KvNode.Options joining = KvNode.Options.of(3, Map.of(3, addresses.get(3)), 0, dir(3));
+        final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
+        final KvNode.Options joining = options(3, Map.of(3, addresses.get(3)));
         nodes.put(3, KvNode.start(group.joining(joining, OptionalInt.of(2))));
         group.change(Change.replace(2, 3, addresses.get(3)));
         nodes.remove(2).close();
@@ -115,7 +118,7 @@ class LivingClusterTest {
 
         nodes.remove(0).close();
         damageLog(dir(0));
-        final KvNode.Options start = KvNode.Options.of(0, Map.of(), 0, dir(0));
+        final KvNode.Options start = options(0, Map.of());
         assertThrows(RaftException.class, () -> KvNode.start(start).close());
         nodes.put(0, KvNode.start(start.withRebuild(true)));
         await("node 0 votes again", () -> nodes.get(0).status().voter());
@@ -141,26 +144,27 @@ class LivingClusterTest {
 
     @Test
     void anotherNodeLeadsWhenItIsToldToAndWhenTheLeaderStops() {
-        final KvGroup group = KvGroup.of(respAddresses(), TIMEOUT);
+        final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
         final int first = leader(group.members());
         final int second = (first + 1) % 3;
         assertEquals(second, leader(group.moveLeader(OptionalInt.of(second))));
         assertEquals(second, leader(group.moveLeader(OptionalInt.of(second))), "said twice");
 
-        final long elections = nodes.get(first).status().term();
+        final long elections = nodes.get(second).status().term();
         nodes.remove(second).close();
         await("one of the others leads already", () -> nodes.values().stream()
             .anyMatch(node -> node.status().role() == Role.LEADER));
+        await("node " + first + " knows the new term", () -> nodes.get(first).status().term() > elections);
         assertEquals(elections + 1, nodes.get(first).status().term());
     }
 
     @Test
     void whoIsNoVoterAnyMoreDoesNotSaySo() {
-        final KvGroup group = KvGroup.of(respAddresses(), TIMEOUT);
+        final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
         assertEquals("0 voter, 1 voter", members(group.change(Change.remove(2))));
         await("node 2 is told", () -> nodes.get(2).status().removed());
         assertFalse(nodes.get(2).status().voter());
-        final JsonObject removed = JsonParser.parseString(KvClient.status(nodes.get(2).respAddress(), TIMEOUT))
+        final JsonObject removed = JsonParser.parseString(KvClient.status(nodes.get(2).respAddress(), PATIENCE))
             .getAsJsonObject();
         assertEquals("removed", removed.get("standing").getAsString());
         assertFalse(removed.get("voter").getAsBoolean());
@@ -169,7 +173,7 @@ class LivingClusterTest {
 
     @Test
     void whatMakesNoSenseIsRefusedInOneLineAndChangesNothing() {
-        final KvGroup group = KvGroup.of(respAddresses(), TIMEOUT);
+        final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
         assertRefused("node 9 is no member", () -> group.change(Change.replace(9, 3, addresses.get(3))));
         assertRefused("node 9 is no voter that answers", () -> group.moveLeader(OptionalInt.of(9)));
         final KvNode.Options taken = KvNode.Options.of(1, Map.of(1, addresses.get(3)), 0, dir(3));
@@ -179,7 +183,7 @@ class LivingClusterTest {
 
     @Test
     void whoWaitsForANewcomerIsToldWhenAnotherCallerCancels() throws Exception {
-        final KvGroup group = KvGroup.of(respAddresses(), TIMEOUT);
+        final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
         final FutureTask<String> adding = new FutureTask<>(() -> group.change(Change.add(3, addresses.get(3))));
         Thread.ofVirtual().start(adding);
         await("the group waits for node 3", () -> members(group.members()).contains("3 joining"));
@@ -196,8 +200,8 @@ class LivingClusterTest {
         final String advice = assertThrows(KvException.Unknown.class, () -> hurried.change(add)).getMessage();
         assertTrue(advice.contains("node 3 at " + addresses.get(3) + " does not answer; start it with --join"), advice);
 
-        final KvGroup group = KvGroup.of(respAddresses(), TIMEOUT);
-        final KvNode.Options asked = KvNode.Options.of(3, Map.of(3, addresses.get(3)), 0, dir(3));
+        final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
+        final KvNode.Options asked = options(3, Map.of(3, addresses.get(3)));
         nodes.put(3, KvNode.start(group.joining(asked, OptionalInt.empty())));
         assertEquals("0 voter, 1 voter, 2 voter, 3 voter", members(group.change(add)));
     }
@@ -205,6 +209,10 @@ class LivingClusterTest {
     private static void assertRefused(String why, Runnable request) {
         final String message = assertThrows(KvException.Refused.class, request::run).getMessage();
         assertTrue(message.contains(why) && message.lines().count() == 1, message);
+    }
+
+    private KvNode.Options options(int id, Map<Integer, String> members) {
+        return KvNode.Options.builder(id, members, 0, dir(id)).electionTimeout(ELECTION_TIMEOUT).build();
     }
 
     private Path dir(int id) {
@@ -226,13 +234,5 @@ class LivingClusterTest {
             members.add(member.get("id") + " " + member.get("role").getAsString());
         }
         return String.join(", ", members);
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNs < 0, what);
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 }

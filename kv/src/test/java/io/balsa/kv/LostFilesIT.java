@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 
+import io.balsa.harness.Poll;
 import io.balsa.node.ExitStatus;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ final class LostFilesIT {
     void aStopBySigtermJustAfterTheLossIsNoCleanOne(@TempDir Path dir) throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(1, dir)) {
             cluster.startAll();
-            cluster.awaitLeader(Duration.ofSeconds(60));
+            cluster.awaitLeader(Poll.PATIENCE);
             Files.delete(cluster.nodeDir(0).resolve("vote"));
             cluster.stop(0);
             assertEquals(ExitStatus.FAILED, cluster.awaitExit(0));

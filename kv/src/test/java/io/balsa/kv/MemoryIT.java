@@ -1,10 +1,10 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 
 import io.balsa.kv.server.RespSocket;
 import io.balsa.node.ExitStatus;
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Node processes whose heaps fill up: none dies, and one that cannot hold the state ends with a status and a line. */
 @Tag("processes")
 final class MemoryIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String MEGABYTE = "x".repeat(1_000_000);
 
     @TempDir

@@ -1,11 +1,11 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 
 import io.balsa.kv.server.RespSocket;
 import org.junit.jupiter.api.DisplayName;
@@ -16,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three node processes whose writes count in memory, and {@code kill -9}: of one after the other, and of all. */
 @Tag("processes")
 final class MemoryQuorumIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int NODES = 3;
 
     @TempDir

@@ -1,11 +1,11 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 
 import io.balsa.kv.server.RespSocket;
 import org.junit.jupiter.api.DisplayName;
@@ -16,8 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes that come back at other addresses, as pods do. */
 @Tag("processes")
 class NewAddressesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(45);
-
     @TempDir
     private Path dir;
 

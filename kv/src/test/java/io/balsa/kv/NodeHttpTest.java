@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.harness.Poll;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.TlsContext;
 import io.balsa.monitor.HttpSettings;
@@ -30,8 +31,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system")
 class NodeHttpTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Poll.PATIENCE.multipliedBy(2);
 
     @TempDir
     private Path dir;

@@ -1,10 +1,10 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("processes")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class PlannedRestartsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int ROUNDS = Integer.getInteger("rounds", 30);
     private static final int NODES = 3;
     private static final int AIM_MS = 100;
@@ -37,7 +36,8 @@ final class PlannedRestartsIT {
 
     @Test
     void callersAtOtherMembersAreServedThroughEveryRestart() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(NODES, dir).asShipped()) {
+        // With the default timeout, a pause of a process would cost a term too.
+        try (ProcessCluster cluster = new ProcessCluster(NODES, dir, "--election-timeout", "3s").asShipped()) {
             cluster.startAll();
             cluster.awaitNewestLevel(PATIENCE);
             for (int round = 1; round <= ROUNDS; round++) {

@@ -141,7 +141,8 @@ final class ProcessCluster implements AutoCloseable {
         for (int node = 0; node < founders; node++) {
             start(node);
             if (launched && node == 0) {
-                awaitText(node, "role", Duration.ofMinutes(2)); // the first start makes the class archive for all
+                // The first start makes the class archive for all.
+                awaitText(node, "role", Poll.PATIENCE.multipliedBy(2));
             }
         }
     }

@@ -1,8 +1,8 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -13,7 +13,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +25,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.balsa.harness.Child;
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import io.balsa.monitor.HttpSettings;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.Assumptions;
@@ -35,9 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the shipped alert rules and dashboard through the real {@code promtool} and Prometheus. */
+@Tag("system")
 class PrometheusTest {
     private static final Path SHIPPED = Path.of("deploy/monitoring").toAbsolutePath();
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir
     private Path dir;
@@ -75,15 +75,14 @@ class PrometheusTest {
              KvClient client = KvClient.connect(List.of(first.respAddress(), second.respAddress()), PATIENCE)) {
             final List<URI> pages = Stream.of(first, second).map(node -> URI.create(node.pageUrl().get())).toList();
             try (Child prometheus = scrape(pages)) {
-                final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
                 for (final String query : queries) {
-                    while (!Files.readString(dir.resolve("log")).contains("Server is ready") || !hasData(http, query)) {
-                        assertTrue(System.nanoTime() - deadlineNs < 0, "no data for " + query);
-                        assertFalse(prometheus.endsWithin(Duration.ofMillis(100)),
-                            Files.readString(dir.resolve("log")));
+                    Poll.await(query + " has data", () -> {
+                        final String log = Files.readString(dir.resolve("log"));
+                        assertTrue(prometheus.isAlive(), log);
                         client.increment(new byte[1], 1);
                         client.get(new byte[1]);
-                    }
+                        return log.contains("Server is ready") && hasData(http, query);
+                    });
                 }
             }
             for (final URI page : pages) {

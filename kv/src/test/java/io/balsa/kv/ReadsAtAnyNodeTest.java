@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static io.balsa.kv.store.Commands.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -15,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.FakeNodes;
 import io.balsa.kv.server.RespSocket;
@@ -25,12 +26,13 @@ import io.balsa.raft.Change;
 import io.balsa.raft.Reading;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads at a learner beside one voter: real nodes whose roles cannot change during a test. */
+@Tag("system")
 class ReadsAtAnyNodeTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String AN_HOUR = "3600000";
     private static final byte[] KEY = bytes("k");
 
@@ -42,16 +44,14 @@ class ReadsAtAnyNodeTest {
         final int port = FreePorts.neighbours(4);
         nodes.add(KvNode.start(
             KvNode.Options.of(0, Map.of(0, "127.0.0.1:" + port), 0, dir.resolve("0")).withBootstrap(true)));
-        final KvGroup group = KvGroup.of(List.of(nodes.getFirst().respAddress()), TIMEOUT);
+        final KvGroup group = KvGroup.of(List.of(nodes.getFirst().respAddress()), PATIENCE);
         group.change(Change.upgrade());
         final String address = "127.0.0.1:" + (port + 2);
         nodes.add(KvNode.start(
             group.joining(KvNode.Options.of(1, Map.of(1, address), 0, dir.resolve("1")), OptionalInt.empty())));
         group.change(Change.addLearner(1, address));
-        while (nodes.getLast().status().appliedIndex() < nodes.getFirst().status().lastIndex()) {
-            LockSupport.parkNanos(1_000_000);
-            assertFalse(Thread.interrupted(), "the learner catches up");
-        }
+        Poll.await("the learner catches up",
+            () -> nodes.getLast().status().appliedIndex() >= nodes.getFirst().status().lastIndex());
     }
 
     @AfterEach
@@ -91,7 +91,7 @@ class ReadsAtAnyNodeTest {
     void withoutALeaderOnlyReadsThatMayBeSoOldAreServed() throws IOException {
         start();
         final List<String> learner = List.of(nodes.getLast().respAddress());
-        try (KvClient client = KvClient.connect(learner, TIMEOUT).reads(Reading.atMost(Duration.ofHours(1)));
+        try (KvClient client = KvClient.connect(learner, PATIENCE).reads(Reading.atMost(Duration.ofHours(1)));
              KvClient impatient = KvClient.connect(learner, Duration.ofMillis(200))) {
             for (int i = 1; i <= 20; i++) {
                 client.increment(KEY, 1);
@@ -117,7 +117,7 @@ class ReadsAtAnyNodeTest {
     @Test
     void aClientMovesOnToAMemberThatItWasNotGiven() throws IOException {
         start();
-        try (KvClient client = KvClient.connect(List.of(nodes.getFirst().respAddress()), TIMEOUT)) {
+        try (KvClient client = KvClient.connect(List.of(nodes.getFirst().respAddress()), PATIENCE)) {
             assertFalse(client.exists(KEY));
             nodes.removeFirst().close();
             assertFalse(client.reads(Reading.STALE).exists(KEY));
@@ -126,8 +126,8 @@ class ReadsAtAnyNodeTest {
 
     @Test
     void atLevelOneTheLeaderServes() throws IOException {
-        try (FakeNodes old = new FakeNodes(2, TIMEOUT, Sessions.Bounds.DEFAULT); RespSocket socket = old.client(1);
-             KvClient client = KvClient.connect(List.of(old.address(1)), TIMEOUT).reads(Reading.ANYWHERE)) {
+        try (FakeNodes old = new FakeNodes(2, PATIENCE, Sessions.Bounds.DEFAULT); RespSocket socket = old.client(1);
+             KvClient client = KvClient.connect(List.of(old.address(1)), PATIENCE).reads(Reading.ANYWHERE)) {
             socket.add("READONLY").add("SET", "k", "v").add("GET", "k").add("BALSA.AGE").add("BALSA.NODES").send();
             assertEquals(List.of("+OK", "+OK", "v", 0L, List.of()), socket.read(5));
             assertTrue(client.exists(KEY));
@@ -136,7 +136,7 @@ class ReadsAtAnyNodeTest {
 
     @Test
     void aWrongSwitchChangesNothingAndResetSwitchesBack() throws IOException {
-        try (FakeNodes one = new FakeNodes(1, TIMEOUT, Sessions.Bounds.DEFAULT); RespSocket socket = one.client(0)) {
+        try (FakeNodes one = new FakeNodes(1, PATIENCE, Sessions.Bounds.DEFAULT); RespSocket socket = one.client(0)) {
             assertEquals(-1L, socket.ask("BALSA.AGE"));
             assertEquals("+OK", socket.ask("BALSA.READS", Long.toString(Long.MAX_VALUE)));
             assertEquals("+OK", socket.ask("BALSA.READS", "0"));

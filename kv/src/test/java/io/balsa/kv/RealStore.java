@@ -1,7 +1,8 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
+
 import java.net.ServerSocket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,8 +21,6 @@ import io.balsa.raft.spi.Transport;
 
 /** Nodes of the store in this JVM, as {@link KvNode} assembles them, on storages and transports that a test makes. */
 public final class RealStore implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
     private final List<RaftNode<KvReply>> nodes = new ArrayList<>();
     private final List<RespServer> servers = new ArrayList<>();
 
@@ -51,7 +50,7 @@ public final class RealStore implements AutoCloseable {
 
     /** A client that is told of these nodes. */
     public KvClient client(int... of) {
-        return KvClient.connect(Arrays.stream(of).mapToObj(id -> address(servers.get(id).port())).toList(), TIMEOUT);
+        return KvClient.connect(Arrays.stream(of).mapToObj(id -> address(servers.get(id).port())).toList(), PATIENCE);
     }
 
     /** The engine of this node, which {@link KvNode} keeps to itself. */

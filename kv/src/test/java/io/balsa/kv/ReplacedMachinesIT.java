@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.Reading;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("processes")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class ReplacedMachinesIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Poll.PATIENCE.multipliedBy(2);
     private static final int CALLS = Integer.getInteger("calls", 10_000);
     private static final int NODES = 3;
     /** The state: 100 blocks of 256 values of 4 KiB. */

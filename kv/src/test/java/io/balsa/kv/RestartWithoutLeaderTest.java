@@ -1,19 +1,19 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.harness.Poll;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.mmap.SnapshotList;
@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts one of two voters, with a snapshot and entries behind it, and asks what it can answer alone. */
+@Tag("system")
 class RestartWithoutLeaderTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final ClusterKey KEY = ClusterKey.generate();
 
     @TempDir
@@ -57,7 +57,7 @@ class RestartWithoutLeaderTest {
         final KvNode.Options rescued = options(1, Optional.of(KEY)).build();
         Backup.restore(snapshot.file(), Map.of(1, dir.resolve("rescued")), rescued.members(), "second");
         try (KvNode node = KvNode.start(KvNode.Options.builder(1, rescued.members(), 0, dir.resolve("rescued"))
-            .requestDeadline(TIMEOUT).build()); RespSocket client = at(node)) {
+            .requestDeadline(PATIENCE).build()); RespSocket client = at(node)) {
             assertEquals("-NOAUTH Authentication required.", client.ask("GET", "k"));
             assertEquals("+OK", client.ask("AUTH", "ops", "any"));
             assertEquals("early", client.ask("GET", "k"));
@@ -82,30 +82,28 @@ class RestartWithoutLeaderTest {
         port = FreePorts.neighbours(4);
         final Credentials operator = Credentials.ofNode(Optional.empty(), key);
         try (KvNode first = KvNode.start(options(0, key).bootstrap(true).build()); RespSocket client = at(first);
-             KvClient writer = KvClient.connect(List.of(first.respAddress()), TIMEOUT, operator)) {
-            final KvGroup group = KvGroup.of(List.of(first.respAddress()), TIMEOUT, operator);
+             KvClient writer = KvClient.connect(List.of(first.respAddress()), PATIENCE, operator)) {
+            final KvGroup group = KvGroup.of(List.of(first.respAddress()), PATIENCE, operator);
             group.change(Change.upgrade());
             assertEquals("+OK", client.ask("SET", "k", "early"));
             for (final String command : commands) {
                 assertEquals("+OK", client.ask(command.split(" ")));
             }
-            snapshotIndex = KvClient.takeSnapshot(first.respAddress(), TIMEOUT, operator);
+            snapshotIndex = KvClient.takeSnapshot(first.respAddress(), PATIENCE, operator);
             writer.increment(new byte[] {1}, 1);
             try (KvNode second = KvNode.start(group.joining(options(1, key).build(), OptionalInt.empty()))) {
                 group.change(Change.add(1, second.raftAddress()));
             }
         }
         final KvNode survivor = KvNode.start(options(0, key).build());
-        while (survivor.status().appliedIndex() < snapshotIndex && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(1_000_000);
-        }
+        Poll.await("the snapshot is loaded", () -> survivor.status().appliedIndex() >= snapshotIndex);
         return survivor;
     }
 
     private OptionsBuilder options(int id, Optional<ClusterKey> key) {
         final OptionsBuilder options = KvNode.Options
             .builder(id, Map.of(id, "127.0.0.1:" + (port + 2 * id)), 0, dir.resolve(Integer.toString(id)))
-            .requestDeadline(TIMEOUT).disk(new KvNode.DiskUse(0, 0, 16 << 20, TIMEOUT));
+            .requestDeadline(PATIENCE).disk(new KvNode.DiskUse(0, 0, 16 << 20, PATIENCE));
         return key.map(options::clusterKey).orElse(options);
     }
 

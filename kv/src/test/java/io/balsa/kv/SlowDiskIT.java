@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.balsa.harness.Poll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 @SuppressWarnings("try") // an interrupt while a disk is closed ends the test
 final class SlowDiskIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SLOW = 0;
     private static final byte[] KEY = {'k'};
     private static final long BUCKET_NS = 250_000_000;
@@ -168,10 +168,8 @@ final class SlowDiskIT {
 
                 final long stalledNs = System.nanoTime();
                 final CompletableFuture<Void> answersAgain = disk.stall(6);
-                ProcessCluster.Leader next = cluster.awaitLeader(PATIENCE);
-                while (next.node() == SLOW) {
-                    next = cluster.awaitLeader(PATIENCE);
-                }
+                final ProcessCluster.Leader next =
+                    Poll.awaitValue("another node leads", () -> cluster.leader().filter(found -> found.node() != SLOW));
                 final boolean whileStalled = !answersAgain.isDone();
                 final int before = writer.count();
                 answersAgain.join();

@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,13 +14,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.AeronTransport;
 import io.balsa.aeron.Endpoint;
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.Outcome;
@@ -32,13 +33,17 @@ import io.balsa.raft.testkit.FreePorts;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A slow state machine over the real transport and the real log, as they are configured by default. */
 @OwnThread
+@Tag("system")
 class SlowStateMachineTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    /** Outlasts a pause of the JVM, which would cost a term too. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
+    private static final int COMMANDS_MEANWHILE = 500;
 
     @TempDir
     private Path dir;
@@ -84,7 +89,9 @@ class SlowStateMachineTest {
             final Path data = dir.resolve("node" + id);
             MmapStorage.format(data, new Storage.Identity(42, id, id + 1, true));
             machines.add(new Dwelling());
-            nodes.add(RaftNode.start(RaftConfig.of(id, members.keySet()),
+            final RaftConfig config =
+                RaftConfig.builder(id, members.keySet()).electionTimeout(ELECTION_TIMEOUT).build();
+            nodes.add(RaftNode.start(config,
                 MmapStorage.open(data, MmapConfig.defaults()), AeronTransport.open(AeronConfig.of(42, id,
                     new TreeMap<>(members), data)),
                 machines.get(id)));
@@ -104,39 +111,31 @@ class SlowStateMachineTest {
         return command;
     }
 
-    private static void until(BooleanSupplier happened, String what) {
-        final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-        while (!happened.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNs < 0, "not within 20 s: " + what);
-            Thread.onSpinWait();
-        }
-    }
-
     @Test
     void aCallOfASecondOnEachNodeCostsNoElectionAndNoCommand() throws Exception {
         start(3);
-        until(() -> nodes.stream().anyMatch(node -> node.status().role() == Role.LEADER), "a leader");
+        Poll.await("a node leads", () -> nodes.stream().anyMatch(node -> node.status().role() == Role.LEADER));
         final RaftNode<Integer> leader =
             nodes.stream().filter(node -> node.status().role() == Role.LEADER).findFirst().orElseThrow();
         final List<CompletableFuture<Outcome<Integer>>> answers = new ArrayList<>();
         int number = 0;
         for (; number < 10; number++) {
-            assertTrue(leader.propose(command(number), TIMEOUT) instanceof Outcome.Committed);
+            assertTrue(leader.propose(command(number), PATIENCE) instanceof Outcome.Committed);
         }
-        until(() -> machines.stream().allMatch(machine -> machine.size == 10), "all have applied ten");
+        Poll.await("all have applied ten", () -> machines.stream().allMatch(machine -> machine.size == 10));
         final List<Long> terms = nodes.stream().map(node -> node.status().term()).toList();
         machines.forEach(machine -> machine.dwellsOn = 10);
         answers.add(leader.proposeAsync(command(number++)));
         for (final Dwelling machine : machines) {
             machine.entered.await();
         }
-        // For longer than any election timeout there is, commands go on being stored and known to be committed by all,
+        // For longer than any election timer runs, commands go on being stored and known to be committed by all,
         // through messages of the leader, written where the log's memory is used again and again.
-        final long enough = System.nanoTime() + 3 * RaftConfig.of(0, List.of(0)).electionTimeout().toNanos();
-        while (System.nanoTime() - enough < 0) {
+        for (int i = 0; i < COMMANDS_MEANWHILE; i++) {
+            Thread.sleep(ELECTION_TIMEOUT.multipliedBy(2).dividedBy(COMMANDS_MEANWHILE));
             answers.add(leader.proposeAsync(command(number++)));
-            until(() -> nodes.stream().allMatch(node -> node.status().commitIndex() == leader.status().lastIndex()),
-                "all know that it is committed");
+            Poll.await("all know that it is committed",
+                () -> nodes.stream().allMatch(node -> node.status().commitIndex() == leader.status().lastIndex()));
         }
         assertEquals(terms, nodes.stream().map(node -> node.status().term()).toList());
         assertEquals(Role.LEADER, leader.status().role());
@@ -148,7 +147,7 @@ class SlowStateMachineTest {
             assertTrue(outcome instanceof Outcome.Committed<Integer> done && done.reply() == 11 + i, "" + outcome);
         }
         final int commands = number;
-        until(() -> machines.stream().allMatch(machine -> machine.size == commands), "all have applied all");
+        Poll.await("all have applied all", () -> machines.stream().allMatch(machine -> machine.size == commands));
         assertEquals(terms, nodes.stream().map(node -> node.status().term()).toList());
         nodes.forEach(node -> assertTrue(node.status().slowApplies().longestMs() > 900, node.status().toString()));
         close();

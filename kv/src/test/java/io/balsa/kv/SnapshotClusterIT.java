@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static io.balsa.kv.store.Commands.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,7 +12,6 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three node processes that take snapshots all the time and keep as little of the log as they can. */
 @Tag("processes")
 final class SnapshotClusterIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SEGMENT_BYTES = 16 << 20;
     private static final int EVERY_BYTES = 2 << 20;
     private static final String[] OPTIONS = {"--snapshot-every", Integer.toString(EVERY_BYTES), "--keep-log", "0",

@@ -21,6 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Poll;
 import org.agrona.collections.LongArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("soak")
 final class SnapshotImpactSoakIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration PATIENCE = Poll.PATIENCE.multipliedBy(5);
     private static final int MIB = Integer.getInteger("mib", 1024);
     private static final int VALUE_BYTES = 64 << 10;
     private static final long BEFORE_NS = 10_000_000_000L;

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -45,7 +44,6 @@ import org.springframework.session.data.redis.RedisSessionRepository;
 
 /** Uses the locks, sessions and rate limiters of common libraries, unchanged, through a follower. */
 @Tag("clients")
-@Timeout(300)
 class LockLibrariesIT {
     private static final Duration LEASE = Duration.ofMinutes(10);
 

@@ -5,12 +5,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
 
 /** Runs the processes of a replicated store for the tests of locks, and makes its leader fail. */
 interface LockStore extends AutoCloseable {
-    Duration PATIENCE = Duration.ofMinutes(2);
+    Duration PATIENCE = Poll.PATIENCE.multipliedBy(2);
 
     /** Starts Balsa, or with {@code -Dstore=redis} the redis-server that shows what a test should expect. */
     static LockStore chosen(Path dir) throws Exception {
@@ -38,20 +40,18 @@ interface LockStore extends AutoCloseable {
     void close();
 
     /** Polls until the condition holds; a refused connection counts as not yet. */
-    static void await(String what, Callable<Boolean> condition) throws Exception {
-        final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        IOException last = null;
-        while (System.nanoTime() - deadlineNs < 0) {
+    static void await(String what, Callable<Boolean> condition) {
+        final AtomicReference<IOException> last = new AtomicReference<>();
+        new Poll(Duration.ofMillis(20), () -> "the last failure was " + last).until(() -> {
             try {
-                if (condition.call()) {
-                    return;
-                }
+                return condition.call();
             } catch (IOException e) {
-                last = e;
+                last.set(e);
+                return false;
+            } catch (Exception e) {
+                throw new AssertionError("the wait for " + what + " failed", e);
             }
-            Thread.sleep(20);
-        }
-        throw new AssertionError("waited " + PATIENCE + " for " + what, last);
+        }, PATIENCE, what + " did not come");
     }
 
     static Object ask(int port, String... words) throws IOException {

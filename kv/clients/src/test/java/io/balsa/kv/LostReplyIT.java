@@ -9,24 +9,22 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Shows which libraries send a command again: a proxy closes the connection in place of one reply. */
 @Tag("clients")
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OwnThread
 class LostReplyIT {
     /** The next reply that equals this one is lost. */
     private static final AtomicReference<String> DOOMED = new AtomicReference<>();
@@ -38,7 +36,7 @@ class LostReplyIT {
         proxy = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         cluster = new ProcessCluster(1, dir, "--advertise", "127.0.0.1:" + proxy.getLocalPort());
         cluster.startAll();
-        cluster.awaitNewestLevel(Duration.ofMinutes(2));
+        cluster.awaitNewestLevel(LockStore.PATIENCE);
         Thread.ofVirtual().start(LostReplyIT::accept);
     }
 
@@ -77,14 +75,14 @@ class LostReplyIT {
 
     /** A library that still holds the command sends it before a later one. */
     private static void awaitReconnection(ClientLibrary.Counter counter) {
-        while (!Thread.currentThread().isInterrupted()) {
+        Poll.await("the library connects again", () -> {
             try {
                 counter.increment("other");
-                return;
+                return true;
             } catch (RuntimeException notYet) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+                return false;
             }
-        }
+        });
     }
 
     private static void accept() {

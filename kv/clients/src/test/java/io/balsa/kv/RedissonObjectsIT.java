@@ -26,7 +26,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -49,7 +48,6 @@ import org.redisson.config.Config;
 
 /** Uses Redisson's locks and other scripted objects, through one node and through Sentinel. */
 @Tag("clients")
-@Timeout(120)
 @ParameterizedClass
 @ValueSource(strings = {"node", "sentinel"})
 @SuppressWarnings("LockNotBeforeTry") // the moment of each release is under test

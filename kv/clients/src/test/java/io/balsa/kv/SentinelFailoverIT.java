@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class SentinelFailoverIT {
     private static final int KILLS = Integer.getInteger("kills", 3);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Poll.PATIENCE.multipliedBy(2);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(Long.getLong("pause.ms", 5));
 
     private final List<Load> loads = new ArrayList<>();

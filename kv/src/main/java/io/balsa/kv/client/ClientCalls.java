@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.kv.client.CallException.Fate;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
@@ -31,6 +31,8 @@ public final class ClientCalls implements AutoCloseable {
     private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
     /** How long a silent node gets before another one is asked. */
     private static final Duration FIRST_TIMEOUT = Duration.ofMillis(400);
+    /** How long to wait for a reply that the caller can do without. */
+    private static final long OPTIONAL_TIMEOUT_NS = FIRST_TIMEOUT.toNanos() / 2;
     /** At most this part of a call's time, so that a short one reaches another node as well. */
     private static final int TRIES_PER_CALL = 4;
     /** A request gets that timeout again for every so many bytes: 10 Mbit/s, shared with four followers. */
@@ -50,7 +52,7 @@ public final class ClientCalls implements AutoCloseable {
     private final Connector connector;
     private final boolean needsLeader;
     private final Duration timeout;
-    private final Duration firstTimeout;
+    private final CallClock clock;
     /** Where nobody answered last: a node that hints at it may not know yet that this leader is gone. */
     private HostPort deadEnd;
     private RespConnection connection;
@@ -59,25 +61,22 @@ public final class ClientCalls implements AutoCloseable {
     private long lastAnswerNs;
 
     public ClientCalls(List<HostPort> nodes, Duration timeout, Connector connector) {
-        this(nodes, timeout, FIRST_TIMEOUT, connector);
+        this(nodes, timeout, CallClock.SYSTEM, connector);
     }
 
-    /**
-     * Makes calls that wait {@code firstTimeout} for a silent node before they ask another, and twice as long each time
-     * after that. The first wait is at most a quarter of {@code timeout}.
-     */
-    public ClientCalls(List<HostPort> nodes, Duration timeout, Duration firstTimeout, Connector connector) {
-        this(new KnownNodes(nodes), timeout, firstTimeout, connector, ClientCalls::ask, true);
+    /** Makes calls whose timeouts and pauses go by a clock. */
+    public ClientCalls(List<HostPort> nodes, Duration timeout, CallClock clock, Connector connector) {
+        this(new KnownNodes(nodes), timeout, clock, connector, ClientCalls::ask, true);
     }
 
-    private ClientCalls(KnownNodes nodes, Duration timeout, Duration firstTimeout, Connector connector,
+    private ClientCalls(KnownNodes nodes, Duration timeout, CallClock clock, Connector connector,
                         Exchange exchange, boolean needsLeader) {
         if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
             throw new IllegalArgumentException("timeout: 1 ms to 1 day, not " + timeout);
         }
         this.route = new LeaderSearch.Route(nodes);
         this.timeout = timeout;
-        this.firstTimeout = firstTimeout;
+        this.clock = clock;
         this.exchange = exchange;
         this.connector = connector;
         this.needsLeader = needsLeader;
@@ -85,7 +84,7 @@ public final class ClientCalls implements AutoCloseable {
 
     /** Returns calls to any member of the same group, which have a connection of their own. */
     ClientCalls sibling(Exchange itsExchange) {
-        return new ClientCalls(route.nodes, timeout, firstTimeout, connector, itsExchange, false);
+        return new ClientCalls(route.nodes, timeout, clock, connector, itsExchange, false);
     }
 
     private static KvReply ask(RespConnection connection, List<byte[]> words, long deadlineNs) throws IOException {
@@ -111,11 +110,11 @@ public final class ClientCalls implements AutoCloseable {
 
     /** Reads can be asked any number of times. */
     public KvReply read(Call.Look look) {
-        return new Attempts(look.words(), false, System.nanoTime() + timeout.toNanos()).run();
+        return new Attempts(look.words(), false, clock.nowNs() + timeout.toNanos()).run();
     }
 
     public KvReply write(Command command) {
-        final long deadlineNs = System.nanoTime() + timeout.toNanos();
+        final long deadlineNs = clock.nowNs() + timeout.toNanos();
         while (true) {
             if (client == NO_SESSION) {
                 open(deadlineNs);
@@ -172,18 +171,13 @@ public final class ClientCalls implements AutoCloseable {
             try {
                 connection.send(List.of(ascii("BALSA.CLOSE"), Decimal.format(client)));
                 connection.flush();
-                connection.receive(System.nanoTime() + optionalTimeoutNs());
+                connection.receive(clock.toSystemNs(clock.nowNs() + OPTIONAL_TIMEOUT_NS));
             } catch (IOException e) {
                 // a session that nobody closes expires
             }
         }
         client = NO_SESSION;
         disconnect();
-    }
-
-    /** Returns how long to wait for a reply that the caller can do without. */
-    private long optionalTimeoutNs() {
-        return firstTimeout.toNanos() / 2;
     }
 
     private void disconnect() {
@@ -219,8 +213,8 @@ public final class ClientCalls implements AutoCloseable {
             super(route, hasEffect);
             this.words = words;
             this.deadlineNs = deadlineNs;
-            this.attemptTimeoutNs = Math.min(timeout.toNanos() / TRIES_PER_CALL, firstTimeout.toNanos());
-            this.widenNs = System.nanoTime() + 2 * attemptTimeoutNs;
+            this.attemptTimeoutNs = Math.min(timeout.toNanos() / TRIES_PER_CALL, FIRST_TIMEOUT.toNanos());
+            this.widenNs = clock.nowNs() + 2 * attemptTimeoutNs;
         }
 
         /** A write whose answer the deadline cuts off may have been executed, so it needs time to spare. */
@@ -228,21 +222,22 @@ public final class ClientCalls implements AutoCloseable {
         boolean hasTime() {
             final long expectedNs =
                 hasEffect() && !isUnknown() ? Math.min(2 * lastAnswerNs, timeout.toNanos() / TRIES_PER_CALL) : 0;
-            return System.nanoTime() + expectedNs < deadlineNs;
+            return clock.nowNs() + expectedNs < deadlineNs;
         }
 
         @Override
         KvReply ask(HostPort address) throws IOException {
             if (connection == null) {
-                final long answerByNs = Math.min(deadlineNs, System.nanoTime() + attemptTimeoutNs);
-                connection = needsLeader ? connector.openAtLeader(address, answerByNs, deadlineNs)
-                    : connector.open(address, answerByNs, deadlineNs);
+                final long answerByNs = systemDeadlineNs(clock.nowNs() + attemptTimeoutNs);
+                final long loginByNs = clock.toSystemNs(deadlineNs);
+                connection = needsLeader ? connector.openAtLeader(address, answerByNs, loginByNs)
+                    : connector.open(address, answerByNs, loginByNs);
             }
-            final long startNs = System.nanoTime();
-            final long untilNs = Math.min(deadlineNs, startNs + allowedNs(startNs));
+            final long startNs = clock.nowNs();
+            final long untilNs = systemDeadlineNs(startNs + allowedNs(startNs));
             sending();
             final KvReply reply = exchange.ask(connection, words, untilNs);
-            lastAnswerNs = System.nanoTime() - startNs;
+            lastAnswerNs = clock.nowNs() - startNs;
             refreshNodes(address, !(reply instanceof KvReply.Failure));
             return reply;
         }
@@ -259,7 +254,7 @@ public final class ClientCalls implements AutoCloseable {
 
         @Override
         void pause() {
-            LockSupport.parkNanos(Math.min(pauseNs, deadlineNs - System.nanoTime()));
+            clock.pause(Math.min(pauseNs, deadlineNs - clock.nowNs()));
             pauseNs = Math.min(pauseNs * 2, LONGEST_PAUSE_NS);
         }
 
@@ -269,6 +264,11 @@ public final class ClientCalls implements AutoCloseable {
                 : new CallException(Fate.UNAVAILABLE, "not executed: " + lastTrouble);
         }
 
+        /** Returns the {@link System#nanoTime} at which a wait ends, within the deadline of the call. */
+        private long systemDeadlineNs(long untilNs) {
+            return clock.toSystemNs(Math.min(deadlineNs, untilNs));
+        }
+
         /** Returns how long the answer may take. A node gets more for a long request, once it has shown to be there. */
         private long allowedNs(long startNs) throws IOException {
             long bytes = 0;
@@ -276,7 +276,7 @@ public final class ClientCalls implements AutoCloseable {
                 bytes += word.length;
             }
             if (bytes >= BYTES_PER_TIMEOUT) {
-                connection.requestReceipt(startNs + attemptTimeoutNs);
+                connection.requestReceipt(clock.toSystemNs(startNs + attemptTimeoutNs));
             }
             return attemptTimeoutNs * (1 + bytes / BYTES_PER_TIMEOUT);
         }
@@ -288,11 +288,11 @@ public final class ClientCalls implements AutoCloseable {
         }
 
         private void refreshNodes(HostPort address, boolean served) {
-            final long nowNs = System.nanoTime();
+            final long nowNs = clock.nowNs();
             if (route.nodes.isDue(served, nowNs)) {
                 try {
                     route.nodes.refresh(connection, address, served, nowNs,
-                        Math.min(deadlineNs, nowNs + optionalTimeoutNs()));
+                        systemDeadlineNs(nowNs + OPTIONAL_TIMEOUT_NS));
                 } catch (IOException e) {
                     disconnect(); // the call has its reply all the same
                 }
@@ -301,7 +301,7 @@ public final class ClientCalls implements AutoCloseable {
 
         private void tryAnother() {
             disconnect();
-            route.advance(System.nanoTime() - widenNs >= 0);
+            route.advance(clock.nowNs() - widenNs >= 0);
         }
 
         @Override

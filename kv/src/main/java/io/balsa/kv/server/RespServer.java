@@ -18,8 +18,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
+import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.TlsContext;
 import io.balsa.kv.server.access.HttpAccess;
@@ -114,10 +116,10 @@ public final class RespServer implements AutoCloseable {
     private volatile boolean closed;
 
     private RespServer(ServerSocket serverSocket, Replica replica, KvStateMachine machine, Settings settings,
-                       Protection protection, HostPort advertised) {
+                       Protection protection, HostPort advertised, CallClock clock, LongSupplier stallClockNs) {
         this.serverSocket = serverSocket;
         this.settings = settings;
-        this.upstreams = new Upstreams(protection.connector());
+        this.upstreams = new Upstreams(protection.connector(), clock);
         this.open = new OpenConnections(settings.maxConnections);
         final Router router =
             new Router(replica, machine, new Forwarder(replica, machine, upstreams, settings.readBudget));
@@ -131,11 +133,12 @@ public final class RespServer implements AutoCloseable {
                 new FollowerHeaps(replica, router.gate(), protection.connector())));
         this.shared = new Shared(replica, machine, router,
             new SessionPool(settings.maxConnections), new ScanCursors(MAX_CURSORS, CURSOR_BYTES),
-            budget(settings.readBudget), budget(2 * settings.readBudget), new ClientSnapshots(System::nanoTime),
+            budget(settings.readBudget, stallClockNs), budget(2 * settings.readBudget, stallClockNs),
+            new ClientSnapshots(System::nanoTime),
             settings.requestDeadline.toNanos(), new AtomicLong(), new WebPages(System::nanoTime,
                 message -> GuardedLogger.of(RespServer.class).log(System.Logger.Level.WARNING, message)),
             this::batchBytes, NodeAccess.of(protection, new ReplicatedUsers(machine, router), new SecureRandom()),
-            node);
+            node, clock);
         machine.shareHeapWith(shared.budget()::used);
         router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));
         this.loops =
@@ -147,8 +150,8 @@ public final class RespServer implements AutoCloseable {
         this.followersLook = Thread.ofVirtual().name("resp-followers").unstarted(this::lookAtFollowers);
     }
 
-    private ClientBudget budget(long bytes) {
-        return new ClientBudget(bytes, settings.requestDeadline.toNanos(), System::nanoTime);
+    private ClientBudget budget(long bytes, LongSupplier clockNs) {
+        return new ClientBudget(bytes, settings.requestDeadline.toNanos(), clockNs);
     }
 
     /**
@@ -200,7 +203,19 @@ public final class RespServer implements AutoCloseable {
     /** Starts a server that tells its clients to reach it at {@code advertised}. */
     public static RespServer start(ServerSocket bound, Replica replica, KvStateMachine machine, Settings settings,
                                    Protection protection, HostPort advertised) {
-        final RespServer server = new RespServer(bound, replica, machine, settings, protection, advertised);
+        return start(bound, replica, machine, settings, protection, advertised, CallClock.SYSTEM, System::nanoTime);
+    }
+
+    /**
+     * Starts a server with other clocks than the system's.
+     *
+     * @param clock        measures the deadlines of pipelines, and the silence of the leader
+     * @param stallClockNs is compared with the {@link System#nanoTime} at which a client stalled
+     */
+    static RespServer start(ServerSocket bound, Replica replica, KvStateMachine machine, Settings settings,
+                            Protection protection, HostPort advertised, CallClock clock, LongSupplier stallClockNs) {
+        final RespServer server =
+            new RespServer(bound, replica, machine, settings, protection, advertised, clock, stallClockNs);
         server.loops.forEach(loop -> loop.sockets.start());
         server.acceptor.start();
         server.idleLook.start();

@@ -24,11 +24,13 @@ import io.balsa.harness.Launch;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.spi.RaftException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("system")
 final class BackupPipesTest {
     private static final Path GZIPPED = Path.of("src/test/resources/fcb8a450/backup.gz");
 

@@ -14,10 +14,12 @@ import java.util.stream.IntStream;
 
 import io.balsa.cli.UsageException;
 import io.balsa.raft.spi.RaftException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
+@Tag("system")
 class ClusterPagesTest {
     @TempDir
     private Path dir;

@@ -11,7 +11,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -20,9 +19,11 @@ import java.util.Optional;
 import java.util.concurrent.FutureTask;
 
 import com.google.gson.Gson;
+import io.balsa.harness.Poll;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.raft.spi.Durability;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ final class DiscoveryTest {
     }
 
     @Test
+    @Tag("system")
     void aPeerThatRefusesTheNodeMayHoldALog() throws IOException {
         new FoundingMark(dir).set();
         try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -90,7 +92,7 @@ final class DiscoveryTest {
                 }
             }));
             assertEquals(Optional.empty(), new Discovery(List.of("127.0.0.1:" + peer.getLocalPort()),
-                address -> KvClient.status(address, Duration.ofMinutes(1)), said::add).decide(options()));
+                address -> KvClient.status(address, Poll.PATIENCE), said::add).decide(options()));
         }
     }
 

@@ -13,8 +13,10 @@ import java.util.stream.Stream;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.node.ExitStatus;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 final class LastResortTest {
     @Test
     void aThreadThatDiesForWantOfMemoryTakesTheProcessWithIt() throws Exception {

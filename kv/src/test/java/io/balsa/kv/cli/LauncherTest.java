@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -18,6 +19,7 @@ import io.balsa.harness.Child;
 import io.balsa.harness.Exit;
 import io.balsa.harness.Launch;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Runs copies of the launchers in a folder that looks like a checkout, with scripts for JDKs and for Maven. The script
  * of a JDK prints its own path and its arguments, one a line.
  */
+@Tag("system")
 final class LauncherTest {
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
     private static final String BALSA = "kv/bin/balsa";
@@ -48,8 +51,10 @@ final class LauncherTest {
     }
 
     @BeforeEach
-    void makeCheckout() throws IOException {
-        root = dir.resolve("it's a \"check out\" in $HOME, ünï * `echo`");
+    void makeCheckout() throws Exception {
+        // A URI gives the name as bytes, so the locale of this JVM need not know its characters.
+        final URI name = new URI(null, null, "it's a \"check out\" in $HOME, ünï * `echo`", null);
+        root = Path.of(URI.create(dir.toUri() + name.toASCIIString()));
         for (final String file : List.of(BALSA, "mapreduce/bin/mr", "benchmarks/bin/rig", "benchmarks/bin/jmh",
             "engine/node/bin/launcher.sh")) {
             Files.createDirectories(root.resolve(file).getParent());
@@ -78,7 +83,7 @@ final class LauncherTest {
         assertEquals(List.of(), said.err);
         assertEquals(newest.toString(), said.out.getFirst());
         assertEquals(List.of("status", "two words"), said.out.subList(said.out.size() - 2, said.out.size()));
-        assertTrue(said.out.stream().anyMatch(argument -> argument.contains(root + "/")), said.out::toString);
+        assertTrue(said.out.stream().anyMatch(argument -> argument.contains(text(root))), said.out::toString);
     }
 
     @Test
@@ -122,8 +127,9 @@ final class LauncherTest {
         makeJdk("a", "25");
         final Said said = run(BALSA, Map.of("BALSA_OPTS", "-Da=1 -Db=2"), "cluster", "--dir", "d");
         assertTrue(said.out.containsAll(List.of("-Da=1", "-Db=2")), said.out::toString);
-        assertTrue(said.out.stream().anyMatch(argument -> argument.startsWith("-XX:SharedArchiveFile=" + root + "/kv/")
-            && argument.endsWith(".jsa")), said.out::toString);
+        final String archive = "-XX:SharedArchiveFile=" + text(root) + "kv/";
+        assertTrue(said.out.stream().anyMatch(argument -> argument.startsWith(archive) && argument.endsWith(".jsa")),
+            said.out::toString);
     }
 
     @ParameterizedTest
@@ -136,7 +142,7 @@ final class LauncherTest {
         final Path calls = dir.resolve("calls");
         make(JAR);
         final Path whole = Files.move(root.resolve(JAR), dir.resolve("whole.jar"));
-        final String jar = ShellWords.quoted(root.resolve(JAR).toString());
+        final String jar = ShellWords.quoted(text(root.resolve(JAR)));
         script(tools.resolve("mvn"), "echo \"$@\" >>'" + calls + "'", "printf PK >" + jar, "read line <'" + go + "'",
             "cat '" + whole + "' >" + jar);
 
@@ -162,7 +168,7 @@ final class LauncherTest {
         assertEquals(UNAVAILABLE, said.status);
         assertEquals("[ERROR] the disk is full", said.err.get(1));
         final Path log = root.resolve("kv/target/balsa-build.log");
-        assertEquals("balsa: the build failed; the whole log is " + log, said.err.get(2));
+        assertEquals("balsa: the build failed; the whole log is " + text(log), said.err.get(2));
         assertEquals(2, Files.readAllLines(log).size());
         assertFalse(Files.exists(root.resolve(JAR)));
     }
@@ -240,7 +246,7 @@ final class LauncherTest {
         script(makeJdk("a", "21"),
             "in=$(readlink /proc/$$/fd/0) out=$(readlink /proc/$$/fd/1)",
             "err=$(readlink /proc/$$/fd/2)", "echo \"$in $out $err\" >'" + dir.resolve("streams") + "'");
-        launch("/bin/sh", Map.of(), "-c", "\"$0\" get k <&- >&- 2>&-", root.resolve(BALSA).toString()).run().expect(0);
+        launch("/bin/sh", Map.of(), "-c", "\"$0\" get k <&- >&- 2>&-", text(root.resolve(BALSA))).run().expect(0);
         assertEquals("/dev/null /dev/null /dev/null\n", Files.readString(dir.resolve("streams")));
     }
 
@@ -264,8 +270,16 @@ final class LauncherTest {
         return file;
     }
 
-    private Launch launch(String launcher, Map<String, String> environment, String... arguments) {
-        return Launch.of(root.resolve(launcher)).with(List.of(arguments)).in(dir).errorsApart().environment(Map::clear)
+    /** Decodes a path as UTF-8. That of a directory ends with a slash. */
+    private static String text(Path path) {
+        return path.toUri().getPath();
+    }
+
+    /** Passes the command in a file, since the JVM encodes arguments by its locale. */
+    private Launch launch(String launcher, Map<String, String> environment, String... arguments) throws IOException {
+        final Path command = script(Files.createTempFile(dir, "command", ""),
+            "exec " + ShellWords.quoted(text(root.resolve(launcher))) + " " + ShellWords.line(List.of(arguments)));
+        return Launch.of("/bin/sh", command).in(dir).errorsApart().environment(Map::clear)
             .variable("PATH", tools).variable("BALSA_JVMS", jdks).variables(environment);
     }
 

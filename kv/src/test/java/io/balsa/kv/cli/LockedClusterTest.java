@@ -1,5 +1,6 @@
 package io.balsa.kv.cli;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -39,8 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the command line against nodes as they are shipped, with a cluster key, TLS and users. */
+@Tag("system")
 class LockedClusterTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String PASSWORD = "correct hörse";
 
     @TempDir
@@ -103,7 +104,7 @@ class LockedClusterTest {
     @Test
     void aNodeWhoseSnapshotIsOlderThanTheUsersStaysClosedWithoutALeader() throws IOException {
         final Credentials ofNode = Credentials.ofNode(Optional.of(tls), Optional.of(key));
-        final KvGroup group = KvGroup.of(List.of(nodes.getFirst().respAddress()), TIMEOUT, ofNode);
+        final KvGroup group = KvGroup.of(List.of(nodes.getFirst().respAddress()), PATIENCE, ofNode);
         nodes.add(KvNode.start(group.joining(options(1, "1").build(), OptionalInt.empty())));
         group.change(Change.add(1, nodes.getLast().raftAddress()));
         run(ExitStatus.USAGE, "get k --reads stale");
@@ -125,13 +126,13 @@ class LockedClusterTest {
 
     private OptionsBuilder options(int id, String folder) {
         return KvNode.Options.builder(id, Map.of(id, "127.0.0.1:" + (port + 2 * id)), 0, dir.resolve(folder))
-            .clusterKey(key).tls(tls).requestDeadline(TIMEOUT).disk(new KvNode.DiskUse(0, 0, 16 << 20, TIMEOUT));
+            .clusterKey(key).tls(tls).requestDeadline(PATIENCE).disk(new KvNode.DiskUse(0, 0, 16 << 20, PATIENCE));
     }
 
     /** Runs a command at the newest node, and returns all that it printed. */
     private String run(int expectedStatus, String line) {
         final String[] words = Stream.of((line + " --tls-ca DIR/ca.pem --cluster " + nodes.getLast().respAddress()
-            + (line.contains("--timeout") ? "" : " --timeout 30s")).split(" "))
+            + (line.contains("--timeout") ? "" : " --timeout " + PATIENCE.toSeconds() + "s")).split(" "))
             .map(word -> word.replace("DIR", dir.toString())).toArray(String[]::new);
         final PrintStream out = System.out;
         final PrintStream err = System.err;

@@ -1,5 +1,6 @@
 package io.balsa.kv.cli;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,7 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.parallel.Resources;
 /** The commands about members and leader, and reads at a member, as typed, to a cluster of one node. */
 @ResourceLock(Resources.SYSTEM_OUT)
 @ResourceLock(Resources.SYSTEM_ERR)
+@Tag("system")
 final class MemberCommandTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -102,7 +105,7 @@ final class MemberCommandTest {
         err.reset();
         final List<String> line = new ArrayList<>(List.of(arguments));
         if (!arguments[0].equals("node")) {
-            line.addAll(List.of("--cluster", node.respAddress()));
+            line.addAll(List.of("--cluster", node.respAddress(), "--timeout", PATIENCE.toSeconds() + "s"));
         }
         final String[] words = line.toArray(String[]::new);
         return Main.commandLine(words).execute(words);

@@ -9,10 +9,12 @@ import java.util.stream.Stream;
 
 import io.balsa.harness.Jvm;
 import io.balsa.node.ExitStatus;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the launcher runs once for each JDK. */
+@Tag("system")
 class RehearseCommandTest {
     @Test
     void aClusterTakesAWriteWhateverTheSettingsAndLeavesNothing(@TempDir Path dir) throws Exception {

@@ -2,17 +2,24 @@ package io.balsa.kv.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
 import io.balsa.harness.Launch;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("system")
 final class ShellWordsTest {
     private static final List<String> ODD =
         List.of("--dir", "/my data/it's \"here\"/$HOME/`id`/*/ünï\\x", "", "a=b;c&d");
+
+    @TempDir
+    private Path dir;
 
     @ParameterizedTest
     @ValueSource(strings = {"sh", "bash"})
@@ -43,7 +50,8 @@ final class ShellWordsTest {
         assertEquals(List.of("given"), read(shell, "BALSA_CLUSTER_KEY=given; " + line));
     }
 
-    private static List<String> read(String shell, String line) throws Exception {
-        return Launch.of(shell, "-c", line).run().lines();
+    /** Passes the line in a file, since the JVM encodes arguments by its locale. */
+    private List<String> read(String shell, String line) throws Exception {
+        return Launch.of(shell, Files.writeString(dir.resolve("line"), line)).run().lines();
     }
 }

@@ -15,8 +15,10 @@ import java.util.List;
 
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -72,11 +74,11 @@ final class UsageTest {
         "cluster                                              | --dir",
         "cluster --dir DIR --nodes 0                          | --nodes",
         "cluster --dir DIR --port 70000                       | --port",
-        "node --id 0 --resp-port 7400 --dir DIR               | --members",
-        "node --id 0 --members 0:9000 --resp-port 7400 --dir DIR | --members",
-        "node --id 3 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR | 3",
-        "node --id 3 --resp-port 7400 --dir DIR --join 127.0.0.1:1 | --raft",
-        "node --id 3 --resp-port 7400 --dir DIR --members 3=127.0.0.1:9000 --replace 2 | belong to --join",
+        "node --id 0 --resp-port 0 --dir DIR               | --members",
+        "node --id 0 --members 0:9000 --resp-port 0 --dir DIR | --members",
+        "node --id 3 --members 0=127.0.0.1:9000 --resp-port 0 --dir DIR | 3",
+        "node --id 3 --resp-port 0 --dir DIR --join 127.0.0.1:1 | --raft",
+        "node --id 3 --resp-port 0 --dir DIR --members 3=127.0.0.1:9000 --replace 2 | belong to --join",
         "member                                               | upgrade",
         "member add 3                                         | HOST:PORT",
         "member remove three                                  | 'three'",
@@ -103,17 +105,17 @@ final class UsageTest {
         "backup restore f --dir DIR --cluster-name n --nodes 0 | --nodes",
         "backup restore f --dir DIR --cluster-name n --founding 1 | --founding belongs to --id",
         "backup restore f --dir DIR --cluster-name n --founding x | 'x' is no number of 1 to 16",
-        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --log-segment 20MiB | --log-segment must",
+        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 0 --dir DIR --log-segment 20MiB | --log-segment must",
         "cluster --dir DIR --snapshot-every 5T                | '5T' is not a size; write it like",
         "cluster --dir DIR --keep-log 64m --disk-stall-timeout 1h --nodes 0 | --nodes",
         "cluster --dir DIR --force-pause 2s                   | from 0ms to 1s",
         "cluster --dir DIR --log-segment 20MiB                | --log-segment must",
         "cluster --dir DIR --log-writer direct                | mapped, calls",
         "cluster --dir DIR --keep-log 9999999GiB              | pebibyte",
-        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --log-segment 1KiB | 16MiB to 1GiB",
-        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --disk-stall-timeout 1ms | diskStallTimeout",
-        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --cluster-id xyz | 'xyz' is no number",
-        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --bootstrap --rebuild | not both",
+        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 0 --dir DIR --log-segment 1KiB | 16MiB to 1GiB",
+        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 0 --dir DIR --disk-stall-timeout 1ms | diskStallTimeout",
+        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 0 --dir DIR --cluster-id xyz | 'xyz' is no number",
+        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 0 --dir DIR --bootstrap --rebuild | not both",
     })
     void aMistakeIsNamedInOneLine(String arguments, String named) {
         final String line = arguments.replace("DIR", dir.resolve("data").toString());
@@ -140,15 +142,17 @@ final class UsageTest {
     }
 
     @Test
+    @Tag("system")
     void aClusterThatIsNotThereIsUnavailable() {
-        assertEquals(ExitStatus.UNAVAILABLE, run("get", "a", "--cluster", "127.0.0.1:1", "--timeout", "300ms"));
+        final String closed = "127.0.0.1:" + FreePorts.neighbours(1);
+        assertEquals(ExitStatus.UNAVAILABLE, run("get", "a", "--cluster", closed, "--timeout", "300ms"));
         assertEquals(1, errors().lines().count(), () -> errors());
-        assertEquals(ExitStatus.UNAVAILABLE, run("put", "a", "b", "--cluster", "127.0.0.1:1", "--timeout", "300ms"));
-        assertEquals(ExitStatus.UNAVAILABLE, run("status", "--cluster", "127.0.0.1:1", "--timeout", "300ms"));
-        assertEquals(ExitStatus.UNAVAILABLE, run("snapshot", "take", "--at", "127.0.0.1:1", "--timeout", "300ms"));
+        assertEquals(ExitStatus.UNAVAILABLE, run("put", "a", "b", "--cluster", closed, "--timeout", "300ms"));
+        assertEquals(ExitStatus.UNAVAILABLE, run("status", "--cluster", closed, "--timeout", "300ms"));
+        assertEquals(ExitStatus.UNAVAILABLE, run("snapshot", "take", "--at", closed, "--timeout", "300ms"));
         final Path file = dir.resolve("backup");
         assertEquals(ExitStatus.UNAVAILABLE,
-            run("backup", "save", file.toString(), "--cluster", "127.0.0.1:1", "--timeout", "300ms"));
+            run("backup", "save", file.toString(), "--cluster", closed, "--timeout", "300ms"));
         assertFalse(Files.exists(file));
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.kv.client;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Copies a stream that is too large for RESTORE from a redis-server. */
 @Tag("processes")
 final class RedisCopyTest extends AtLevel2 {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     private Server redis;
     private RedisConnection source;
 

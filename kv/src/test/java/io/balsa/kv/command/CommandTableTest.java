@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Value;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ class CommandTableTest {
     private final PlainKeyspace keys = new PlainKeyspace();
 
     @Test
+    @Tag("slow")
     void everyCommandKeepsItsTraitsAndActsAlikeOnRestoredValues() {
         final RandomWords random = new RandomWords(new Random(1));
         final Set<String> succeeded = new TreeSet<>();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.StreamSupport;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -59,6 +60,7 @@ class PackerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HASH", "SET", "ZSET"})
+    @Tag("slow")
     void theLayoutOfATableFollowsFromItsContents(ValueType type) {
         TableValue table = (TableValue) Value.of(type, List.of(new byte[1], SortedSetValue.scorePart(2)));
         int changesOfLayout = 0;

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.balsa.harness.Jvm;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares what collections believe they take with what a JVM measures. */
+@Tag("system")
 class ValueCostTest {
     private static final double TOLERANCE = 0.03;
     private static final int ELEMENTS = 20_000;

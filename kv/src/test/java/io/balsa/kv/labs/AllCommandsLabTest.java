@@ -46,6 +46,12 @@ class AllCommandsLabTest {
     private int cancelled;
 
     @Test
+    void theHistoryOfOneSeedIsLinearizable() {
+        play(1);
+    }
+
+    @Test
+    @Tag("system")
     void historiesAreLinearizable() {
         for (int seed = 1; seed <= 4 || !unsent.isEmpty(); seed++) {
             assertTrue(seed <= 20, () -> "never sent: " + unsent);

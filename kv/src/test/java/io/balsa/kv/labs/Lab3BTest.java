@@ -50,6 +50,7 @@ class Lab3BTest {
 
     @Test
     @DisplayName("3B-02 snapshot size")
+    @Tag("system")
     void size() throws InterruptedException {
         suite.play(SnapshotStoreLab.SIZE);
     }
@@ -69,6 +70,7 @@ class Lab3BTest {
 
     @Test
     @DisplayName("3B-03 restarts, one client")
+    @Tag("system")
     void restartsOneClient() throws InterruptedException {
         suite.play(GenericLab.SNAPSHOTS_RESTARTS_ONE);
     }
@@ -82,6 +84,7 @@ class Lab3BTest {
 
     @Test
     @DisplayName("3B-05 unreliable net")
+    @Tag("system")
     void unreliable() throws InterruptedException {
         suite.play(GenericLab.SNAPSHOTS_UNRELIABLE);
     }
@@ -94,18 +97,21 @@ class Lab3BTest {
 
     @Test
     @DisplayName("3B-07 unreliable net, restarts, partitions")
+    @Tag("system")
     void allFaults() throws InterruptedException {
         suite.play(GenericLab.SNAPSHOTS_ALL_FAULTS);
     }
 
     @Test
     @DisplayName("3B-08 all of it, random keys: linearizable")
+    @Tag("system")
     void linearizable() throws InterruptedException {
         suite.play(GenericLab.SNAPSHOTS_LINEARIZABLE);
     }
 
     @Test
     @DisplayName("3B-09 operations are fast enough")
+    @Tag("system")
     void speed() throws InterruptedException {
         suite.play(SPEED);
     }
@@ -113,6 +119,7 @@ class Lab3BTest {
     @DisplayName("3B-10 lab 3A with a snapshot after every command")
     @ParameterizedTest(name = "{0}")
     @FieldSource("TRIM_HARD_IN_EACH_BUILD")
+    @Tag("system")
     void trimHard(KvScenario scenario) throws InterruptedException {
         suite.play(scenario);
     }

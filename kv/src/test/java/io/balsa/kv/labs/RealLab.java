@@ -49,7 +49,7 @@ final class RealLab implements LabGroup, AutoCloseable {
     private final LabService<Long> service;
     private final Map<Integer, Endpoint> members;
     private final long clusterId = ThreadLocalRandom.current().nextLong();
-    private final RandomGenerator random = new Random(); // any thread may draw
+    private final RandomGenerator random = new Random(Long.getLong("seed", 1)); // any thread may draw
     private final Links links;
     private final Offers offers = new Offers();
     private final Forks forks = new Forks();

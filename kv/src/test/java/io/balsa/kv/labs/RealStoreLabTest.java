@@ -42,7 +42,7 @@ class RealStoreLabTest {
 
     private final long clusterId = ThreadLocalRandom.current().nextLong();
     private final Map<Integer, Endpoint> members = RealLab.freeEndpoints(SERVERS);
-    private final Links links = new Links(SERVERS, new Random());
+    private final Links links = new Links(SERVERS, new Random(Long.getLong("seed", 1)));
     private final List<WatchedStorage> storages = new ArrayList<>();
     private RealStore store;
     @TempDir

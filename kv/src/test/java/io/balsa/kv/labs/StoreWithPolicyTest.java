@@ -1,12 +1,13 @@
 package io.balsa.kv.labs;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -14,6 +15,7 @@ import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.AeronTransport;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.Profile;
+import io.balsa.harness.Poll;
 import io.balsa.kv.Backup;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvGroup;
@@ -35,7 +37,6 @@ class StoreWithPolicyTest {
     private static final int SERVERS = 3;
     private static final long CLUSTER_ID = 0x1EA5E;
     private static final int MAX_COMMAND_BYTES = 16 << 10;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final byte[] KEY = "count".getBytes(StandardCharsets.US_ASCII);
 
     @TempDir
@@ -60,12 +61,12 @@ class StoreWithPolicyTest {
     }
 
     /** A change is refused while members are silent, and an election can leave it unknown. */
-    private static void untilDone(Supplier<ChangeOutcome> change) throws InterruptedException {
-        final long deadlineNs = System.nanoTime() + 2 * PATIENCE.toNanos();
-        for (ChangeOutcome outcome = change.get(); !(outcome instanceof ChangeOutcome.Done); outcome = change.get()) {
-            assertTrue(System.nanoTime() - deadlineNs < 0, outcome::toString);
-            Thread.sleep(20);
-        }
+    private static void untilDone(Supplier<ChangeOutcome> change) {
+        final AtomicReference<ChangeOutcome> last = new AtomicReference<>();
+        new Poll(Duration.ofMillis(20), last::toString).until(() -> {
+            last.set(change.get());
+            return last.get() instanceof ChangeOutcome.Done;
+        }, PATIENCE.multipliedBy(2), "the change was not done");
     }
 
     @Test

@@ -10,21 +10,19 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 import io.balsa.harness.Child;
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import io.balsa.kv.KvNode;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.raft.testkit.FreePorts;
 
 /** Runs a redis-server or a node for a test, with one connection to it. A character of a word stands for one byte. */
 public final class Server implements AutoCloseable {
-    private static final int PATIENCE_MS = 120_000;
-
     private final int port;
     private final Runnable stop;
     private final Socket socket;
@@ -35,7 +33,7 @@ public final class Server implements AutoCloseable {
         this.stop = stop;
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
-        socket.setSoTimeout(PATIENCE_MS);
+        socket.setSoTimeout((int) Poll.PATIENCE.toMillis());
         in = new BufferedInputStream(socket.getInputStream());
     }
 
@@ -54,10 +52,7 @@ public final class Server implements AutoCloseable {
         final KvNode node = KvNode.start(KvNode.Options
             .of(0, Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2)), 0, dir.resolve("node")).withBootstrap(true));
         final Server server = new Server(HostPort.parse(node.respAddress()).port(), node::close);
-        final long start = System.nanoTime();
-        while (server.ask("XLEN", "any").kind() == '-') {
-            assertTrue(Duration.ofNanos(System.nanoTime() - start).toMillis() < PATIENCE_MS, "no level with streams");
-        }
+        Poll.await("the level has streams", () -> server.ask("XLEN", "any").kind() != '-');
         return server;
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.command.CommandException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,7 +91,7 @@ class ScriptBoundsTest {
         final FutureTask<CommandException> run = new FutureTask<>(() -> assertThrows(CommandException.class,
             () -> scripts.execute(RecordedScript.words("EVAL", source, "0"), RecordedScript.ECHO)));
         Thread.startVirtualThread(run);
-        final String message = run.get(120, SECONDS).getMessage();
+        final String message = run.get(Poll.PATIENCE.toSeconds(), SECONDS).getMessage();
         assertTrue(message.contains(bound), message);
     }
 }

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks users and their rights through the port. */
+@Tag("system")
 class AclTest {
     private static final String NOAUTH = "-NOAUTH Authentication required.";
     private static final List<String> ADMINISTRATION = List.of("SAVE", "BGSAVE", "BALSA.SNAPSHOT", "BALSA.FETCH 1 0",

@@ -4,21 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 
+import io.balsa.harness.Poll;
+import io.balsa.kv.ManualClock;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.Sessions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 
 /** Gives a test two nodes of a group at level 2, and a client of each. */
+@Tag("system")
 public abstract class AtLevel2 {
     public static final long START = 1_800_000_000_000L;
     static final HeapShare SHARE = new HeapShare(24 << 20, 64 << 20);
 
     public final FakeCluster cluster = new FakeCluster(Sessions.Bounds.DEFAULT, List.of(SHARE, SHARE));
-    public final FakeNodes nodes = new FakeNodes(cluster, Duration.ofSeconds(15));
+    public final FakeNodes nodes = new FakeNodes(cluster, Poll.NEVER, new ManualClock());
     public RespSocket leader;
     public RespSocket follower;
 

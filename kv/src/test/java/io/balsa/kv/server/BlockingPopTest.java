@@ -1,13 +1,11 @@
 package io.balsa.kv.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Test;
 
 /** Clients wait at a follower for elements that come in at the leader. */
@@ -24,11 +22,8 @@ final class BlockingPopTest extends AtLevel2 {
         }
     }
 
-    private void awaitWaiting(int clients) throws IOException {
-        while (waiting() != clients) {
-            assertFalse(Thread.currentThread().isInterrupted());
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
+    private void awaitWaiting(int clients) {
+        Poll.await(clients + " clients wait", () -> waiting() == clients);
     }
 
     @Test
@@ -48,7 +43,7 @@ final class BlockingPopTest extends AtLevel2 {
     void aWaiterForAnotherTypeIsPassed() throws IOException {
         try (RespSocket second = nodes.client(1)) {
             block(follower, "BZPOPMIN jobs 0");
-            block(second, "BLPOP jobs 10");
+            block(second, "BLPOP jobs " + Poll.NEVER.toSeconds());
             say(leader, "RPUSH jobs a");
             assertEquals(List.of("jobs", "a"), second.read());
         }

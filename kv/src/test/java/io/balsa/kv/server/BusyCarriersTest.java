@@ -1,5 +1,6 @@
 package io.balsa.kv.server;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,7 +10,6 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -20,17 +20,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.net.ClientBudget;
 import io.balsa.kv.server.net.ClientSocket;
 import io.balsa.kv.server.net.SocketLoop;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** New clients are served while others have work for every carrier of virtual threads. */
+@Tag("system")
 class BusyCarriersTest {
     private static final int CARRIERS = Runtime.getRuntime().availableProcessors();
-    private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long NEVER_NS = Poll.NEVER.toNanos();
 
     private final FakeCluster cluster = new FakeCluster(1);
     private final RespServer server = RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)),
@@ -79,8 +82,8 @@ class BusyCarriersTest {
                 final ClientSocket socket = watched(port.accept(), loop);
                 threads.add(Thread.ofVirtual().start(() -> writeWithoutEnd(socket, client, writing)));
             }
-            assertTrue(writing.await(20, TimeUnit.SECONDS), "some writers have had no turn");
-            assertTrue(Thread.ofVirtual().start(() -> LockSupport.parkNanos(1_000_000)).join(Duration.ofSeconds(20)),
+            assertTrue(writing.await(PATIENCE.toSeconds(), TimeUnit.SECONDS), "some writers have had no turn");
+            assertTrue(Thread.ofVirtual().start(() -> LockSupport.parkNanos(1_000_000)).join(PATIENCE),
                 "a thread with a timer has had no turn");
             over.set(true);
             for (final Thread thread : threads) {
@@ -92,7 +95,7 @@ class BusyCarriersTest {
 
     private ClientSocket watched(SocketChannel channel, SocketLoop loop) {
         final ClientSocket socket =
-            new ClientSocket(channel, loop, new ClientBudget(1 << 20, PATIENCE_NS, System::nanoTime), PATIENCE_NS);
+            new ClientSocket(channel, loop, new ClientBudget(1 << 20, NEVER_NS, System::nanoTime), NEVER_NS);
         return CompletableFuture.supplyAsync(() -> {
             try {
                 socket.register(new Waking(socket));

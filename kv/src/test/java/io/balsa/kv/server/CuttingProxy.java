@@ -35,6 +35,7 @@ public final class CuttingProxy implements AutoCloseable {
     /** How long each piece of a reply is held back, as by a node with too little processor time. */
     public volatile long replyDelayNs;
     private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> droppedFrom = ConcurrentHashMap.newKeySet();
 
     public CuttingProxy(int target) throws IOException {
         this(target, Long.MAX_VALUE);
@@ -53,6 +54,11 @@ public final class CuttingProxy implements AutoCloseable {
     /** Drops all further replies on the present connections in silence, and the requests too unless they arrive. */
     public void forget(boolean requestsArrive) {
         open.stream().filter(socket -> !requestsArrive || socket.getPort() == target).forEach(forgotten::add);
+    }
+
+    /** Counts the forgotten connections on which bytes were dropped. */
+    public int forgottenInUse() {
+        return droppedFrom.size();
     }
 
     private void accept() {
@@ -81,6 +87,7 @@ public final class CuttingProxy implements AutoCloseable {
             final OutputStream out = to.getOutputStream();
             for (int length = in.read(bytes); length > 0; length = in.read(bytes)) {
                 if (forgotten.contains(from)) {
+                    droppedFrom.add(from);
                     continue;
                 }
                 LockSupport.parkNanos(length * nanosPerByte + (request ? 0 : replyDelayNs));

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.IntConsumer;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.KvStateMachine;
@@ -129,9 +129,14 @@ public final class FakeCluster implements AutoCloseable {
         gate.countDown();
     }
 
+    /** Waits until {@link #offered} has reached a count. */
+    void awaitOffered(int commands) {
+        Poll.await(commands + " commands are offered", () -> offered.get() >= commands);
+    }
+
     /** Waits until everything offered so far has met its fate. */
-    public void awaitIdle() throws InterruptedException, ExecutionException {
-        loop.submit(() -> {}).get();
+    public void awaitIdle() {
+        CompletableFuture.runAsync(() -> {}, loop).join();
     }
 
     /** Writes a time into the log, which brings the group to level 2. */

@@ -1,10 +1,13 @@
 package io.balsa.kv.server;
 
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
+import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.store.Sessions;
 
@@ -22,13 +25,25 @@ public final class FakeNodes implements AutoCloseable {
     }
 
     public FakeNodes(FakeCluster cluster, Duration requestDeadline) {
+        this(cluster, requestDeadline, CallClock.SYSTEM);
+    }
+
+    public FakeNodes(FakeCluster cluster, Duration requestDeadline, CallClock clock) {
         this.cluster = cluster;
         for (int i = 0; i < cluster.machines.size(); i++) {
-            final RespServer server = RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)),
-                cluster.member(i), cluster.machines.get(i), new RespServer.Settings(requestDeadline, 64, 64 << 20));
-            servers.add(server);
-            cluster.advertise(i, address(i));
+            servers.add(
+                serve(cluster, i, new RespServer.Settings(requestDeadline, 64, 64 << 20), clock, System::nanoTime));
         }
+    }
+
+    /** Starts the server of one member, and tells the others its address. */
+    static RespServer serve(FakeCluster cluster, int member, RespServer.Settings settings, CallClock clock,
+                            LongSupplier stallClockNs) {
+        final ServerSocket port = RespServer.bind(new HostPort("127.0.0.1", 0));
+        final HostPort address = new HostPort("127.0.0.1", port.getLocalPort());
+        cluster.advertise(member, address.toString());
+        return RespServer.start(port, cluster.member(member), cluster.machines.get(member), settings, Protection.NONE,
+            address, clock, stallClockNs);
     }
 
     public String address(int member) {

@@ -21,15 +21,19 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.harness.Poll;
+import io.balsa.kv.ManualClock;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.server.FakeCluster.Fate;
 import io.balsa.kv.store.Commands;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests at a node that does not lead, and leaders that change. */
+@Tag("system")
 class ForwardingTest {
-    final FakeNodes nodes = new FakeNodes(3, Duration.ofSeconds(2));
+    FakeNodes nodes = new FakeNodes(new FakeCluster(3), Poll.NEVER, new ManualClock());
 
     @AfterEach
     void stop() {
@@ -111,10 +115,11 @@ class ForwardingTest {
 
     @Test
     void aLeaderThatWasStoppedDoesNotHoldUpWhatItsSuccessorCanAnswer() throws IOException {
+        useSystemClock(Poll.NEVER);
         // as a stopped process does, it takes connections and never says a word
         try (ServerSocket stopped = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
              RespSocket client = nodes.client(1)) {
-            stopped.setSoTimeout(10_000);
+            stopped.setSoTimeout((int) Poll.PATIENCE.toMillis());
             client.ask("SET", "other", "");
             nodes.cluster.lead(2);
             client.ask("SET", "other", "");
@@ -173,6 +178,7 @@ class ForwardingTest {
     /** Several connections, leaders and faults at random: each write's answer must match what the store shows. */
     @Test
     void noWriteRunsTwiceAndNoAnsweredWriteIsMissing() throws Exception {
+        useSystemClock(Duration.ofSeconds(2));
         final AtomicBoolean done = new AtomicBoolean();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             final Future<?> trouble = threads.submit(() -> makeTrouble(done));
@@ -190,6 +196,14 @@ class ForwardingTest {
             done.set(true);
             trouble.get();
         }
+    }
+
+    /** Replaces the nodes by new ones whose waits for a silent leader end by themselves. */
+    private void useSystemClock(Duration requestDeadline) {
+        final int level = nodes.cluster.level;
+        nodes.close();
+        nodes = new FakeNodes(3, requestDeadline);
+        nodes.cluster.level = level;
     }
 
     private void makeTrouble(AtomicBoolean done) {

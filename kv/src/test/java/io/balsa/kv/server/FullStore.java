@@ -16,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,9 +25,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.command.CommandSpec;
 import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.GreedyWords;
@@ -117,7 +116,7 @@ final class FullStore {
 
     private RespServer start(int member) {
         return RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)), cluster.member(member), machine,
-            new RespServer.Settings(Duration.ofSeconds(60), 1_024, Runtime.getRuntime().maxMemory() / 8));
+            new RespServer.Settings(Poll.PATIENCE, 1_024, Runtime.getRuntime().maxMemory() / 8));
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -291,9 +290,7 @@ final class FullStore {
         for (final Client one : clients) {
             one.socket.close();
         }
-        while (!info("mem_clients_normal").equals("0")) {
-            LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
-        }
+        Poll.await("the memory of the clients is free", () -> info("mem_clients_normal").equals("0"));
         putBack();
     }
 

@@ -15,14 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.harness.Poll;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.store.KvStateMachine;
 
 /** Runs two protected servers around a {@link FakeCluster} of level 2, and closes the clients that it made. */
 public final class GuardedNodes implements AutoCloseable {
     static final ClusterKey KEY = ClusterKey.generate();
-    public static final Protection.Costs CHEAP = new Protection.Costs(10, Duration.ZERO, Duration.ofMinutes(1));
-    public static final Duration TIMEOUT = Duration.ofSeconds(20);
+    public static final Protection.Costs CHEAP = new Protection.Costs(10, Duration.ZERO, Poll.NEVER);
+    public static final Duration TIMEOUT = Poll.PATIENCE;
     static final int PLACES = 32;
     public static final int LEADER = 0;
     public static final int FOLLOWER = 1;

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.command.FutureCommand;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
@@ -106,7 +107,7 @@ class LevelsTest extends AtLevel2 {
 
     @Test
     void aGroupThatStaysAtLevelOneNamesBothWaysOut() throws IOException {
-        try (FakeNodes founders = new FakeNodes(3, BRIEFLY); RespSocket client = founders.client(1)) {
+        try (FakeNodes founders = new FakeNodes(3, Poll.NEVER); RespSocket client = founders.client(1)) {
             assertEquals("-ERR this command needs level 2, and the group is at level 1; not executed. If the group is "
                 + "new, start all its founders; otherwise run 'balsa member upgrade' when all nodes are up and run "
                 + "this program", say(client, "SET k v EX 10"));

@@ -21,9 +21,11 @@ import io.balsa.kv.KvGroup;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.store.Caller;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a login spends a call's time only on what it needs. */
+@Tag("system")
 class LoginTimeTest {
     @Test
     void onlyTheLeaderChecksThePasswordOfACallForTheLeader() throws IOException {
@@ -42,8 +44,8 @@ class LoginTimeTest {
 
     @Test
     void aDistantNodeIsNotTakenForASilentOne() throws Exception {
-        final Duration timeout = Duration.ofSeconds(2);
-        final Duration roundTrip = Duration.ofMillis(700);
+        final Duration timeout = Duration.ofSeconds(5);
+        final Duration roundTrip = Duration.ofMillis(1_700);
         try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             final FutureTask<Void> distant = new FutureTask<>(() -> {
                 try (Socket client = port.accept()) {

@@ -5,16 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.harness.OwnThread;
-import io.balsa.kv.resp.HostPort;
+import io.balsa.harness.Poll;
+import io.balsa.kv.ManualClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sends whole pipelines before it reads a reply, as Jedis and redis-py do. */
 @OwnThread
+@Tag("system")
 class LongPipelineTest {
     private static final String VALUE = "v".repeat(200_000);
     /** More than the kernel's buffers hold in both directions. */
@@ -29,7 +30,7 @@ class LongPipelineTest {
 
     @Test
     void aPipelineWithinTheBoundIsServedAndItsMemoryIsFreed() throws IOException {
-        try (RespServer server = start(Duration.ofSeconds(20), 25 << 20);
+        try (RespServer server = start(Poll.NEVER, 25 << 20);
              RespSocket client = new RespSocket(server.port())) {
             for (long round = 0; round < 2; round++) {
                 send(client);
@@ -65,16 +66,15 @@ class LongPipelineTest {
             try (RespSocket client = new RespSocket(server.port())) {
                 send(client.add("WAIT", "9", "0"));
             }
-            while (other.ask("CLIENT", "LIST").toString().lines().count() > 1) {
-                LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-            }
+            Poll.await("the place is free", () -> other.ask("CLIENT", "LIST").toString().lines().count() == 1);
             assertEquals(1L, other.ask("INCR", "n"));
         }
     }
 
     private RespServer start(Duration timeout, long budget) {
-        return RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)), cluster.member(0),
-            cluster.machines.getFirst(), new RespServer.Settings(timeout, 4, budget));
+        final long startNs = System.nanoTime(); // by this time no client has stalled
+        return FakeNodes.serve(cluster, 0, new RespServer.Settings(timeout, 4, budget), new ManualClock(),
+            () -> startNs);
     }
 
     private static void send(RespSocket client) throws IOException {

@@ -16,11 +16,13 @@ import java.util.Collections;
 import java.util.List;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Asks a node what libraries and tools ask it, also as their Sentinel. */
+@Tag("system")
 class NodeCommandsTest {
     private final GuardedNodes nodes = new GuardedNodes(GuardedNodes.keyed(GuardedNodes.CHEAP));
 

@@ -1,7 +1,6 @@
 package io.balsa.kv.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,12 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,18 +52,11 @@ final class PipelinedScriptsTest extends AtLevel2 {
         }
     }
 
-    private void awaitOffered(int commands) {
-        while (cluster.offered.get() < commands) {
-            assertFalse(Thread.currentThread().isInterrupted());
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
-    }
-
     /** Sends a request while the gate is shut, and waits until the leader has proposed it. */
     private RespSocket propose(int client, String... words) throws IOException {
         final int before = cluster.offered.get();
         clients.get(client).add(words).send();
-        awaitOffered(before + 1);
+        cluster.awaitOffered(before + 1);
         return clients.get(client);
     }
 
@@ -94,7 +85,7 @@ final class PipelinedScriptsTest extends AtLevel2 {
             follower.add("EVAL", ADD, "0").add("INCR", "k");
         }
         follower.send();
-        awaitOffered(before + 10);
+        cluster.awaitOffered(before + 10);
         cluster.openGate();
         assertEquals(LongStream.rangeClosed(1, 10).boxed().toList(), follower.read(10));
     }
@@ -134,10 +125,7 @@ final class PipelinedScriptsTest extends AtLevel2 {
     private RespSocket sendAndLetRun(String script) throws IOException {
         cluster.onStatus = () -> runs.addAndGet(Thread.currentThread().getName().equals("resp-scripts") ? 1 : 0);
         clients.get(1).add("EVAL", "redis.call('info', 'cluster') " + script, "0").send();
-        while (runs.get() == 0) {
-            assertFalse(Thread.currentThread().isInterrupted());
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
+        Poll.await("the script runs", () -> runs.get() > 0);
         return clients.get(1);
     }
 
@@ -257,7 +245,7 @@ final class PipelinedScriptsTest extends AtLevel2 {
             leader.add("EVAL", "redis.call('incr', 'k') return string.rep('v', 200000)", "0");
         }
         leader.send();
-        awaitOffered(before + 2);
+        cluster.awaitOffered(before + 2);
         final RespSocket later = propose(0, "EVAL", "return redis.call('get', 'k')", "0");
         cluster.openGate();
         assertEquals("2", later.read());

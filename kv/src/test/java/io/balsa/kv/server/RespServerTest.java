@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
+import io.balsa.harness.Poll;
+import io.balsa.kv.ManualClock;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.FakeCluster.Fate;
@@ -26,18 +28,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node and its clients, over real sockets. */
+@Tag("system")
 class RespServerTest {
     private static final RespServer.Settings SHORT =
         new RespServer.Settings(Duration.ofSeconds(1), 4, 4 << 20);
 
     private final FakeCluster cluster = new FakeCluster(1, new Sessions.Bounds(2, 1_024, 1 << 20, 64 << 20));
+    private final ManualClock clock = new ManualClock();
     private RespServer server;
     private RespSocket client;
 
     @BeforeEach
     void start() throws IOException {
-        server = RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)), cluster.member(0),
-            cluster.machines.get(0), SHORT);
+        final long startNs = System.nanoTime(); // by this time no client has stalled
+        server = FakeNodes.serve(cluster, 0, SHORT, clock, () -> startNs);
         client = connect();
     }
 
@@ -81,7 +85,7 @@ class RespServerTest {
             client.add("INCR", "k");
         }
         client.send();
-        awaitOffered(before + 100);
+        cluster.awaitOffered(before + 100);
         cluster.openGate();
         for (long i = 1; i <= 100; i++) {
             assertEquals(i, client.read());
@@ -94,7 +98,7 @@ class RespServerTest {
         cluster.shutGate();
         final int before = cluster.offered.get();
         client.add("GET", "k").add("SET", "k", "1").add("GET", "k").add("SET", "k", "2").add("GET", "k").send();
-        awaitOffered(before + 4); // all but the last read go through the log
+        cluster.awaitOffered(before + 4); // all but the last read go through the log
         cluster.openGate();
         assertEquals(List.of("0", "+OK", "1", "+OK", "2"), client.read(5));
     }
@@ -237,7 +241,7 @@ class RespServerTest {
         cluster.shutGate();
         final int before = cluster.offered.get();
         client.add("APPEND", "k", "a").add("APPEND", "k", "b").send();
-        awaitOffered(before + 2);
+        cluster.awaitOffered(before + 2);
         cluster.openGate();
         assertEquals(1L, client.read());
         assertRefused("-UNKNOWN ", client.read());
@@ -250,10 +254,12 @@ class RespServerTest {
     void silenceIsUnknownForAllWritesOfThePipelineThatWereProposed() throws IOException {
         client.ask("SET", "other", "");
         cluster.fates.addAll(List.of(Fate.COMMIT, Fate.COMMIT_IN_SILENCE, Fate.COMMIT_IN_SILENCE));
+        expireWaitsInSilence();
         client.add("APPEND", "k", "a").add("APPEND", "k", "b").add("APPEND", "k", "c").send();
         assertEquals(1L, client.read());
         assertRefused("-UNKNOWN ", client.read());
         assertRefused("-UNKNOWN ", client.read());
+        clock.expireWaits(() -> false);
         assertEquals("abc", client.ask("GET", "k"));
         assertEquals(4L, client.ask("APPEND", "k", "d"));
     }
@@ -266,12 +272,12 @@ class RespServerTest {
             cluster.fates.add(Fate.COMMIT_IN_SILENCE);
             client.add("APPEND", "k", "x");
         }
-        final long startNs = System.nanoTime();
+        expireWaitsInSilence();
         client.send();
         for (final Object reply : client.read(writes)) {
             assertRefused("-UNKNOWN ", reply);
         }
-        final Duration taken = Duration.ofNanos(System.nanoTime() - startNs);
+        final Duration taken = Duration.ofNanos(clock.nowNs());
         assertTrue(taken.compareTo(SHORT.requestDeadline().multipliedBy(4)) < 0, taken::toString);
     }
 
@@ -513,14 +519,13 @@ class RespServerTest {
             assertEquals("closed", other.read());
             other.close();
         }
-        Object reply = "";
-        while (!reply.equals("+PONG")) { // the place is free a moment after the connection has closed
+        Poll.await("the place of a closed connection is free", () -> {
             try (RespSocket again = connect()) {
-                reply = again.ask("PING");
-            } catch (IOException e) {
-                reply = "reset";
+                return again.ask("PING").equals("+PONG");
+            } catch (IOException reset) {
+                return false;
             }
-        }
+        });
     }
 
     @Test
@@ -529,9 +534,8 @@ class RespServerTest {
         try (RespSocket used = connect(); RespSocket vanished = connect(); RespSocket younger = connect()) {
             assertEquals("+OK", vanished.ask("CLIENT", "SETNAME", "vanished"));
             assertEquals("+PONG", younger.ask("PING"));
-            while (used.ask("CLIENT", "LIST").toString().matches("(?s).*name=vanished age=\\d+ idle=0 .*")) {
-                Thread.sleep(20);
-            }
+            Poll.await("a connection is idle for a second",
+                () -> !used.ask("CLIENT", "LIST").toString().matches("(?s).*name=vanished age=\\d+ idle=0 .*"));
             try (RespSocket newcomer = connect()) {
                 assertEquals("+PONG", newcomer.ask("PING"));
                 assertEquals("closed", vanished.read());
@@ -578,13 +582,15 @@ class RespServerTest {
         client.ask("SET", "k", "0");
         try (RespSocket other = connect()) {
             cluster.shutGate();
+            clock.takeLongestWaitNs();
             final int before = cluster.offered.get();
             client.add("INCR", "k").add("GET", "k").add("PING").send();
-            awaitOffered(before + 1);
-            final long longEnoughNs = System.nanoTime() + SHORT.requestDeadline().toNanos() / 3;
-            while (System.nanoTime() - longEnoughNs < 0) {
+            cluster.awaitOffered(before + 1);
+            Poll.await("the connection waits on a thread of its own", () -> {
+                final boolean waits = clock.takeLongestWaitNs() > 0;
                 assertEquals("+PONG", other.ask("PING"));
-            }
+                return waits;
+            });
             cluster.openGate();
             assertEquals(List.of(1L, "1", "+PONG"), client.read(3));
             assertEquals(2L, client.ask("INCR", "k"));
@@ -613,22 +619,21 @@ class RespServerTest {
         return new RespSocket(server.port());
     }
 
+    /** Lets each wait reach its deadline once the group has given all the answers that it will give. */
+    private void expireWaitsInSilence() {
+        clock.expireWaits(() -> {
+            cluster.awaitIdle();
+            return true;
+        });
+    }
+
     /** Nothing meets its fate before all that may be under way at once can be. */
-    private void sendWithTheGateShut() throws IOException, InterruptedException {
+    private void sendWithTheGateShut() throws IOException {
         cluster.shutGate();
         final int before = cluster.offered.get();
         client.send();
-        awaitOffered(before + 1);
+        cluster.awaitOffered(before + 1);
         cluster.openGate();
-    }
-
-    private void awaitOffered(int commands) throws InterruptedException {
-        while (cluster.offered.get() < commands) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException("offered: " + cluster.offered.get() + " of " + commands);
-            }
-            Thread.onSpinWait();
-        }
     }
 
     private static void assertRefused(String start, Object reply) {

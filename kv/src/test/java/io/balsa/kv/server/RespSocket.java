@@ -12,8 +12,8 @@ import java.util.List;
 
 /** A plain client: sends what a test writes, and shows replies as {@code +OK}, {@code -ERR ...}, numbers and lists. */
 public final class RespSocket implements AutoCloseable {
-    /** Outlasts an AUTH, whose password hash can take 20 s in a test JVM on a busy machine. */
-    private static final int READ_TIMEOUT_MS = 60_000;
+    /** The patience of the harness, which is absent where {@code .ci/formats} compiles this class. */
+    private static final int READ_TIMEOUT_MS = 1_000 * Integer.getInteger("test.patience", 60);
 
     private final Socket socket;
     private final InputStream in;

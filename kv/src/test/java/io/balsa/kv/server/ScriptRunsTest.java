@@ -1,7 +1,6 @@
 package io.balsa.kv.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,9 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -30,18 +27,11 @@ final class ScriptRunsTest extends AtLevel2 {
         return follower.ask("EVAL", script, "1", "k");
     }
 
-    private void awaitOffered(int commands) {
-        while (cluster.offered.get() < commands) {
-            assertFalse(Thread.currentThread().isInterrupted());
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
-    }
-
     /** Runs a script on a view that lacks the entries which wait at the gate. */
     private Object evalAndOpenGate(String script) throws IOException {
         final int before = cluster.offered.get();
         follower.add("EVAL", script, "1", "k").send();
-        awaitOffered(before + 1);
+        cluster.awaitOffered(before + 1);
         cluster.openGate();
         return follower.read();
     }
@@ -50,7 +40,7 @@ final class ScriptRunsTest extends AtLevel2 {
         final int before = cluster.offered.get();
         cluster.shutGate();
         leader.add("SET", "k", "10").send();
-        awaitOffered(before + 1);
+        cluster.awaitOffered(before + 1);
         return evalAndOpenGate(script);
     }
 

@@ -1,14 +1,11 @@
 package io.balsa.kv.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
@@ -47,13 +44,6 @@ final class SharedForwardingTest extends ForwardingTest {
         }
     }
 
-    private void awaitOffered(int commands) {
-        while (cluster.offered.get() < commands) {
-            assertFalse(Thread.currentThread().isInterrupted());
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {0, 3})
     void fewConnectionsCarryAllClientsInTheirOrderAndOnce(int lostReplies) throws IOException {
@@ -89,9 +79,9 @@ final class SharedForwardingTest extends ForwardingTest {
             cluster.shutGate();
             sessions.forEach(session -> link.add("BALSA.DO", session, "1", "0", "APPEND", "k", "x"));
             link.send();
-            awaitOffered(before + 1);
+            cluster.awaitOffered(before + 1);
             other.add("APPEND", "k", "y").send(); // the same loop reads it after the whole batch
-            awaitOffered(before + (isShared ? 3 : 2));
+            cluster.awaitOffered(before + (isShared ? 3 : 2));
             cluster.openGate();
             assertEquals(isShared ? List.of(1L, 2L) : List.of(1L, 3L), link.read(2));
         }
@@ -146,7 +136,7 @@ final class SharedForwardingTest extends ForwardingTest {
             for (final RespSocket client : clients) {
                 client.add("INCR", "k").send();
             }
-            awaitOffered(before + CLIENTS);
+            cluster.awaitOffered(before + CLIENTS);
             cluster.openGate();
             assertEquals(CLIENTS, path.accepted.availablePermits());
         }

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 import io.balsa.harness.OwnThread;
-import io.balsa.kv.resp.HostPort;
+import io.balsa.harness.Poll;
+import io.balsa.kv.ManualClock;
+import io.balsa.kv.server.net.ClientBudget;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -25,12 +27,15 @@ import org.junit.jupiter.api.Test;
 
 /** Clients that hold memory and make no progress, beside one that needs it. */
 @OwnThread
+@Tag("system")
 final class StalledClientsTest {
     private static final int BUDGET = 2 << 20;
     private static final String VALUE = "v".repeat(500_000);
 
     private final FakeCluster cluster = new FakeCluster(2);
     private final List<AutoCloseable> opened = new ArrayList<>();
+    /** What the server under test adds to the length of every stall. At first no stall is long enough to count. */
+    private volatile long addedStallNs = -Poll.NEVER.toNanos();
 
     @AfterEach
     void stop() throws Exception {
@@ -42,30 +47,32 @@ final class StalledClientsTest {
 
     @Test
     void aReadWaitsUntilAClientThatDoesNotReadHasGivenWay() throws IOException {
-        final RespServer server = start(0, Duration.ofSeconds(20));
+        final RespServer server = start(0, Poll.NEVER);
         final RespSocket client = client(server);
         client.ask("SET", "k", VALUE);
         deafClient(server).add(tenTimes()).send();
         awaitMemory(client, BUDGET / 2);
+        addedStallNs = ClientBudget.STALL_NS;
         assertEquals(Collections.nCopies(10, VALUE), client.ask(tenTimes()));
         assertEquals(1, info(client, "evicted_clients"));
     }
 
     @Test
     void aFollowerDoesLikewiseForRepliesThatItPassesOn() throws IOException {
-        start(0, Duration.ofSeconds(20));
-        final RespServer follower = start(1, Duration.ofSeconds(20));
+        start(0, Poll.NEVER, () -> -Poll.NEVER.toNanos());
+        final RespServer follower = start(1, Poll.NEVER);
         final RespSocket client = client(follower);
         client.ask("SET", "k", VALUE);
         deafClient(follower).add(tenTimes()).send();
         awaitMemory(client, BUDGET / 2);
+        addedStallNs = ClientBudget.STALL_NS;
         assertEquals(Collections.nCopies(10, VALUE), client.ask(tenTimes()));
         assertEquals(1, info(client, "evicted_clients"));
     }
 
     @Test
     void aPipelineAsksTheLogForNoMoreVersionsOfAValueThanFit() throws IOException {
-        final RespServer server = start(0, Duration.ofSeconds(20));
+        final RespServer server = start(0, Poll.NEVER);
         final RespSocket client = client(server);
         client.ask("SET", "long", VALUE);
         final RespSocket late = deafClient(server).add("APPEND", "long", "x");
@@ -80,19 +87,19 @@ final class StalledClientsTest {
 
     @Test
     void repliesThatNobodyExpectedCountWhenTheyCome() throws Exception {
-        final RespServer server = start(0, Duration.ofSeconds(20));
+        final RespServer server = start(0, Poll.NEVER);
         final RespSocket client = client(server);
         final RespSocket deaf = deafClient(server);
         assertEquals(List.of("+OK", "+OK"), List.of(client.ask("SET", "k", ""), deaf.ask("SET", "k", "")));
         cluster.shutGate();
         final int before = cluster.offered.get();
         client.add("SET", "k", VALUE).send();
-        awaitOffers(before + 1);
+        cluster.awaitOffered(before + 1);
         for (int i = 0; i < 20; i++) {
             deaf.add("GET", "k").add("APPEND", "k", "x");
         }
         deaf.send();
-        awaitOffers(before + 41);
+        cluster.awaitOffered(before + 41);
         cluster.openGate();
         assertEquals("+OK", client.read());
         cluster.awaitIdle();
@@ -103,7 +110,7 @@ final class StalledClientsTest {
     void transactionsWithLongRepliesTakeTurnsBeforeTheLog() throws Exception {
         cluster.tellTime(AtLevel2.START);
         cluster.level = Levels.newest();
-        final RespServer server = start(0, Duration.ofSeconds(20));
+        final RespServer server = start(0, Poll.NEVER);
         final RespSocket client = client(server);
         for (int i = 0; i < 12; i++) {
             client.ask("RPUSH", "l", VALUE);
@@ -130,12 +137,13 @@ final class StalledClientsTest {
     @Test
     void aFollowerTakesTheMemoryForTheReplyOfAWriteBeforeItReadsIt() throws IOException {
         cluster.tellTime(AtLevel2.START);
-        start(0, Duration.ofSeconds(20));
-        final RespServer follower = start(1, Duration.ofSeconds(20));
+        start(0, Poll.NEVER, () -> -Poll.NEVER.toNanos());
+        final RespServer follower = start(1, Poll.NEVER);
         final RespSocket client = client(follower);
         client.ask("SET", "k", VALUE);
         deafClient(follower).add(tenTimes()).send();
         awaitMemory(client, BUDGET / 2);
+        addedStallNs = ClientBudget.STALL_NS;
         assertEquals(VALUE, client.ask("GETDEL", "k"));
         assertEquals(1, info(client, "evicted_clients"));
     }
@@ -143,20 +151,19 @@ final class StalledClientsTest {
     @Test
     void aBlockedClientHoldsNoRequestThatIsAnswered() throws IOException {
         cluster.tellTime(AtLevel2.START);
-        final RespServer server = start(0, Duration.ofSeconds(20));
+        final RespServer server = start(0, Poll.NEVER);
         final RespSocket blocked = client(server);
         blocked.add("RPUSH", "jobs", VALUE.substring(0, 20_000)).add("BLPOP", "answer", "0").send();
         assertEquals(1L, blocked.read());
         final RespSocket client = client(server);
-        while (info(client, "mem_clients_normal") > 0) {
-            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-        }
+        Poll.await("the memory is free", () -> info(client, "mem_clients_normal") == 0);
         client.ask("RPUSH", "answer", "a");
         assertEquals(List.of("answer", "a"), blocked.read());
     }
 
     @Test
     void sendingExcusesAClientThatDoesNotReadOnlyForAWhile() throws IOException {
+        addedStallNs = 0;
         final RespServer server = start(0, Duration.ofMillis(200));
         final RespSocket client = client(server);
         client.ask("SET", "k", VALUE);
@@ -171,32 +178,30 @@ final class StalledClientsTest {
 
     @Test
     void aReadDoesNotWaitForTheMemoryOfItsOwnRequest() throws IOException {
-        final RespSocket client = client(start(0, Duration.ofSeconds(1)));
+        final RespSocket client = client(start(0, Poll.NEVER));
         client.ask("SET", "k", "v".repeat(100));
         assertEquals(20_000, ((List<?>) client.ask(("MGET" + " k".repeat(20_000)).split(" ", -1))).size());
     }
 
     @Test
     void halfSentRequestsGiveWay() throws IOException {
-        final RespServer server = start(0, Duration.ofSeconds(1));
+        final RespServer server = start(0, Poll.NEVER);
         final RespSocket client = client(server);
         for (int i = 0; i < 2; i++) {
             client(server).raw("*2\r\n$4\r\nECHO\r\n$1000000\r\nhalf").send();
         }
         awaitMemory(client, 2_000_000);
-        Object reply = client.ask("ECHO", VALUE);
-        while (!reply.equals(VALUE)) { // until they have been silent for a second
-            AtLevel2.assertBegins("-OVERLOADED", reply);
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-            reply = client.ask("ECHO", VALUE);
-        }
+        AtLevel2.assertBegins("-OVERLOADED", client.ask("ECHO", VALUE));
+        addedStallNs = Poll.NEVER.toNanos();
+        assertEquals(VALUE, client.ask("ECHO", VALUE));
         assertTrue(info(client, "evicted_clients") > 0);
     }
 
     @Test
     @Tag("slow")
     void aHungPipelineGivesWayToOneWhoseClientWillRead() throws IOException {
-        final RespServer server = start(0, Duration.ofSeconds(20));
+        addedStallNs = 0;
+        final RespServer server = start(0, Poll.NEVER);
         final RespSocket client = client(server);
         final RespSocket hung = deafClient(server);
         while (info(client, "mem_clients_normal") < BUDGET * 3L / 2) {
@@ -212,9 +217,7 @@ final class StalledClientsTest {
             late.add("ECHO", VALUE.substring(0, 10_000)).send();
             sent++;
         }
-        while (info(client, "evicted_clients") == 0) {
-            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-        }
+        Poll.await("a client gives way", () -> info(client, "evicted_clients") > 0);
         assertEquals(Collections.nCopies(sent, VALUE.substring(0, 10_000)), late.read(sent));
     }
 
@@ -223,9 +226,12 @@ final class StalledClientsTest {
     }
 
     private RespServer start(int member, Duration timeout) {
-        final RespServer server = RespServer.start(RespServer.bind(new HostPort("127.0.0.1", 0)),
-            cluster.member(member), cluster.machines.get(member), new RespServer.Settings(timeout, 16, BUDGET));
-        cluster.advertise(member, "127.0.0.1:" + server.port());
+        return start(member, timeout, () -> addedStallNs);
+    }
+
+    private RespServer start(int member, Duration timeout, LongSupplier addedNs) {
+        final RespServer server = FakeNodes.serve(cluster, member, new RespServer.Settings(timeout, 16, BUDGET),
+            new ManualClock(), () -> System.nanoTime() + addedNs.getAsLong());
         opened.add(server);
         return server;
     }
@@ -245,16 +251,8 @@ final class StalledClientsTest {
         return new RespSocket(socket);
     }
 
-    private void awaitOffers(int count) {
-        while (cluster.offered.get() < count) {
-            LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
-        }
-    }
-
-    private static void awaitMemory(RespSocket client, long bytes) throws IOException {
-        while (info(client, "mem_clients_normal") < bytes) {
-            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-        }
+    private static void awaitMemory(RespSocket client, long bytes) {
+        Poll.await("clients hold " + bytes + " bytes", () -> info(client, "mem_clients_normal") >= bytes);
     }
 
     private static long info(RespSocket client, String field) throws IOException {

@@ -17,9 +17,11 @@ import java.util.List;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.resp.KeyProof;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Has clients without a password replay, flood and guess, while a user is served. */
+@Tag("system")
 class StrangersTest {
     @Test
     void aProofOfTheKeyCountsOnceAndOnlyWhereItWasAsked() throws IOException {

@@ -7,11 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Levels;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,11 +41,8 @@ final class StreamsTest extends AtLevel2 {
         }
     }
 
-    private void awaitWaiting(int node, int clients) throws IOException {
-        while (waiting(node) != clients) {
-            assertFalse(Thread.currentThread().isInterrupted());
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
+    private void awaitWaiting(int node, int clients) {
+        Poll.await(clients + " clients wait", () -> waiting(node) == clients);
     }
 
     @Test

@@ -42,12 +42,14 @@ import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.TlsContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks nodes that speak TLS and ask for client certificates. */
+@Tag("system")
 class TlsTest {
     private static final byte[] K = {'k'};
     private static final byte[] INCR = "INCR k\r\n".getBytes(US_ASCII);

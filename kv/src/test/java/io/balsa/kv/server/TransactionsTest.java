@@ -3,10 +3,10 @@ package io.balsa.kv.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.data.Limits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,7 +124,7 @@ final class TransactionsTest extends AtLevel2 {
 
     @Test
     void aGroupAtLevel1LogsNoneOfIt() throws IOException {
-        try (FakeNodes old = new FakeNodes(2, Duration.ofMillis(300)); RespSocket client = old.client(1)) {
+        try (FakeNodes old = new FakeNodes(2, Poll.NEVER); RespSocket client = old.client(1)) {
             assertBegins("-ERR this command needs level 2", say(client, "BALSA.IF a 0 SET a 1"));
             assertBegins("-ERR this command needs level 2", say(client, "BALSA.DO 1 1 0 BALSA.IF a 0 SET a 1"));
             assertBegins("-EXECABORT Transaction discarded because of: this command needs level 2",

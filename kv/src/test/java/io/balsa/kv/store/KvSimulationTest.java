@@ -37,6 +37,12 @@ class KvSimulationTest {
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dseed=" + seed);
 
     @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        Seeds.play(simulation, 1, 3, line -> {});
+    }
+
+    @Test
+    @Tag("system")
     void everySeedKeepsEveryPromise() throws InterruptedException {
         Seeds.playOrReplay(simulation, SEEDS);
     }
@@ -57,6 +63,7 @@ class KvSimulationTest {
 
     /** Otherwise the runs above would prove little. */
     @Test
+    @Tag("system")
     void commandsAreExecutedRepeatedAndRefused() throws InterruptedException {
         final AtomicLong executed = new AtomicLong();
         final AtomicLong stale = new AtomicLong();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replays entries without an allowance under a heap that copies of their kept replies would not fit. */
+@Tag("system")
 final class OldRepliesTest {
     private final KvStateMachine machine = new KvStateMachine();
     private long index;

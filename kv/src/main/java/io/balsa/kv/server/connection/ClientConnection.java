@@ -94,7 +94,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         this.blocking = new BlockingRequests(shared, permissions,
             new LoginCommands(shared, permissions, conversation, socket), new NodeCommands(shared, this, room));
         this.pipeline = new Pipeline(shared.router(), conversation.reads(), reads, shared.sessions(),
-            shared.requestDeadlineNs());
+            shared.requestDeadlineNs(), shared.clock());
     }
 
     @Override

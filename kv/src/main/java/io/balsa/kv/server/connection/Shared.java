@@ -3,6 +3,7 @@ package io.balsa.kv.server.connection;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 
+import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.access.NodeAccess;
 import io.balsa.kv.server.admin.ClientSnapshots;
@@ -16,5 +17,5 @@ import io.balsa.kv.store.KvStateMachine;
 public record Shared(Replica replica, KvStateMachine machine, Router router, SessionPool sessions, ScanCursors cursors,
                      ClientBudget budget, ClientBudget pipelines, ClientSnapshots snapshots, long requestDeadlineNs,
                      AtomicLong connections, WebPages webPages, IntSupplier batchBytes, NodeAccess access,
-                     NodeServices node) {
+                     NodeServices node, CallClock clock) {
 }

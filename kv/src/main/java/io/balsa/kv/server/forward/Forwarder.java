@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
+import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.ReadBudget;
 import io.balsa.kv.server.Replica;
@@ -85,7 +86,8 @@ public final class Forwarder {
         final int leader = known.leaderId();
         final BooleanSupplier stillLeads = () -> replica.leadership().leaderId() == leader;
         try {
-            final long answerByNs = Math.min(deadlineNs, System.nanoTime() + CONNECT_NS);
+            final CallClock clock = upstreams.clock;
+            final long answerByNs = Math.min(deadlineNs, clock.toSystemNs(clock.nowNs() + CONNECT_NS));
             final boolean anew = last != LastRound.FINE;
             final Upstream upstream = anew
                 ? upstreams.borrowWhileLeading(leader, address.get(), stillLeads, last != LastRound.LOST, deadlineNs)

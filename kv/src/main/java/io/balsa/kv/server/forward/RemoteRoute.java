@@ -130,7 +130,7 @@ final class RemoteRoute implements Route {
     public void flush() {
         try {
             if (sent > 0) {
-                upstream.begin(needsReceipt, System.nanoTime());
+                upstream.begin(needsReceipt, upstreams.clock.nowNs());
             }
         } catch (IOException e) {
             breakOff(e); // some of it may have been sent
@@ -201,7 +201,7 @@ final class RemoteRoute implements Route {
 
     private void checkSilence() {
         try {
-            upstream.checkSilence(System.nanoTime());
+            upstream.checkSilence(upstreams.clock.nowNs());
         } catch (IOException e) {
             breakOff(e);
         }
@@ -210,7 +210,7 @@ final class RemoteRoute implements Route {
     private void breakOff(IOException failure) {
         broken = true;
         breakCause = " (" + failure.getMessage() + ")";
-        if (!lacksRoom && upstream.provesDeadConnection(System.nanoTime())) {
+        if (!lacksRoom && upstream.provesDeadConnection(upstreams.clock.nowNs())) {
             upstreams.fellSilent(leader, address, failure);
         }
     }

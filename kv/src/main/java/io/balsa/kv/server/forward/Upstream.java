@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.RespConnection;
 
 /**
@@ -21,6 +22,7 @@ public final class Upstream {
     private static final ThreadFactory SENDERS = Thread.ofVirtual().factory();
 
     public final RespConnection connection;
+    private final CallClock clock;
     private long begunNs;
     private long bytesBefore;
     private boolean hasReceipt;
@@ -28,9 +30,10 @@ public final class Upstream {
     private boolean isShared;
     private boolean handshakeIsReceipt;
 
-    Upstream(RespConnection connection, long nowNs) {
+    Upstream(RespConnection connection, CallClock clock) {
         this.connection = connection;
-        begunNs = nowNs - SUCCESSION_NS;
+        this.clock = clock;
+        begunNs = clock.nowNs() - SUCCESSION_NS;
     }
 
     /** Returns true the first time, when the other member has yet to learn that clients share this connection. */
@@ -53,7 +56,7 @@ public final class Upstream {
         hasReceipt = !handshakeIsReceipt && (needsReceipt || !followsQuickly || connection.hasMuchToSend());
         handshakeIsReceipt = false;
         if (hasReceipt) {
-            connection.requestReceipt(nowNs + SILENCE_NS);
+            connection.requestReceipt(clock.toSystemNs(nowNs + SILENCE_NS));
         }
         connection.flush(SENDERS);
     }

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
+import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
@@ -26,6 +27,8 @@ public final class Upstreams implements AutoCloseable {
     /** An attempt to connect ends at its deadline by itself, and says more about the cause. */
     private static final long OVERTIME_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Measures the silence of a peer. The deadlines of this class go by {@link System#nanoTime}. */
+    final CallClock clock;
     private final Map<HostPort, ArrayDeque<Upstream>> idle = new HashMap<>();
     private final Connector connector;
     private final UnreachablePeers unreachable =
@@ -34,6 +37,11 @@ public final class Upstreams implements AutoCloseable {
     private boolean closed;
 
     public Upstreams(Connector connector) {
+        this(connector, CallClock.SYSTEM);
+    }
+
+    public Upstreams(Connector connector, CallClock clock) {
+        this.clock = clock;
         this.connector = connector;
     }
 
@@ -95,7 +103,7 @@ public final class Upstreams implements AutoCloseable {
         try {
             final RespConnection connection = connector.open(address, answerByNs, loginByNs);
             unreachable.reached(peer, address);
-            return new Upstream(connection, System.nanoTime());
+            return new Upstream(connection, clock);
         } catch (IOException e) {
             throw new IOException(unreachable.failed(peer, address, e, answerByNs == loginByNs, System.nanoTime()), e);
         }

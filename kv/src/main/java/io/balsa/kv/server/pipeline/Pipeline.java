@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.Call;
+import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.server.forward.Forwarder.LastRound;
 import io.balsa.kv.server.route.ConnectionReads;
 import io.balsa.kv.server.route.ReplicaCall;
@@ -85,6 +85,7 @@ public final class Pipeline {
     private final ConnectionReads reads;
     private final SessionPool sessions;
     private final long requestDeadlineNs;
+    private final CallClock clock;
     private Caller caller = Caller.ANONYMOUS;
     private NodeSession session;
     private boolean running;
@@ -104,18 +105,19 @@ public final class Pipeline {
     private boolean wasOutdated;
 
     public Pipeline(Router router, SessionPool sessions, long requestDeadlineNs) {
-        this(router, new ConnectionReads(), null, sessions, requestDeadlineNs);
+        this(router, new ConnectionReads(), null, sessions, requestDeadlineNs, CallClock.SYSTEM);
     }
 
     /** Makes the pipeline of a connection; {@code shared} asks for the reads of the thread that must not wait. */
     public Pipeline(Router router, ConnectionReads reads, SharedReads shared, SessionPool sessions,
-                    long requestDeadlineNs) {
+                    long requestDeadlineNs, CallClock clock) {
         this.router = router;
         this.local = router.local(reads);
         this.here = router.local(reads, shared);
         this.reads = reads;
         this.sessions = sessions;
         this.requestDeadlineNs = requestDeadlineNs;
+        this.clock = clock;
     }
 
     /** From now on this connection's requests are answered here or not at all. */
@@ -152,7 +154,7 @@ public final class Pipeline {
             return;
         }
         final Route way = direct || router.servesHere(reads.needed()) ? here
-            : router.forwarder().shared(slots, caller, deadlineNs);
+            : router.forwarder().shared(slots, caller, systemDeadlineNs());
         if (way != null && (!way.equals(here) || takeRoom(slots, false))) {
             sharedWay = way.equals(here) ? null : way;
             numberFrom(slots, 0);
@@ -178,7 +180,7 @@ public final class Pipeline {
                 if (slot.attempt.wakeWhenDone(wake)) {
                     return Progress.PENDING;
                 }
-                if (!(slot.attempt.await(deadlineNs) instanceof Result.Answered answered)
+                if (!(slot.attempt.await(systemDeadlineNs()) instanceof Result.Answered answered)
                     || answered.isSessionError()) {
                     return Progress.STUCK;
                 }
@@ -200,7 +202,8 @@ public final class Pipeline {
             start();
         }
         if (!begun) {
-            router.levels().await(slots, reads.needed(), deadlineNs - requestDeadlineNs / 2); // the rest needs time too
+            // The rest needs time too.
+            router.levels().await(slots, reads.needed(), clock.toSystemNs(deadlineNs - requestDeadlineNs / 2));
         }
         while (next < slots.size()) {
             numberFrom(slots, next);
@@ -218,7 +221,7 @@ public final class Pipeline {
         wasOutdated = false;
         hasRoom = false;
         next = 0;
-        deadlineNs = System.nanoTime() + requestDeadlineNs;
+        deadlineNs = clock.nowNs() + requestDeadlineNs;
         pauseNs = FIRST_PAUSE_NS;
     }
 
@@ -276,7 +279,7 @@ public final class Pipeline {
                 try (Route way = route.get()) {
                     open.attempt = way.submit(open.call);
                     way.flush();
-                    judge(open, open.attempt.await(deadlineNs));
+                    judge(open, open.attempt.await(systemDeadlineNs()));
                 }
             } else {
                 judge(open, NO_LEADER);
@@ -292,8 +295,12 @@ public final class Pipeline {
         return open.reply;
     }
 
+    private long systemDeadlineNs() {
+        return clock.toSystemNs(deadlineNs);
+    }
+
     private void pause() {
-        LockSupport.parkNanos(Math.min(pauseNs, deadlineNs - System.nanoTime()));
+        clock.pause(Math.min(pauseNs, deadlineNs - clock.nowNs()));
         pauseNs = Math.min(pauseNs + pauseNs / 8, LONGEST_PAUSE_NS); // slowly: a hand-over is soon over
         if (lastRound == LastRound.FINE) {
             lastRound = LastRound.REFUSED;
@@ -301,8 +308,8 @@ public final class Pipeline {
     }
 
     private Optional<Route> route() {
-        final Optional<Route> way = direct ? Optional.of(local)
-            : router.route(local, reads, lastRound, deadlineNs);
+        final Optional<Route> way =
+            direct ? Optional.of(local) : router.route(local, reads, lastRound, systemDeadlineNs());
         way.ifPresent(route -> route.actFor(caller));
         lastRound = LastRound.FINE;
         return way;
@@ -332,11 +339,11 @@ public final class Pipeline {
             }
             while (next < slots.size() && slots.get(next).attempt != null) {
                 final Slot slot = slots.get(next);
-                final Result result = slot.attempt.await(deadlineNs);
+                final Result result = slot.attempt.await(systemDeadlineNs());
                 slot.attempt = null;
                 final Verdict verdict = judge(slot, result);
                 if (slot.reply == null) {
-                    Settlement.settleFrom(slots, next + 1); // before the numbers that these attempts had are forgotten
+                    Settlement.settleFrom(slots, next + 1, clock); // before these attempts' numbers are forgotten
                     follow(verdict, slots, next);
                     break;
                 }
@@ -349,9 +356,9 @@ public final class Pipeline {
     /** Reserves the memory for the replies. The wait for it does not count against the deadline. */
     private boolean takeRoom(List<Slot> slots, boolean mayWait) {
         if (!hasRoom) {
-            final long sinceNs = mayWait ? System.nanoTime() : 0;
+            final long sinceNs = mayWait ? clock.nowNs() : 0;
             hasRoom = reads.room() == null || router.expect(slots, next, reads.room(), mayWait);
-            deadlineNs += mayWait ? System.nanoTime() - sinceNs : 0;
+            deadlineNs += mayWait ? clock.nowNs() - sinceNs : 0;
         }
         return hasRoom;
     }
@@ -414,7 +421,7 @@ public final class Pipeline {
 
     /** Decides what a result means, and sets the slot's answer if it is final. */
     private Verdict judge(Slot slot, Result result) {
-        final boolean late = System.nanoTime() >= deadlineNs || Thread.currentThread().isInterrupted();
+        final boolean late = clock.nowNs() >= deadlineNs || Thread.currentThread().isInterrupted();
         return switch (result) {
             case Result.Answered answered -> judge(slot, answered, late);
             case Result.Refused refused -> {
@@ -441,7 +448,7 @@ public final class Pipeline {
         if (!answered.isSessionError()) {
             slot.reply = slot.numberedHere && code == Code.STALE ? NOT_KEPT : reply;
             if (slot.runsAtLeader()) {
-                deadlineNs = System.nanoTime() + requestDeadlineNs; // each script of a batch may take seconds
+                deadlineNs = clock.nowNs() + requestDeadlineNs; // each script of a batch may take seconds
             }
             return Verdict.ANSWERED;
         }
@@ -508,7 +515,7 @@ public final class Pipeline {
      * hold for them. None of them was executed: a session executes its numbers in order.
      */
     private void goOnAfter(List<Slot> slots, int position) {
-        final long untilNs = System.nanoTime() + Settlement.TIMEOUT_NS;
+        final long untilNs = Settlement.deadlineNs(clock);
         boolean settled = true;
         for (final Slot later : slots.subList(position + 1, slots.size())) {
             if (!later.isNumberedHere()) {
@@ -533,7 +540,7 @@ public final class Pipeline {
 
     /** Settles each write behind one whose outcome is unknown, by the result of its own attempt. */
     private void findOutAfter(List<Slot> slots, int position) {
-        final long untilNs = System.nanoTime() + Settlement.TIMEOUT_NS;
+        final long untilNs = Settlement.deadlineNs(clock);
         for (final Slot later : slots.subList(position + 1, slots.size())) {
             if (!later.isNumberedHere()) {
                 continue;

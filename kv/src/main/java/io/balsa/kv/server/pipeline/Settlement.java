@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.kv.data.KvReply;
+import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.server.route.Route.Result;
 import io.balsa.kv.server.route.Slot;
@@ -11,9 +12,14 @@ import io.balsa.kv.server.route.Slot;
 /** Finds out what became of writes that were under way behind one that has no answer. */
 final class Settlement {
     /** How long to wait for the results of all abandoned attempts of a round together. */
-    static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private Settlement() {
+    }
+
+    /** Returns the {@link System#nanoTime} at which a settlement ends that begins now. */
+    static long deadlineNs(CallClock clock) {
+        return clock.toSystemNs(clock.nowNs() + TIMEOUT_NS);
     }
 
     /** Gives the later writes the same refusal, since a session executes its numbers in order. */
@@ -26,8 +32,8 @@ final class Settlement {
     }
 
     /** Ends the attempts from here on, before the numbers that they had are forgotten. */
-    static void settleFrom(List<Slot> slots, int start) {
-        final long untilNs = System.nanoTime() + TIMEOUT_NS;
+    static void settleFrom(List<Slot> slots, int start, CallClock clock) {
+        final long untilNs = deadlineNs(clock);
         for (final Slot slot : slots.subList(start, slots.size())) {
             if (slot.call != null && slot.reply == null && settle(slot, untilNs) != null) {
                 slot.unknown = !slot.isHarmless(); // executed: it will get its stored reply when it is submitted again

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
+import io.balsa.kv.ManualClock;
 import io.balsa.kv.server.Protection;
 import io.balsa.kv.store.Commands;
 import io.balsa.kv.store.User;
@@ -28,7 +29,7 @@ class AclRulesFuzzTest {
         Fuzzer.of("acl-rules", input -> {
             final List<String> rules = List.of(new String(input, StandardCharsets.ISO_8859_1).split(" ", -1));
             final User user = AclRules.apply(Users.INITIAL.blank("ann"), rules, checks,
-                System.nanoTime() + Duration.ofHours(1).toNanos());
+                ManualClock.patientDeadlineNs());
             final UsersChange change = new UsersChange(0, List.of(user), List.of());
             assertEquals(change, assertDoesNotThrow(() -> UsersChange.of(change.bytes())));
             return true;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.balsa.admin.Hindrance;
+import io.balsa.harness.Poll;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.RespConnection;
@@ -20,13 +21,15 @@ import io.balsa.kv.server.FakeNodes;
 import io.balsa.kv.server.route.GrowthGate;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Looks from the follower 1 at the leader 0. */
+@Tag("system")
 class ClientPathsTest {
-    private final FakeNodes nodes = new FakeNodes(2, Duration.ofSeconds(30));
+    private final FakeNodes nodes = new FakeNodes(2, Poll.NEVER);
     private final ClientPaths paths = new ClientPaths(Optional.empty(),
         new LeaderPath(nodes.cluster.member(1), Connector.PLAIN),
         new FollowerHeaps(nodes.cluster.member(1), new GrowthGate(nodes.cluster.machines.get(1)), Connector.PLAIN));
@@ -97,7 +100,7 @@ class ClientPathsTest {
 
     @Test
     void aNodeOfAnotherClusterIsNoPeerThoughItHasTheSameId() throws IOException {
-        final long timeoutNs = SECONDS.toNanos(30);
+        final long timeoutNs = Poll.PATIENCE.toNanos();
         final long byNs = System.nanoTime() + timeoutNs;
         try (RespConnection connection = Connector.PLAIN.open(HostPort.parse(nodes.address(0)), byNs, byNs)) {
             assertTrue(assertThrows(IOException.class, () -> PeerStatus.ask(connection, 0, 1, timeoutNs))

@@ -14,13 +14,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
+import io.balsa.kv.ManualClock;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Connector;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.CuttingProxy;
+import io.balsa.kv.server.FakeCluster;
 import io.balsa.kv.server.FakeNodes;
 import io.balsa.kv.server.Replica;
 import io.balsa.kv.server.RespSocket;
@@ -38,11 +41,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends requests to a leader whose client port is closed, far away, or behind a firewall that forgets. */
+@Tag("system")
 class FirewallsTest {
     private static final int LARGE = 1 << 20;
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-    private final FakeNodes nodes = new FakeNodes(2, DEADLINE);
+    private final ManualClock clock = new ManualClock();
+    private final FakeNodes nodes = new FakeNodes(2, Poll.NEVER);
     private final CuttingProxy path;
 
     FirewallsTest() throws IOException {
@@ -60,12 +65,13 @@ class FirewallsTest {
     @CsvSource({"false, 1", "true, 1", "true, 400000"})
     @Tag("slow")
     void aWriteOnAForgottenConnectionRunsOnceAndAllOthersAreDropped(boolean arrives, int length) throws Exception {
-        keepConnections(20); // one second for each would exceed the deadline
+        keepConnections(20);
         try (RespSocket client = nodes.client(1)) {
             assertEquals("+OK", client.ask("SET", "k", ""));
             path.forget(arrives);
             client.add("APPEND", "k", "x".repeat(length)).add("APPEND", "k", "y").add("STRLEN", "k").send();
             assertEquals(List.of((long) length, length + 1L, length + 1L), client.read(3));
+            assertEquals(1, path.forgottenInUse(), "the forgotten connections that were tried");
         }
     }
 
@@ -117,7 +123,7 @@ class FirewallsTest {
     @Test
     void aRepeatAfterSilenceTakesNoneOfTheConnectionsThatOtherClientsGiveBack() throws IOException {
         final HostPort leader = HostPort.parse(path.address());
-        final long timeoutNs = Duration.ofSeconds(30).toNanos();
+        final long timeoutNs = Poll.PATIENCE.toNanos();
         try (Upstreams upstreams = new Upstreams(Connector.PLAIN)) {
             final long byNs = System.nanoTime() + timeoutNs;
             final Upstream ofAnother = upstreams.borrow(0, leader, byNs, byNs);
@@ -142,44 +148,51 @@ class FirewallsTest {
     @Test
     void aLeaderThatIsSlowToCommitGivesItsReceiptAndIsWaitedFor() throws IOException {
         final Upstream upstream = new Upstream(
-            Connector.PLAIN.open(HostPort.parse(path.address()), System.nanoTime() + DEADLINE.toNanos()), 0);
+            Connector.PLAIN.open(HostPort.parse(path.address()), ManualClock.patientDeadlineNs()), clock);
         try (upstream.connection) {
             nodes.cluster.shutGate();
             upstream.connection.send(List.of("BALSA.OPEN".getBytes(UTF_8)));
             upstream.begin(false, 0);
             assertThrows(IOException.class, () -> upstream.checkSilence(DEADLINE.toNanos()));
-            while (!upstream.isHeard()) {
+            Poll.await("the receipt comes", () -> {
                 assertThrows(SocketTimeoutException.class, () -> upstream.connection.receive(0));
-            }
+                return upstream.isHeard();
+            });
             assertDoesNotThrow(() -> upstream.checkSilence(DEADLINE.toNanos()));
             nodes.cluster.openGate();
-            assertEquals(new KvReply.Int(1), upstream.connection.receive(System.nanoTime() + DEADLINE.toNanos()));
+            assertEquals(new KvReply.Int(1), upstream.connection.receive(ManualClock.patientDeadlineNs()));
         }
     }
 
     @Test
     void everyRoundOfSeveralWritesAsksForAReceiptSinceARepeatCouldLoseReplies() throws IOException {
-        try (RespSocket client = nodes.client(1)) {
+        try (FakeNodes quick = new FakeNodes(new FakeCluster(2), Poll.NEVER, clock);
+             CuttingProxy link = new CuttingProxy(quick.servers.getFirst().port());
+             RespSocket client = quick.client(1)) {
+            quick.cluster.advertise(0, link.address());
             assertEquals("+OK", client.ask("SET", "k", "0"));
-            path.receiptsAsked.set(0);
+            link.receiptsAsked.set(0);
             for (long round = 0; round < 20; round++) {
                 client.add("INCR", "k").add("INCR", "k").send();
                 assertEquals(List.of(2 * round + 1, 2 * round + 2), client.read(2));
             }
-            assertEquals(20, path.receiptsAsked.get());
+            assertEquals(20, link.receiptsAsked.get());
         }
     }
 
     @Test
     void theClientLeavesAForgottenConnectionAndWaitsForANarrowLink() {
         final byte[] key = {'k'};
-        try (KvClient client = KvClient.connect(List.of(path.address()), DEADLINE)) {
+        try (KvClient client = clock.client(List.of(path.address()), DEADLINE)) {
             client.set(key, new byte[0]);
             path.forget(true);
+            clock.expireNextWait();
             assertEquals(LARGE, client.append(key, new byte[LARGE]));
             final long applied = nodes.cluster.applied();
             path.nanosPerByte = 1_000;
+            clock.takeLongestWaitNs();
             client.set(key, new byte[LARGE]);
+            assertTrue(clock.takeLongestWaitNs() > LARGE * path.nanosPerByte, "the attempt outlasts the upload");
             assertEquals(applied + 1, nodes.cluster.applied(), "one copy has reached the log");
         }
     }
@@ -187,7 +200,8 @@ class FirewallsTest {
     @Test
     void aClosedPortIsNamedAndNothingIsExecuted() throws IOException {
         final String closed = "127.0.0.1:" + FreePorts.neighbours(1);
-        try (FakeNodes hurried = new FakeNodes(2, Duration.ofMillis(500)); RespSocket client = hurried.client(1)) {
+        try (FakeNodes hurried = new FakeNodes(new FakeCluster(2), Duration.ofMillis(500), clock);
+             RespSocket client = hurried.client(1)) {
             hurried.cluster.advertise(0, closed);
             client.add("INCR", "k").add("GET", "k").send();
             for (final Object reply : client.read(2)) {
@@ -203,7 +217,7 @@ class FirewallsTest {
     void theClientNamesTheClosedPortOfTheLeader() {
         final String closed = "127.0.0.1:" + FreePorts.neighbours(1);
         nodes.cluster.advertise(0, closed);
-        try (KvClient client = KvClient.connect(List.of(nodes.address(1)), Duration.ofSeconds(2))) {
+        try (KvClient client = clock.client(List.of(nodes.address(1)), Duration.ofSeconds(2))) {
             final String message = assertThrows(KvException.class, () -> client.get(new byte[1])).getMessage();
             assertTrue(message.contains("the leader at TCP " + closed + " did not answer"), message);
         }

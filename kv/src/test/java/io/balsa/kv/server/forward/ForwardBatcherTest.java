@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.balsa.kv.ManualClock;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.ReadBudget;
@@ -26,7 +26,7 @@ final class ForwardBatcherTest {
     private static final int ROOM = 1 << 20;
     private static final Command GET = command(OpCode.GET, "k");
 
-    private final long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    private final long deadlineNs = ManualClock.patientDeadlineNs();
     private final ReadBudget room = new ReadBudget(ROOM);
     private final AtomicInteger transferred = new AtomicInteger();
     private final ForwardBatcher batcher = new ForwardBatcher(byNs -> Optional.of(new Leader()));

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.resp.Connector;
@@ -33,7 +33,7 @@ class PipelineTest {
     private final SessionPool sessions = new SessionPool(8);
     private final Forwarder forwarder = new Forwarder(cluster.member(0), cluster.machines.get(0), upstreams, 1 << 20);
     private final Pipeline pipeline = new Pipeline(new Router(cluster.member(0), cluster.machines.get(0), forwarder),
-        sessions, Duration.ofSeconds(5).toNanos());
+        sessions, Poll.NEVER.toNanos());
 
     @AfterEach
     void stop() {

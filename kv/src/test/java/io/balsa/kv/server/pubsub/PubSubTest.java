@@ -25,9 +25,11 @@ import io.balsa.kv.store.KvStateMachine;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Publishes through the log to subscribers at the leader and at a follower. */
+@Tag("system")
 class PubSubTest {
     private final GuardedNodes nodes = new GuardedNodes(GuardedNodes.keyed(GuardedNodes.CHEAP));
     private RespSocket publisher;

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 
 import io.balsa.admin.NodeStatus;
+import io.balsa.harness.Poll;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
 import io.balsa.kv.resp.Connector;
@@ -21,16 +21,19 @@ import io.balsa.kv.server.RespSocket;
 import io.balsa.kv.server.forward.FollowerHeaps;
 import io.balsa.kv.store.HeapShare;
 import io.balsa.kv.store.Sessions;
+import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Memory ends as a disk does: writes are refused before anything is proposed, and all else goes on. */
+@Tag("system")
 final class GrowthGateTest {
     private static final HeapShare LARGE = new HeapShare(1 << 30, 1 << 30);
     private static final HeapShare SMALL = new HeapShare(100_000, 1 << 20);
 
     private final FakeNodes nodes =
-        new FakeNodes(new FakeCluster(Sessions.Bounds.DEFAULT, List.of(SMALL, LARGE)), Duration.ofSeconds(2));
+        new FakeNodes(new FakeCluster(Sessions.Bounds.DEFAULT, List.of(SMALL, LARGE)), Poll.NEVER);
 
     @AfterEach
     void stop() {
@@ -124,7 +127,7 @@ final class GrowthGateTest {
 
     @Test
     void aClientIsToldAndGoesOn() {
-        try (KvClient client = KvClient.connect(nodes.addresses(), Duration.ofSeconds(5))) {
+        try (KvClient client = KvClient.connect(nodes.addresses(), Poll.PATIENCE)) {
             final byte[] key = "k".getBytes(StandardCharsets.UTF_8);
             assertTrue(
                 assertThrows(KvException.Unavailable.class, () -> client.set(key, new byte[200_000])).getMessage()
@@ -141,7 +144,7 @@ final class GrowthGateTest {
         assertEquals(LARGE.growth(), gate.limit());
         heaps.ask();
         assertEquals(SMALL.growth(), gate.limit());
-        nodes.cluster.advertise(0, "127.0.0.1:1");
+        nodes.cluster.advertise(0, "127.0.0.1:" + FreePorts.neighbours(1));
         heaps.ask();
         assertEquals(SMALL.growth(), gate.limit(), "one that is away comes back");
     }

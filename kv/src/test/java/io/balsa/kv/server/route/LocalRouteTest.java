@@ -4,8 +4,7 @@ import static io.balsa.kv.store.Commands.bulk;
 import static io.balsa.kv.store.Commands.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.time.Duration;
-
+import io.balsa.kv.ManualClock;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.server.FakeCluster;
@@ -37,6 +36,6 @@ class LocalRouteTest {
     }
 
     private static KvReply answer(Attempt attempt) {
-        return ((Route.Result.Answered) attempt.await(System.nanoTime() + Duration.ofSeconds(20).toNanos())).reply();
+        return ((Route.Result.Answered) attempt.await(ManualClock.patientDeadlineNs())).reply();
     }
 }

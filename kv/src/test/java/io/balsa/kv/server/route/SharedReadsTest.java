@@ -4,11 +4,11 @@ import static io.balsa.kv.store.Commands.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.kv.ManualClock;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
 import io.balsa.kv.server.FakeCluster;
@@ -92,22 +92,18 @@ class SharedReadsTest {
         assertTrue(late.wakeWhenDone(() -> woken.add("late")));
         questions.getFirst().onReadable(0);
         assertEquals(List.of("first", "second"), woken.stream().sorted().toList());
-        assertEquals(new Route.Result.Answered(KvReply.Bulk.ABSENT), first.await(deadline()));
+        assertEquals(new Route.Result.Answered(KvReply.Bulk.ABSENT), first.await(ManualClock.patientDeadlineNs()));
 
         reads.ask();
         reads.ask();
         assertEquals(2, questions.size(), "one question for a read");
         questions.getLast().onReadable(0);
-        assertEquals(new Route.Result.Answered(KvReply.Bulk.ABSENT), late.await(deadline()));
+        assertEquals(new Route.Result.Answered(KvReply.Bulk.ABSENT), late.await(ManualClock.patientDeadlineNs()));
     }
 
     private Attempt read() {
         final KvStateMachine machine = cluster.machines.getFirst();
         return new LocalRoute(replica, machine, new GrowthGate(machine), reads, new ConnectionReads(), () -> true)
             .submit(new Call.Point(command(OpCode.GET, "k")));
-    }
-
-    private static long deadline() {
-        return System.nanoTime() + Duration.ofSeconds(20).toNanos();
     }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.KvReply.Code;
 import io.balsa.kv.resp.AccessRequest;
+import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.NodeRequest;
 import io.balsa.kv.resp.Request;
 import io.balsa.kv.server.route.Route.Attempt;
@@ -286,7 +287,7 @@ public final class SimStore implements AutoCloseable {
 
         private void answer() {
             // complete by now: the deadline that has passed only says not to park
-            reply = switch (attempt.await(System.nanoTime())) {
+            reply = switch (attempt.await(CallClock.SYSTEM.nowNs())) {
                 case Result.Answered answered -> answered.reply();
                 case Result.Refused refused -> refused.failure().code() == Code.NOTLEADER
                     ? new KvReply.Failure(Code.NOTLEADER, leader()) : refused.failure();

@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.ref.WeakReference;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
+import io.balsa.kv.ManualClock;
 import io.balsa.kv.command.RandomWords;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.resp.Call;
@@ -100,7 +100,7 @@ final class ScriptRunnerTest implements ScriptRunner.Driver {
     }
 
     private static KvReply reply(Attempt attempt) {
-        return assertInstanceOf(Result.Answered.class, attempt.await(System.nanoTime() + TimeUnit.MINUTES.toNanos(1)))
+        return assertInstanceOf(Result.Answered.class, attempt.await(ManualClock.patientDeadlineNs()))
             .reply();
     }
 
