@@ -83,8 +83,10 @@ class BusyCarriersTest {
                 threads.add(Thread.ofVirtual().start(() -> writeWithoutEnd(socket, client, writing)));
             }
             assertTrue(writing.await(PATIENCE.toSeconds(), TimeUnit.SECONDS), "some writers have had no turn");
-            assertTrue(Thread.ofVirtual().start(() -> LockSupport.parkNanos(1_000_000)).join(PATIENCE),
-                "a thread with a timer has had no turn");
+            for (int i = 0; i < 20; i++) { // one thread may get its turn by chance
+                assertTrue(Thread.ofVirtual().start(() -> LockSupport.parkNanos(1_000_000)).join(PATIENCE),
+                    "a thread with a timer has had no turn");
+            }
             over.set(true);
             for (final Thread thread : threads) {
                 thread.join();

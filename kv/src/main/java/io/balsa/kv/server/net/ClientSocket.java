@@ -30,6 +30,9 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     /** A virtual thread keeps its carrier until it waits, so it waits after so many bytes, also for a fast client. */
     private static final int TURN_BYTES = 1 << 20;
+    /** No turn begins in the first {@link #REST_NS} of each such period. */
+    private static final long REST_PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long BUSY = Long.MIN_VALUE;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
@@ -262,7 +265,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         awaitsNode();
         while (data.hasRemaining()) {
             if (bytesOfTurn >= TURN_BYTES) {
-                await(SelectionKey.OP_WRITE, System.nanoTime() + STALL_NS);
+                awaitNextTurn();
             }
             final int written = channel.write(data);
             if (written > 0) {
@@ -280,6 +283,16 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
                 }
             }
         }
+    }
+
+    /**
+     * Leaves the carrier to other virtual threads. A carrier serves one of the scheduler's queues until that is empty,
+     * and writers that take turns would keep the loop's queue filled. So they all rest at the same moments, in which
+     * the carriers reach the threads that a timer or the replica has woken.
+     */
+    private void awaitNextTurn() {
+        await(SelectionKey.OP_WRITE, System.nanoTime() + STALL_NS);
+        LockSupport.parkNanos(this, REST_NS - Math.floorMod(System.nanoTime(), REST_PERIOD_NS));
     }
 
     private void awaitRoom(long unreadSinceNs) throws IOException {
