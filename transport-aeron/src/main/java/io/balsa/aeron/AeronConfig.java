@@ -24,7 +24,8 @@ import org.jspecify.annotations.NullMarked;
  * @param peers         all other members by node id, at the addresses they advertise, the next port is theirs as well;
  *                      62 at most, may be empty. More may be located while the node runs
  * @param directoryBase a directory in memory where the driver makes its own one, see {@link #defaultDirectoryBase()}
- * @param dataDirectory the node's own directory on disk: the buffers go there when {@code directoryBase} is too small
+ * @param dataDirectory the node's own directory on disk: buffers go there when {@code directoryBase} lacks room,
+ *                      at the start or later
  * @param profile       how much memory to use; empty to choose at start by what the machine grants
  * @param faults        lets tests lose frames; empty in production
  * @param advertised    where new peers are told to find this node; empty where that is {@code bind}. A node that

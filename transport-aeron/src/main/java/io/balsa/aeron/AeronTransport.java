@@ -111,11 +111,11 @@ public final class AeronTransport implements Transport {
         gates = new Gates(config.clusterKey(),
             new PeerPorts(config.clusterId(), config.nodeId(), bound.getPort(), peers), tuning.threads()::warn);
         gates.exposure(bound).ifPresent(tuning.threads()::warn);
-        final BufferDirectory directory = BufferDirectory.choose(config, sockets, loopback);
-        plan = directory.plan();
+        aeron = EmbeddedAeron.launch(config.faults().map(faults -> faults::losesNext), gates,
+            BufferDirectory.choose(config, sockets, loopback, tuning.space()), tuning, false, tuning.threads()::warn);
+        plan = aeron.directory().plan();
         shortestDatagram = plan.controlMtu();
-        description = directory.description();
-        aeron = EmbeddedAeron.launch(config.faults().map(faults -> faults::losesNext), gates, directory, tuning);
+        description = aeron.directory().description();
         try {
             final Aeron client = aeron.client();
             clock = client.context().nanoClock();
@@ -274,7 +274,7 @@ public final class AeronTransport implements Transport {
     /**
      * {@inheritDoc}
      *
-     * <p>A name is looked up on another thread. Where the node's memory has no room for a new peer's buffers, the
+     * <p>A name is looked up on another thread. Where neither memory nor disk has room for a new peer's buffers, the
      * operator is told, and they are tried again every second.
      *
      * @param address {@code host:port}, or {@code [address]:port} for IPv6; the next port is the peer's as well

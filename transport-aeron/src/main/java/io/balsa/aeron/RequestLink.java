@@ -55,6 +55,10 @@ import org.jspecify.annotations.NullMarked;
  *
  * <p>{@link #openForClients} and {@link #openAsClient} connect processes that do not share the cluster's key: each
  * client has a {@link ClientKey}, and the port's handler learns what that key allows.
+ *
+ * <p>A link keeps its buffers in a private folder in its {@code base}. If that is
+ * {@link AeronConfig#defaultDirectoryBase()}, buffers that find no room there go to a private folder in
+ * {@code java.io.tmpdir}. Any other base is the link's only place.
  */
 @NullMarked
 public final class RequestLink implements AutoCloseable {
@@ -111,7 +115,7 @@ public final class RequestLink implements AutoCloseable {
         this.names = names;
         this.giveUpNs = giveUpNs;
         if (role.isPort()) {
-            aeron.sockets().capConnections(role.limits().connections(), directory.room(role.limits().bufferBytes()));
+            aeron.capConnections(role.limits().connections(), role.limits().bufferBytes());
         }
         streams = new LinkStreams(aeron, own, role.stream(), new Arrivals());
         address = streams.awaitSocket();
@@ -166,7 +170,8 @@ public final class RequestLink implements AutoCloseable {
 
     /**
      * Opens a client port whose clients' buffers take at most so many bytes in {@code base}. Whatever that bound, they
-     * leave half of the room that is free there now, up to 128 MiB. A client beyond either limit gets no answer.
+     * leave half of the room that is free there now, up to 128 MiB. A client gets no answer beyond the bound, or when
+     * no place has room for it.
      *
      * @throws IllegalArgumentException when the bytes hold no client
      * @see #openForClients(String, int, Path, Optional, ClientHandler)

@@ -58,8 +58,9 @@
  * and within {@link io.balsa.aeron.AeronConfig#mtu} for any other.
  *
  * <p><b>Memory.</b> The driver's buffers are files in shared memory, allocated in full before they are used, so a full
- * file system gives an error and never a bus error. The {@link io.balsa.aeron.Profile} counts the buffers for snapshots
- * to and from every peer, though they exist only during a transfer. Under load on a long path, terms grow up to 32 MiB.
+ * file system gives an error instead of a bus error. A driver or a later log that finds no room goes to a private
+ * folder on disk. The {@link io.balsa.aeron.Profile} counts the buffers for snapshots to and from every peer, though
+ * they exist only during a transfer. Under load on a long path, terms grow up to 32 MiB.
  * Only a client's driver leaves out unused pages ({@code SparseDriver}). A port admits clients by {@code ClientRoom}.
  *
  * <p><b>Trust.</b> Aeron neither encrypts nor authenticates. With a {@link io.balsa.aeron.ClusterKey}, a gate between
@@ -85,7 +86,8 @@
  * <tr><td>{@code SendFlow}, {@code ReceiveFlow} <td>{@code UnicastFlowControl}, {@code CongestionControl},
  * {@code NetworkPublication} <td>the driver calls them on the loop
  * <tr><td>{@code SocketBell} <td>{@code FeedbackDelayGenerator} <td>a retry's delay is asked for with each NAK
- * <tr><td>{@code LogAllocator} <td>the names of log files <td>an image's log exists before its congestion control
+ * <tr><td>{@code LogAllocator}, {@code MappedLog} <td>{@code LogFactory}, its package-private setter, {@code RawLog}
+ * <td>the layout of a log; an image's log exists before its congestion control
  * <tr><td>{@code EmbeddedAeron}, {@code AeronDefaults} <td>{@code MediaDriver.Context} <td>no thread is started, an
  * idle turn counts no work, and every property has a setter
  * </table>

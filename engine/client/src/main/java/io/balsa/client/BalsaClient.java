@@ -97,8 +97,9 @@ public final class BalsaClient implements AutoCloseable {
         }
 
         /**
-         * Says where the client makes the folder for its buffers; by default in {@code /dev/shm}. They take about
-         * 3 MiB, and 12 MiB while it opens. A directory on disk is slower.
+         * Says where the client makes the folder for its buffers; by default in {@code /dev/shm}, and in
+         * {@code java.io.tmpdir} when that is full. Any other directory is their only place. They take about 3 MiB, and
+         * 12 MiB while it opens. A directory on disk is slower.
          */
         public Builder bufferDirectory(Path directory) {
             bufferDirectory = Objects.requireNonNull(directory, "directory");

@@ -90,7 +90,8 @@ public final class ClientPort implements AutoCloseable {
         }
 
         /**
-         * Says where the port makes the folder for its buffers; by default in {@code /dev/shm}. They take 12 MiB, and
+         * Says where the port makes the folder for its buffers; by default in {@code /dev/shm}, and in
+         * {@code java.io.tmpdir} when that is full. Any other directory is their only place. They take 12 MiB, and
          * 0.4 MiB for each client. A directory on disk is slower.
          */
         public Builder bufferDirectory(Path directory) {
@@ -100,8 +101,9 @@ public final class ClientPort implements AutoCloseable {
 
         /**
          * Bounds the buffers of all clients together; by default to 256 MiB. Whatever the bound, clients leave Raft
-         * half of the room that is free when the port starts, up to 128 MiB. A client beyond either limit gets no
-         * answer until others leave, and the port logs one line.
+         * half of the room that is free when the port starts, up to 128 MiB. A client beyond the bound, or without
+         * room in {@linkplain #bufferDirectory any place}, gets no answer until others leave, and the port logs one
+         * line.
          */
         public Builder maxBufferBytes(long bytes) {
             maxBufferBytes = bytes;

@@ -11,7 +11,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Frees the network buffers of nodes that a test has killed. A killed node's buffers stay in {@code /dev/shm} until its
- * next start, which never comes after the test.
+ * next start, which never comes after the test. Those that found no room there are in the node's own directory, and go
+ * with it.
  */
 @NullMarked
 public final class NodeBuffers {

@@ -50,7 +50,7 @@ public record BufferPlan(Profile profile, int appendTerm, int receiverWindow, in
     /** Keeps a path busy between two cycles of the loop. More would only grow stale on a narrow one. */
     private static final int UNSENT_OFF_HOST = 256 << 10;
     /** Commands 1, answers 1, counters 1 + 4, errors 4, loss report 1: the least that Aeron takes. */
-    private static final long DRIVER_FILES = (12L << 20) + 4096;
+    static final long DRIVER_FILES = (12L << 20) + 4096;
     private static final int LOG_METADATA = 4096;
     /** Below this, a large window would only overrun the socket. */
     private static final int SOCKET_BUFFER_FOR_BULK = 1 << 20;

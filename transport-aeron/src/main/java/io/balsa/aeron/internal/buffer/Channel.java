@@ -12,12 +12,12 @@ import io.balsa.aeron.internal.Endpoints;
  * @param mtu    the longest datagram
  */
 public record Channel(InetSocketAddress address, int term, int unsent, int mtu) {
-    /** Names a publication whose pages Aeron allocates. */
+    /** Names a publication whose pages are reserved at once. */
     public String uri() {
         return uri(term) + "|sparse=false";
     }
 
-    /** Names a publication whose pages a {@link LogAllocator} allocates. */
+    /** Names a publication whose pages a {@link LogAllocator} may reserve beside the loop. */
     public String sparseUri(int termLength) {
         return uri(termLength) + "|sparse=true";
     }

@@ -1,61 +1,108 @@
 package io.balsa.aeron.internal.buffer;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-import io.aeron.logbuffer.LogBufferDescriptor;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.buffer.LogFactory;
+import io.aeron.driver.buffer.RawLog;
+import io.aeron.driver.status.SystemCounterDescriptor;
+import io.balsa.raft.spi.Trees;
 
 /**
- * Allocates the pages of a sparse log, a long one beside the loop. Aeron would touch them on the loop, which for the
- * longest log can outlast an election timeout. The terms are overwritten, so the log must stay unused meanwhile.
+ * Makes a driver's logs from files whose pages are reserved. Aeron's own factory knows one folder, and gets its pages
+ * by touching the mapping.
+ *
+ * <p>A long sparse log gets its pages beside the loop, since that can outlast an election timeout. Its terms are
+ * overwritten, so the log must stay unused meanwhile.
  */
-public final class LogAllocator {
+public final class LogAllocator implements LogFactory {
     /** No profile begins with longer terms. */
     private static final int LONGEST_ON_LOOP = ProfileSizes.BULK.maxAppendTerm();
 
-    private final BufferDirectory directory;
+    private final LogFiles files;
+    private final boolean hasSparseImages;
     private final Executor offLoop;
+    private MediaDriver.Context driver;
 
-    public LogAllocator(BufferDirectory directory, Executor offLoop) {
-        this.directory = directory;
+    public LogAllocator(LogFiles files, BufferPlan plan, Executor offLoop) {
+        this.files = files;
         this.offLoop = offLoop;
+        hasSparseImages = !plan.loopback(); // wherever a sender may lengthen its terms
     }
 
-    /** Returns whether images are made sparse, as they are wherever a sender may lengthen its terms. */
-    public boolean hasSparseImages() {
-        return !directory.plan().loopback();
+    /** Becomes the factory of a driver. Aeron publishes the interface, but keeps the setter to its package. */
+    public void installIn(MediaDriver.Context context) {
+        driver = context.termBufferSparseFile(hasSparseImages);
+        try {
+            final Method setter = MediaDriver.Context.class.getDeclaredMethod("logFactory", LogFactory.class);
+            setter.setAccessible(true);
+            setter.invoke(context, this);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this release of Aeron takes no LogFactory", e);
+        }
+    }
+
+    @Override
+    public RawLog newImage(long registrationId, int term, boolean isSparse) {
+        return map(name(BufferDirectory.IMAGES, registrationId), term, isSparse);
+    }
+
+    @Override
+    public RawLog newPublication(long registrationId, int term, boolean isSparse) {
+        return map(name(BufferDirectory.PUBLICATIONS, registrationId), term, isSparse);
     }
 
     /** Completes with whether the image has all its pages. */
     public CompletableFuture<Boolean> image(long registrationId, int term) {
-        return hasSparseImages() ? allocate("images", registrationId, term) : CompletableFuture.completedFuture(true);
+        return complete(name(BufferDirectory.IMAGES, registrationId), term, hasSparseImages);
     }
 
-    /** Completes with whether the publication has all its pages. */
+    /** Completes with whether the sparse publication has all its pages. */
     public CompletableFuture<Boolean> publication(long registrationId, int term) {
-        return allocate("publications", registrationId, term);
+        return complete(name(BufferDirectory.PUBLICATIONS, registrationId), term, true);
     }
 
-    private CompletableFuture<Boolean> allocate(String folder, long registrationId, int term) {
-        final Path log = directory.ofDriver().resolve(folder).resolve(registrationId + ".logbuffer");
-        return CompletableFuture.supplyAsync(() -> fill(log, term), term > LONGEST_ON_LOOP ? offLoop : Runnable::run);
+    @Override
+    public void close() {
+        // the driver frees each log
     }
 
-    private static boolean fill(Path log, int term) {
-        final byte[] zeros = new byte[LogBufferDescriptor.TERM_MIN_LENGTH];
-        try (OutputStream out = Files.newOutputStream(log, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-            for (int i = 0; i < term / zeros.length * LogBufferDescriptor.PARTITION_COUNT; i++) {
-                out.write(zeros);
-            }
-            return true;
-        } catch (IOException e) {
-            return false; // the log is closed already, or the room is gone that Aeron saw; its next check says so
+    private RawLog map(Path name, int term, boolean isSparse) {
+        if (BufferPlan.log(term) > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("terms of " + term + " bytes are too long for one mapping");
         }
+        final Path file = files.create(name, term, isReservedAtOnce(term, isSparse));
+        try {
+            final MappedLog log =
+                new MappedLog(file, term, driver.systemCounters().get(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED));
+            if (!isSparse) {
+                log.touchPages();
+            }
+            return log;
+        } catch (IOException e) {
+            Trees.deleteQuietly(file);
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private CompletableFuture<Boolean> complete(Path name, int term, boolean isSparse) {
+        if (isReservedAtOnce(term, isSparse)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        final Path file = files.find(name);
+        return CompletableFuture.supplyAsync(() -> files.fill(file, term), offLoop);
+    }
+
+    private static boolean isReservedAtOnce(int term, boolean isSparse) {
+        return !isSparse || term <= LONGEST_ON_LOOP;
+    }
+
+    private static Path name(String folder, long registrationId) {
+        return Path.of(folder, registrationId + ".logbuffer");
     }
 }

@@ -35,18 +35,16 @@ public final class RemovedFolders {
             suspected = false;
             final Path path = directory.ofDriver();
             if (BufferDirectory.LOG_FOLDERS.stream().anyMatch(folder -> Files.notExists(path.resolve(folder)))) {
-                makeAgain(path);
+                makeAgain();
             }
         }
     }
 
-    private void makeAgain(Path path) {
+    private void makeAgain() {
         final String removed = "another process removed the network buffers of this node in " + directory.path();
         try {
             OwnFolders.make(directory.path());
-            for (final String folder : BufferDirectory.LOG_FOLDERS) {
-                Files.createDirectories(path.resolve(folder));
-            }
+            directory.makeLogFolders();
             toldOfFailure = false;
             operator
                 .accept(removed + ": the folder was made again. Keep cleaners away from it (systemd: RemoveIPC=no)");

@@ -25,6 +25,7 @@ public final class Shortage {
     private final Consumer<String> operator;
     /** Those that were refused buffers to be sent something. */
     private final SortedSet<String> peers = new TreeSet<>();
+    private String need = "";
     private boolean begun;
     private boolean told;
     private boolean refused;
@@ -43,6 +44,11 @@ public final class Shortage {
         if (isOfMemory(error)) {
             refused = true;
             made = false;
+            for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+                if (cause instanceof NoRoomException noRoom) {
+                    need = "; " + noRoom.need;
+                }
+            }
         }
     }
 
@@ -88,6 +94,6 @@ public final class Shortage {
         return "no room for the network buffers" + (peers.isEmpty()
             ? place + "a peer that connects now cannot be heard"
             : " of " + String.join(" and ", peers) + place + "this node cannot send there")
-            + ". Free space there, or enlarge it (docker: --shm-size)";
+            + need + ". Free space there, or enlarge it (docker: --shm-size)";
     }
 }

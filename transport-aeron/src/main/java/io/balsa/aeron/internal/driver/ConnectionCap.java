@@ -49,7 +49,7 @@ public final class ConnectionCap {
         final long owed = Math.max(0, flows.images() - flows.publications()) * SHORTEST_LOG;
         final long needed = owed + BufferPlan.log(termLength) + SHORTEST_LOG;
         final boolean isInBound = needed <= room.leftInBound(flows.mappedBytes() - driverBytes);
-        if (isInBound && needed <= room.leftInPlace()) {
+        if (isInBound && room.holds(needed)) {
             warnedAt = flows.images() > warnedAt / 2 ? warnedAt : -1;
             return true;
         }

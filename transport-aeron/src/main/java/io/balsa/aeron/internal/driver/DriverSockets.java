@@ -59,7 +59,7 @@ public final class DriverSockets {
     }
 
     /** Admits only so many senders from now on, and only while they have room. */
-    public void capConnections(int most, ClientRoom room) {
+    void capConnections(int most, ClientRoom room) {
         cap = Optional.of(new ConnectionCap(flows, most, room));
     }
 

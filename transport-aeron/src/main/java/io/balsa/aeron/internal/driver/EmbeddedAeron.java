@@ -1,19 +1,16 @@
 package io.balsa.aeron.internal.driver;
 
-import java.io.File;
-import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import io.aeron.Aeron;
 import io.aeron.Image;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
-import io.aeron.driver.reports.LossReportUtil;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.balsa.aeron.internal.Timeouts;
@@ -21,8 +18,10 @@ import io.balsa.aeron.internal.TransportThreads;
 import io.balsa.aeron.internal.buffer.BufferDirectory;
 import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.buffer.LogAllocator;
+import io.balsa.aeron.internal.buffer.LogFiles;
 import io.balsa.aeron.internal.buffer.RemovedFolders;
 import io.balsa.aeron.internal.buffer.Shortage;
+import io.balsa.aeron.internal.buffer.Space;
 import io.balsa.aeron.internal.flow.Flows;
 import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.raft.spi.Causes;
@@ -53,6 +52,7 @@ public final class EmbeddedAeron implements AutoCloseable {
     private static final EpochClock STEADY_CLOCK = steadyClock(System.currentTimeMillis(), System.nanoTime());
 
     private final BufferDirectory directory;
+    private final LogFiles logs;
     private final MediaDriver driver;
     private final Aeron client;
     private final AgentInvoker driverInvoker;
@@ -61,9 +61,10 @@ public final class EmbeddedAeron implements AutoCloseable {
     private final DriverSockets sockets;
     private final CachedNanoClock clock;
 
-    private EmbeddedAeron(BufferDirectory directory, MediaDriver driver, Aeron client, Errors errors,
+    private EmbeddedAeron(BufferDirectory directory, LogFiles logs, MediaDriver driver, Aeron client, Errors errors,
                           DriverSockets sockets) {
         this.directory = directory;
+        this.logs = logs;
         this.driver = driver;
         this.client = client;
         this.errors = errors;
@@ -73,47 +74,73 @@ public final class EmbeddedAeron implements AutoCloseable {
         clientInvoker = client.conductorAgentInvoker();
     }
 
+    /**
+     * Starts a driver in the first of the directory's places that has room.
+     *
+     * @param isSparse whether it has few connections, and so is a {@link SparseDriver}
+     * @param onDisk   takes one line when logs begin to go to the fallback
+     * @throws TransportException when no place has room, or the driver fails for another reason
+     */
     public static EmbeddedAeron launch(Optional<Predicate<InetSocketAddress>> faults, Gates gates,
-                                       BufferDirectory directory,
-                                       Tuning tuning) {
-        return launch(faults, gates, directory, tuning, false);
+                                       BufferDirectory first, Tuning tuning, boolean isSparse,
+                                       Consumer<String> onDisk) {
+        final Space space = tuning.space();
+        for (BufferDirectory directory = first;; directory = directory.next(space)) {
+            final Optional<EmbeddedAeron> started =
+                tryLaunch(faults, gates, directory, tuning, isSparse, new LogFiles(directory, space, onDisk));
+            if (started.isPresent()) {
+                return started.get();
+            }
+        }
     }
 
-    /** Starts a driver, which is a {@link SparseDriver} if it has few connections. */
-    public static EmbeddedAeron launch(Optional<Predicate<InetSocketAddress>> faults, Gates gates,
-                                       BufferDirectory directory,
-                                       Tuning tuning,
-                                       boolean isSparse) {
+    /** Returns empty if the directory lacks room. */
+    private static Optional<EmbeddedAeron> tryLaunch(Optional<Predicate<InetSocketAddress>> faults, Gates gates,
+                                                     BufferDirectory directory, Tuning tuning, boolean isSparse,
+                                                     LogFiles logs) {
         final TransportThreads threads = tuning.threads();
         final Errors errors = new Errors(new Shortage(directory.path(), threads::warn),
             new SendTrouble(threads::warn), new RemovedFolders(directory, threads::warn));
         final MediaDriver.Context driverContext = driverContext(directory, errors);
         final Aeron.Context clientContext = clientContext(directory, errors);
-        directory.make();
         SocketBell bell = null;
         MediaDriver driver = null;
         try {
             bell = new SocketBell();
             final Flows flows = new Flows(tuning::isOnThisHost, directory.growthLimit(),
-                new LogAllocator(directory, tuning::offLoop), threads);
+                new LogAllocator(logs, directory.plan(), tuning::offLoop), threads);
             final DriverSockets sockets = new DriverSockets(bell, gates, flows, faults);
             sockets.installIn(driverContext);
             tuning.apply(driverContext, clientContext);
-            driver = MediaDriver.launch(driverContext);
+            driver = DriverStart.launch(driverContext, directory, tuning.space(), isSparse).orElse(null);
+            if (driver == null) {
+                CloseHelper.quietClose(bell);
+                return Optional.empty();
+            }
             gates.follow(driverContext.nanoClock());
             flows.onLaunched(driverContext);
-            if (isSparse) {
-                SparseDriver.thin(driverContext);
-            }
-            allocateLossReport(directory, isSparse);
             clientContext.driverAgentInvoker(driver.sharedAgentInvoker());
-            return new EmbeddedAeron(directory, driver, Aeron.connect(clientContext), errors, sockets);
-        } catch (IOException | RuntimeException | InternalError e) {
+            return Optional.of(
+                new EmbeddedAeron(directory, logs, driver, Aeron.connect(clientContext), errors, sockets));
+        } catch (RuntimeException | InternalError e) {
             CloseHelper.quietCloseAll(driver, bell);
             directory.remove();
+            if (e instanceof TransportException explained) {
+                throw explained;
+            }
             throw new TransportException("cannot start the media driver in " + directory.path() + ": "
                 + Causes.of(e) + "; check free space and permissions there", e);
         }
+    }
+
+    /** Returns where the driver has started. */
+    public BufferDirectory directory() {
+        return directory;
+    }
+
+    /** Admits only so many senders from now on, and only while their logs have room within so many bytes. */
+    public void capConnections(int most, long mostBytes) {
+        sockets.capConnections(most, logs.roomForClients(mostBytes));
     }
 
     public Aeron client() {
@@ -218,8 +245,7 @@ public final class EmbeddedAeron implements AutoCloseable {
             .dirDeleteOnShutdown(false) // it would follow links
             .warnIfDirectoryExists(false)
             .errorHandler(errors)
-            // Room is checked by the plan, and again by the driver for each log; a low-water warning adds nothing.
-            .performStorageChecks(true)
+            .performStorageChecks(false) // LogFiles reserves the room
             .lowStorageWarningThreshold(0)
             .publicationTermBufferLength(plan.appendTerm())
             .ipcTermBufferLength(LogBufferDescriptor.TERM_MIN_LENGTH)
@@ -264,14 +290,6 @@ public final class EmbeddedAeron implements AutoCloseable {
             .subscriberErrorHandler(LangUtil::rethrowUnchecked);
     }
 
-    /** The driver maps this file sparse and writes to it when datagrams are lost: its pages must exist by then. */
-    private static void allocateLossReport(BufferDirectory directory, boolean isSparse) throws IOException {
-        final File report = LossReportUtil.file(directory.ofDriver().toString());
-        try (RandomAccessFile file = new RandomAccessFile(report, "rw")) {
-            file.write(new byte[isSparse ? SparseDriver.REPORT_BYTES : Math.toIntExact(file.length())]);
-        }
-    }
-
     /** Names the threads and, for tests, changes the contexts before they are used. */
     @FunctionalInterface
     public interface Tuning {
@@ -305,6 +323,10 @@ public final class EmbeddedAeron implements AutoCloseable {
         /** How long a link keeps messages that their receiver does not take. */
         default long giveUpNs() {
             return Timeouts.GIVE_UP_NS;
+        }
+
+        default Space space() {
+            return new Space();
         }
 
         /** Runs the allocation of a long log. */

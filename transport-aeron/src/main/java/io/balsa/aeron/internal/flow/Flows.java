@@ -38,7 +38,7 @@ public final class Flows {
     }
 
     public void installIn(MediaDriver.Context driver) {
-        driver.termBufferSparseFile(allocator.hasSparseImages());
+        allocator.installIn(driver);
         driver.unicastFlowControlSupplier(
             (channel, streamId, registrationId) -> isOnThisHost.test(channel.remoteData().getAddress())
                 ? new UnicastFlowControl() : new SendFlow(this));

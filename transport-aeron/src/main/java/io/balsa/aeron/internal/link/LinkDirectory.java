@@ -2,6 +2,7 @@ package io.balsa.aeron.internal.link;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,12 +14,14 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.balsa.aeron.internal.buffer.BufferDirectory;
 import io.balsa.aeron.internal.buffer.BufferPlan;
-import io.balsa.aeron.internal.buffer.ClientRoom;
+import io.balsa.aeron.internal.buffer.Fallback;
 import io.balsa.aeron.internal.buffer.MemoryLimit;
 import io.balsa.aeron.internal.buffer.OwnFolders;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
@@ -43,6 +46,8 @@ public final class LinkDirectory implements AutoCloseable {
 
     private final Path folder;
     private final FileChannel lock;
+    /** Claimed when the first buffer goes to disk. */
+    private Optional<LinkDirectory> onDisk = Optional.empty();
 
     private LinkDirectory(Path folder, FileChannel lock) {
         this.folder = folder;
@@ -74,17 +79,29 @@ public final class LinkDirectory implements AutoCloseable {
         }
     }
 
-    /** Starts a driver in the folder. */
+    /**
+     * Starts a driver in the folder, or on disk if the folder lacks room. Only a port warns of the disk: the other
+     * links often belong to a command, whose output is the user's.
+     */
     public EmbeddedAeron launch(BufferPlan plan, LinkRole role, EmbeddedAeron.Tuning tuning) {
-        final long growthLimit =
-            plan.growthLimit(false, BufferDirectory.freeBytes(folder.getParent()), MemoryLimit.besideHeap());
-        return EmbeddedAeron.launch(Optional.empty(), role.gates(),
-            new BufferDirectory(folder, plan, growthLimit, plan.describe()), tuning, role.isClient());
+        final Path base = folder.toAbsolutePath().getParent();
+        final LongUnaryOperator growthLimit = free -> plan.growthLimit(false, free, MemoryLimit.besideHeap());
+        final Optional<Path> disk = tuning.space().fallbackOfLinks(base);
+        disk.ifPresent(LinkDirectory::removeLeftovers);
+        final BufferDirectory first = new BufferDirectory(folder, plan,
+            growthLimit.applyAsLong(tuning.space().freeBytes(base)), Optional.empty(),
+            disk.map(place -> new Fallback(place, () -> claimOnDisk(place), plan, growthLimit)));
+        final Consumer<String> operator = role.isPort() ? tuning.threads()::warn : line -> {};
+        final EmbeddedAeron aeron =
+            EmbeddedAeron.launch(Optional.empty(), role.gates(), first, tuning, role.isClient(), operator);
+        aeron.directory().warning().ifPresent(
+            line -> operator.accept("the buffers of a client port are in " + aeron.directory().path() + ": " + line));
+        return aeron;
     }
 
-    /** Returns the room that a port's clients have here. */
-    public ClientRoom room(long mostBytes) {
-        return ClientRoom.of(folder.getParent(), mostBytes, folder.getParent().toFile()::getUsableSpace);
+    private Path claimOnDisk(Path place) {
+        onDisk = Optional.of(claim(place));
+        return onDisk.get().folder;
     }
 
     /** Gives the name up. The driver has ended, and has removed its folder. */
@@ -92,9 +109,10 @@ public final class LinkDirectory implements AutoCloseable {
     public void close() {
         Trees.deleteQuietly(lockOf(folder));
         CloseHelper.quietClose(lock);
+        onDisk.ifPresent(LinkDirectory::close);
     }
 
-    private static void removeLeftovers(Path base) throws IOException {
+    private static void removeLeftovers(Path base) {
         final Set<Path> folders = new TreeSet<>();
         try (DirectoryStream<Path> all = Files.newDirectoryStream(base, PREFIX + "*")) {
             for (final Path each : all) {
@@ -103,6 +121,8 @@ public final class LinkDirectory implements AutoCloseable {
                     folders.add(base.resolve(name.group(1)));
                 }
             }
+        } catch (IOException | DirectoryIteratorException e) {
+            // a link can work beside leftovers, and may never need this place
         }
         folders.forEach(LinkDirectory::removeIfNobodys);
     }

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 
 import io.balsa.aeron.AeronConfig;
+import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.Loopback;
 import io.balsa.aeron.Profile;
 import io.balsa.aeron.internal.flow.TermLengths;
@@ -167,7 +169,7 @@ class BufferPlanTest {
     void tooLittleSharedMemoryFallsBackToTheDataDirectoryWithAWarning(@TempDir Path directory) {
         final AeronConfig config = config(directory);
         final BufferDirectory chosen = BufferDirectory.choose(config, USUAL, true,
-            path -> path.equals(config.directoryBase()) ? 8 * MIB : PLENTY, PLENTY);
+            new ScarceSpace(directory).leave(config.directoryBase(), 8 * MIB), PLENTY);
         assertTrue(chosen.path().startsWith(config.dataDirectory()), chosen.toString());
         assertEquals(Profile.SMALL, chosen.plan().profile());
         assertTrue(chosen.description().contains("WARNING: on disk") && chosen.description().contains("8.0 MiB free"),
@@ -178,20 +180,25 @@ class BufferPlanTest {
     @Test
     void enoughSharedMemoryNeedsNoWarning(@TempDir Path directory) {
         final AeronConfig config = config(directory);
-        final BufferDirectory chosen = BufferDirectory.choose(config, USUAL, true, path -> PLENTY, PLENTY);
+        final BufferDirectory chosen = BufferDirectory.choose(config, USUAL, true, new ScarceSpace(directory), PLENTY);
         assertTrue(chosen.path().startsWith(config.directoryBase()), chosen.toString());
         assertFalse(chosen.description().contains("WARNING"), chosen.description());
     }
 
     @Test
     void noRoomAnywhereIsAnErrorThatSaysHowMuchIsNeeded(@TempDir Path directory) {
+        final AeronConfig config = config(directory);
+        final Space space =
+            new ScarceSpace(directory).leave(config.directoryBase(), 8 * MIB).leave(config.dataDirectory(), 8 * MIB);
         final String message = assertThrows(TransportException.class,
-            () -> BufferDirectory.choose(config(directory), USUAL, true, path -> 8 * MIB, PLENTY)).getMessage();
+            () -> BufferDirectory.choose(config, USUAL, true, space, PLENTY)).getMessage();
         assertTrue(message.contains("are needed") && message.contains("free space"), message);
     }
 
     private static AeronConfig config(Path directory) {
-        return Loopback.config(0, Loopback.members(3), directory).withDirectoryBase(directory.resolve("memory"));
+        final Map<Integer, Endpoint> members =
+            Map.of(0, new Endpoint("a", 9_000), 1, new Endpoint("b", 9_000), 2, new Endpoint("c", 9_000));
+        return Loopback.config(0, members, directory).withDirectoryBase(directory.resolve("memory"));
     }
 
     private static Profile chosen(long free, SocketBuffers sockets) {

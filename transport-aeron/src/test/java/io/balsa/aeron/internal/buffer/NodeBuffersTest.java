@@ -22,7 +22,7 @@ final class NodeBuffersTest {
         final Map<Integer, Endpoint> members = Loopback.members(1);
         final int port = members.values().iterator().next().port();
         final BufferDirectory left = BufferDirectory.choose(AeronConfig.of(7, 0, members, data),
-            new SocketBuffers(1 << 20, 1 << 20), true, any -> Long.MAX_VALUE, Long.MAX_VALUE);
+            new SocketBuffers(1 << 20, 1 << 20), true, new ScarceSpace(data), Long.MAX_VALUE);
         try {
             Files.createDirectories(left.path().resolve("publications"));
             NodeBuffers.remove(port + 1, 1);
