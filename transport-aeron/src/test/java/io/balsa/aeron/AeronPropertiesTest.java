@@ -26,12 +26,14 @@ import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.balsa.raft.spi.TransportException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Watches which system properties Aeron reads, so that one which a new release adds is noticed. */
 @Isolated
+@Tag("system")
 final class AeronPropertiesTest {
     /** Read outside the contexts and without effect: Balsa sets the timeout and the flow control itself. */
     private static final Set<String> REPLACED = Set.of("aeron.driver.timeout", "aeron.unicast.flow.control.strategy",

@@ -1,10 +1,11 @@
 package io.balsa.aeron;
 
-import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.harness.RealPart;
 
 /** Frames as one datagram each, as on loopback. */
+@RealPart("UDP")
 class AeronTransportTest extends AeronContract {
     AeronTransportTest() {
-        super(EmbeddedAeron.Tuning.NONE);
+        super(new TestClock());
     }
 }

@@ -9,7 +9,6 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,10 +28,12 @@ import io.aeron.driver.MediaDriver;
 import io.balsa.aeron.internal.flow.Bottleneck.Shape;
 import io.balsa.aeron.internal.peer.SilentPort;
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Transport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * test steps, so a busy machine changes no result.
  */
 @OwnThread
+@Tag("system")
 class BetweenHostsTest {
     private static final Shape LAN = new Shape(1_000, 0, 1_000, 0);
     private static final long TURN_NS = 250_000;
@@ -51,6 +53,13 @@ class BetweenHostsTest {
     private final Logger logger = Logger.getLogger(AeronTransport.class.getName());
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[FRAME]);
+    /** Links have threads of their own, so their time cannot be stepped. */
+    private final TestClock linkClock = new BetweenHosts() {
+        @Override
+        public long giveUpNs() {
+            return Poll.NEVER.toNanos();
+        }
+    };
     @TempDir
     private Path directory;
     private Group group;
@@ -241,10 +250,10 @@ class BetweenHostsTest {
              RequestLink client = link(RequestHandler.NONE)) {
             relay = new ShapedRelay(server.address(), new Shape(50, 20, 256, 1));
             assertFalse(client.isTransferring());
-            final CompletableFuture<byte[]> answer = client.ask(relay.address, message, Duration.ofMinutes(1));
+            final CompletableFuture<byte[]> answer = client.ask(relay.address, message, Poll.PATIENCE);
             boolean wasTransferring = false;
             while (!answer.isDone()) {
-                relay.turn(System.nanoTime());
+                relay.turn(linkClock.nanoTime());
                 wasTransferring |= client.isTransferring() && client.isTransferring(relay.address)
                     && server.isTransferring();
                 assertFalse(client.isTransferring(client.address()));
@@ -257,7 +266,7 @@ class BetweenHostsTest {
 
     private RequestLink link(RequestHandler handler) {
         return RequestLink.open("127.0.0.1", RequestLink.ANY_PORT, directory, Optional.empty(), InetAddress::getByName,
-            new BetweenHosts(), handler);
+            linkClock, handler);
     }
 
     private void start(Shape shape, UnaryOperator<AeronConfig.Builder> options) throws IOException {

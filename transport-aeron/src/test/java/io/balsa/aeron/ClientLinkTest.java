@@ -1,5 +1,6 @@
 package io.balsa.aeron;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -26,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import io.aeron.Aeron;
@@ -44,7 +44,9 @@ import io.balsa.aeron.internal.link.LinkLimits;
 import io.balsa.aeron.internal.link.LinkRole;
 import io.balsa.harness.Launch;
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,10 +54,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Client ports and their clients, on loopback sockets. */
 @OwnThread
+@Tag("system")
 final class ClientLinkTest {
     private static final String HOST = "127.0.0.1";
-    private static final Duration PATIENCE = Duration.ofSeconds(100);
     private static final Duration ATTEMPT = Duration.ofMillis(200);
+    private static final Poll ATTEMPTS = new Poll(ATTEMPT, () -> "");
     private static final ClientKey ADA = ClientKey.parse("A".repeat(43) + "=");
     private static final ClientKey BOB = ClientKey.parse("Q".repeat(43) + "=");
     private static final String BOTH = line("ada", ADA, "query") + line("bob", BOB, "submit orders-");
@@ -70,16 +73,11 @@ final class ClientLinkTest {
     private final AtomicLong skippedNs = new AtomicLong();
 
     /** Makes a link that loses nothing in a stall: its connections end only by {@link #endSilentConnections}. */
-    private class Patient implements EmbeddedAeron.Tuning {
+    private class Patient extends PatientLinks {
         @Override
         public void apply(MediaDriver.Context driver, Aeron.Context client) {
-            driver.imageLivenessTimeoutNs(PATIENCE.toNanos()).publicationConnectionTimeoutNs(PATIENCE.toNanos())
-                .nanoClock(() -> System.nanoTime() + skippedNs.get());
-        }
-
-        @Override
-        public long giveUpNs() {
-            return PATIENCE.toNanos();
+            super.apply(driver, client);
+            driver.nanoClock(() -> System.nanoTime() + skippedNs.get());
         }
     }
 
@@ -138,7 +136,7 @@ final class ClientLinkTest {
         final CompletableFuture<byte[]> unknown = send(client(BOB), port, "unknown");
         final CompletableFuture<byte[]> keyless =
             send(keep(RequestLink.openAsClient(HOST, dir, Optional.empty())), port, "keyless");
-        await(() -> port.sealStatus().wrongKey() > 0 && port.sealStatus().unsealed() > 0);
+        Poll.await("both are dropped", () -> port.sealStatus().wrongKey() > 0 && port.sealStatus().unsealed() > 0);
         ask(client(ADA), port, "known");
         assertEquals(List.of("ada known"), List.copyOf(heard));
         assertFalse(unknown.isDone() || keyless.isDone());
@@ -153,7 +151,7 @@ final class ClientLinkTest {
             open(new LinkRole(honest.gates(), BOB.secret().stream(), Optional.empty(), LinkLimits.NONE,
                 honest.handler()));
         final CompletableFuture<byte[]> answer = send(misled, port, "as bob");
-        await(() -> port.sealStatus().damaged() > 0);
+        Poll.await("the datagram is dropped", () -> port.sealStatus().damaged() > 0);
         ask(client(BOB), port, "himself");
         assertEquals(List.of("bob himself"), List.copyOf(heard));
         assertFalse(answer.isDone());
@@ -168,7 +166,7 @@ final class ClientLinkTest {
             Optional.of(ClientKeys.parse(BOTH)), this::tellGrant));
         final CompletableFuture<byte[]> ofClient = send(client(ADA), inCluster, "?");
         final CompletableFuture<byte[]> ofMember = send(inCluster, port, "?");
-        await(() -> inCluster.sealStatus().wrongKey() > 0 && port.sealStatus().wrongKey() > 0);
+        Poll.await("both refuse", () -> inCluster.sealStatus().wrongKey() > 0 && port.sealStatus().wrongKey() > 0);
         assertEquals(List.of(), List.copyOf(heard));
         assertFalse(ofClient.isDone() || ofMember.isDone());
     }
@@ -182,11 +180,11 @@ final class ClientLinkTest {
         ask(bob, port, "before");
 
         keysFile(line("bob", BOB, "admin"));
-        await(() -> ask(bob, port, "meanwhile").equals("bob [admin] "));
+        Poll.await("the new keys hold", () -> ask(bob, port, "meanwhile").equals("bob [admin] "));
         heard.clear();
         final long wrongKeys = port.sealStatus().wrongKey();
         final CompletableFuture<byte[]> removed = send(ada, port, "removed");
-        await(() -> port.sealStatus().wrongKey() > wrongKeys);
+        Poll.await("the removed key is refused", () -> port.sealStatus().wrongKey() > wrongKeys);
         ask(bob, port, "after");
         assertEquals(List.of("bob after"), List.copyOf(heard));
         assertFalse(removed.isDone());
@@ -208,7 +206,7 @@ final class ClientLinkTest {
         final CompletableFuture<byte[]> answer = send(ada, port, "?");
         final RequestHandler.Reply reply = late.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         keysFile(line("bob", BOB, "admin"));
-        await(() -> ask(bob, port, "meanwhile").equals("bob [admin] "));
+        Poll.await("the new keys hold", () -> ask(bob, port, "meanwhile").equals("bob [admin] "));
         reply.send(new byte[1]);
 
         keysFile(BOTH);
@@ -256,7 +254,7 @@ final class ClientLinkTest {
         try {
             final CompletableFuture<byte[]> first = send(client, port, "?");
             assertEquals("1 bytes", heard.take());
-            await(() -> !client.isInTransit(first));
+            Poll.await("the first has left", () -> !client.isInTransit(first));
             assertFalse(first.isDone());
 
             longest = client.ask(port.address(), new byte[RequestLink.MAX_MESSAGE], PATIENCE);
@@ -270,7 +268,7 @@ final class ClientLinkTest {
             goesOn.complete(null);
         }
         last.join();
-        await(() -> !client.isInTransit(longest));
+        Poll.await("the longest has left", () -> !client.isInTransit(longest));
         assertFalse(longest.isDone());
         assertEquals(List.of(RequestLink.MAX_MESSAGE + " bytes", "2 bytes", "3 bytes"), List.copyOf(heard));
     }
@@ -286,7 +284,7 @@ final class ClientLinkTest {
         try (DatagramChannel deaf = DatagramChannel.open().bind(new InetSocketAddress(HOST, 0))) {
             final CompletableFuture<byte[]> answer =
                 client.ask(new Endpoint(HOST, deaf.socket().getLocalPort()), new byte[100_000], PATIENCE);
-            await(() -> !client.isInTransit(answer));
+            Poll.await("the question is given up", () -> !client.isInTransit(answer));
             assertFalse(answer.isDone());
         }
     }
@@ -308,7 +306,7 @@ final class ClientLinkTest {
         final RequestLink second = client(BOB);
         ask(first, port, "first");
         final CompletableFuture<byte[]> beyond = second.ask(port.address(), new byte[0], Duration.ofSeconds(1));
-        await(() -> ask(first, port, "again") != null && beyond.isDone());
+        Poll.await("the second times out", () -> ask(first, port, "again") != null && beyond.isDone());
         assertTrue(beyond.isCompletedExceptionally());
         first.close();
         assertEquals("bob [submit] orders-", askUntilAnswered(second, port));
@@ -321,10 +319,10 @@ final class ClientLinkTest {
         ask(client, port, "?");
         assertTrue(logs() > 0);
         client.close();
-        while (logs() > 0) {
+        ATTEMPTS.until(() -> {
             endSilentConnections();
-            Thread.sleep(ATTEMPT);
-        }
+            return logs() == 0;
+        }, PATIENCE, "the logs are not freed");
     }
 
     @Test
@@ -370,16 +368,16 @@ final class ClientLinkTest {
         try (DatagramChannel socket = DatagramChannel.open().bind(new InetSocketAddress(HOST, 0))) {
             final InetSocketAddress to = new InetSocketAddress(HOST, port.address().port());
             socket.configureBlocking(false);
-            while (socket.receive(ByteBuffer.allocate(1024)) == null) { // a status message shows the image
+            Poll.await("a status message shows the image", () -> {
                 socket.send(ByteBuffer.wrap(setup.byteArray()), to);
-                Thread.sleep(10);
-            }
+                return socket.receive(ByteBuffer.allocate(1024)) != null;
+            });
             socket.send(ByteBuffer.wrap(data.byteArray()), to);
         }
         final RequestLink client = keep(RequestLink.openAsClient(HOST, dir, Optional.empty(), new Patient()));
         final byte[] manyWindows = new byte[1 << 18];
         final CompletableFuture<byte[]> answer = client.ask(port.address(), manyWindows, PATIENCE);
-        await(() -> answer.isDone() || port.failure().isPresent());
+        Poll.await("the port answers or stops", () -> answer.isDone() || port.failure().isPresent());
         assertEquals(Optional.empty(), port.failure());
         assertFalse(answer.isCompletedExceptionally());
         assertEquals(1, heard.size());
@@ -444,23 +442,19 @@ final class ClientLinkTest {
     }
 
     private void endSilentConnections() {
-        skippedNs.addAndGet(2 * PATIENCE.toNanos());
+        skippedNs.addAndGet(2 * Poll.NEVER.toNanos());
     }
 
     /** A link loses questions while the port refuses it. */
-    private String askUntilAnswered(RequestLink client, RequestLink port) throws InterruptedException {
+    private String askUntilAnswered(RequestLink client, RequestLink port) {
         final CompletableFuture<byte[]> first = new CompletableFuture<>();
-        while (!first.isDone()) {
-            endSilentConnections();
-            final CompletableFuture<?> unused = send(client, port, "?").thenAccept(first::complete);
-            Thread.sleep(ATTEMPT);
-        }
+        ATTEMPTS.until(() -> {
+            if (!first.isDone()) {
+                endSilentConnections();
+                final CompletableFuture<?> unused = send(client, port, "?").thenAccept(first::complete);
+            }
+            return first.isDone();
+        }, PATIENCE, "no answer");
         return new String(first.join(), UTF_8);
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(5);
-        }
     }
 }

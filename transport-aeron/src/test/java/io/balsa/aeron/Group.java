@@ -1,7 +1,5 @@
 package io.balsa.aeron;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,12 +11,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Nodes of one group in this JVM, all turned by the test's thread. */
 final class Group implements AutoCloseable {
-    private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(10);
+    /** The nodes work only while they are turned, so a wait parks after many turns. */
+    private static final int TURNS_IN_A_ROW = 200;
     private static final int POLL_LIMIT = 16;
     /** For what was offered too often to arrive. */
     private static final long SETTLING_MS = 20;
@@ -40,7 +40,7 @@ final class Group implements AutoCloseable {
     }
 
     static Group start(int count, Path directory, UnaryOperator<AeronConfig> options) {
-        return start(count, directory, options, EmbeddedAeron.Tuning.NONE);
+        return start(count, directory, options, new TestClock());
     }
 
     static Group start(int count, Path directory, UnaryOperator<AeronConfig> options, EmbeddedAeron.Tuning tuning) {
@@ -82,22 +82,43 @@ final class Group implements AutoCloseable {
     }
 
     void turnUntil(String what, BooleanSupplier happened) {
-        turnUntil(what, DEADLINE_NS, happened);
+        turnUntil(what, happened, this::turn);
     }
 
-    void turnUntil(String what, long withinNs, BooleanSupplier happened) {
-        final long deadlineNs = System.nanoTime() + withinNs;
-        while (!happened.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNs < 0, "did not happen: " + what);
-            turn();
-        }
+    /** Repeats a turn of some transports until the event has happened. */
+    static void turnUntil(String what, BooleanSupplier happened, Runnable turn) {
+        Poll.await(what, () -> {
+            for (int i = 0; i < TURNS_IN_A_ROW; i++) {
+                if (happened.getAsBoolean()) {
+                    return true;
+                }
+                turn.run();
+            }
+            return false;
+        });
     }
 
+    /** Turns the nodes for so long on their clock, and many times however slow the machine is. */
     void turnFor(long milliseconds) {
-        final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(milliseconds);
-        while (System.nanoTime() - endNs < 0) {
+        final TestClock clock = new TestClock();
+        final long endNs = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(milliseconds);
+        for (int turns = 0; clock.nanoTime() - endNs < 0 || turns < TURNS_IN_A_ROW; turns++) {
             turn();
         }
+    }
+
+    /** Offers frames to node 1 until it hears one, and returns how many that poll delivered. */
+    static int awaitHeard(AeronTransport sender, AeronTransport receiver, int stream, Runnable eachTurn) {
+        final UnsafeBuffer frame = new UnsafeBuffer(new byte[64]);
+        final int[] heard = {0};
+        turnUntil("node 1 hears stream " + stream, () -> heard[0] > 0, () -> {
+            sender.offer(1, stream, frame, 0, frame.capacity());
+            eachTurn.run();
+            sender.doWork();
+            receiver.doWork();
+            heard[0] = receiver.poll((buffer, offset, length) -> {}, POLL_LIMIT);
+        });
+        return heard[0];
     }
 
     void connect() {

@@ -3,6 +3,7 @@ package io.balsa.aeron;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -15,24 +16,24 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import io.aeron.Aeron;
-import io.aeron.driver.MediaDriver;
 import io.balsa.aeron.internal.address.AddressLookup;
 import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.buffer.ProfileSizes;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.TransportException;
-import org.agrona.concurrent.EpochClock;
-import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Start, stop, and what goes wrong in between. */
+@Tag("system")
 class LifecycleTest {
     @TempDir
     private Path directory;
@@ -122,10 +124,11 @@ class LifecycleTest {
 
     @Test
     void noThreadIsStarted() {
-        final int before = Thread.activeCount();
+        final Set<Thread> before = Thread.getAllStackTraces().keySet();
         try (Group group = Group.start(2, directory, this::inTempDirectory)) {
             group.connect();
-            assertEquals(before, Thread.activeCount());
+            assertEquals(List.of(),
+                Thread.getAllStackTraces().keySet().stream().filter(thread -> !before.contains(thread)).toList());
         }
     }
 
@@ -146,7 +149,7 @@ class LifecycleTest {
 
     @Test
     void buffersForSnapshotsAreThereOnlyWhileSnapshotsAre() {
-        final SkippingClock clock = new SkippingClock();
+        final TestClock clock = new TestClock();
         try (Group group = Group.start(2, directory, this::inTempDirectory, clock)) {
             group.connect(Transport.SNAPSHOT);
             final long heard = group.heard[1];
@@ -185,7 +188,7 @@ class LifecycleTest {
 
     @Test
     void aPauseOfTheLoopIsSurvived() {
-        final SkippingClock clock = new SkippingClock();
+        final TestClock clock = new TestClock();
         try (Group group = Group.start(2, directory, this::inTempDirectory, clock)) {
             group.connect();
             clock.skip(TimeUnit.SECONDS.toNanos(11));
@@ -197,7 +200,7 @@ class LifecycleTest {
 
     @Test
     void aDeadDriverIsAnErrorAndNotSilence() {
-        final SkippingClock clock = new SkippingClock();
+        final TestClock clock = new TestClock();
         try (Group group = Group.start(2, directory, this::inTempDirectory, clock)) {
             group.connect();
             clock.skip(TimeUnit.HOURS.toNanos(3));
@@ -243,15 +246,7 @@ class LifecycleTest {
             assertEquals(Transport.NOT_CONNECTED, a.offer(1, Transport.CONTROL, frame, 0, 64));
             a.doWork();
             published.set(true);
-            final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-            int heard = 0;
-            while (heard == 0 && System.nanoTime() - deadlineNs < 0) {
-                a.offer(1, Transport.CONTROL, frame, 0, 64);
-                a.doWork();
-                b.doWork();
-                heard += b.poll((buffer, offset, length) -> {}, 16);
-            }
-            assertEquals(1, heard);
+            assertEquals(1, Group.awaitHeard(a, b, Transport.CONTROL, () -> {}));
             assertFalse(loopAsked.get(), "the loop asked a name server");
         }
     }
@@ -266,7 +261,7 @@ class LifecycleTest {
         final AeronConfig named =
             inTempDirectory(AeronConfig.of(Loopback.CLUSTER, 0, Map.of(0, members.get(0), 1, peer), directory));
         final AeronConfig other = inTempDirectory(Loopback.config(1, members, directory));
-        final SkippingClock clock = new SkippingClock();
+        final TestClock clock = new TestClock();
         try (AeronTransport a = AeronTransport.open(named, names, clock)) {
             try (AeronTransport b = AeronTransport.open(other, names, clock)) {
                 awaitHeard(a, b, clock);
@@ -279,22 +274,16 @@ class LifecycleTest {
         }
     }
 
-    /** Until node 1 has heard node 0 on all streams; a second passes with every hundred turns. */
-    private static void awaitHeard(AeronTransport a, AeronTransport b, SkippingClock clock) {
-        final UnsafeBuffer frame = new UnsafeBuffer(new byte[64]);
+    /** Waits until node 1 has heard node 0 on all streams; 300 ms pass with every thousand turns. */
+    private static void awaitHeard(AeronTransport a, AeronTransport b, TestClock clock) {
+        final int[] turns = {0};
         for (int stream = 0; stream < Transport.STREAMS; stream++) {
-            final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-            for (int turn = 1, heard = 0; heard == 0; turn++) {
-                assertTrue(System.nanoTime() - deadlineNs < 0, "not heard on stream " + stream);
-                a.offer(1, stream, frame, 0, frame.capacity());
+            Group.awaitHeard(a, b, stream, () -> {
                 a.lookAgain(1); // as the engine does for a peer that is silent
-                a.doWork();
-                b.doWork();
-                heard = b.poll((buffer, offset, length) -> {}, 16);
-                if (turn % 1_000 == 0) {
+                if (++turns[0] % 1_000 == 0) {
                     clock.skip(TimeUnit.MILLISECONDS.toNanos(300));
                 }
-            }
+            });
         }
     }
 
@@ -302,7 +291,7 @@ class LifecycleTest {
     @Test
     void aPeerThatWasRefusedABufferIsHeardOnceThereIsRoom() throws IOException {
         final Map<Integer, Endpoint> members = Loopback.members(2);
-        final SkippingClock clock = new SkippingClock();
+        final TestClock clock = new TestClock();
         final AddressLookup.NameService names = InetAddress::getByName;
         try (AeronTransport b = AeronTransport.open(inTempDirectory(Loopback.config(1, members, directory)), names,
             clock)) {
@@ -311,13 +300,11 @@ class LifecycleTest {
             Files.createFile(images); // a folder that is missing is made again
             try (AeronTransport a = AeronTransport.open(config(members), names, clock)) {
                 final UnsafeBuffer frame = new UnsafeBuffer(new byte[64]);
-                final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-                while (b.counters().errors() < Transport.STREAMS) {
-                    assertTrue(System.nanoTime() - deadlineNs < 0, "nothing was refused");
+                Group.turnUntil("each stream is refused", () -> b.counters().errors() >= Transport.STREAMS, () -> {
                     a.offer(1, Transport.SNAPSHOT, frame, 0, frame.capacity()); // the others need no frame
                     a.doWork();
                     b.doWork();
-                }
+                });
                 Files.delete(images);
                 Files.createDirectory(images);
                 awaitHeard(a, b, clock);
@@ -371,39 +358,14 @@ class LifecycleTest {
         }
     }
 
-    /** The real clock, which can be moved forward: a process that was stopped sees just that. */
-    private static final class SkippingClock implements NanoClock, EpochClock, EmbeddedAeron.Tuning {
-        private long skippedNs;
-
-        void skip(long nanoseconds) {
-            skippedNs += nanoseconds;
-        }
-
-        @Override
-        public long nanoTime() {
-            return System.nanoTime() + skippedNs;
-        }
-
-        @Override
-        public long time() {
-            return System.currentTimeMillis() + TimeUnit.NANOSECONDS.toMillis(skippedNs);
-        }
-
-        @Override
-        public void apply(MediaDriver.Context driver, Aeron.Context client) {
-            driver.nanoClock(this).epochClock(this);
-            client.nanoClock(this).epochClock(this);
-        }
-    }
-
     @Test
     void theLoopIsWokenForAeronsTimersHoweverLongItWouldSleep() {
         try (AeronTransport idle = AeronTransport.open(config(Loopback.members(1)))) {
-            final long beginNs = System.nanoTime();
-            for (int i = 0; i < 3; i++) { // the first may find the bell rung
-                idle.bell().orElseThrow().await(TimeUnit.SECONDS.toNanos(20));
-            }
-            assertTrue(System.nanoTime() - beginNs < TimeUnit.SECONDS.toNanos(20));
+            assertTimeoutPreemptively(Poll.PATIENCE, () -> {
+                for (int i = 0; i < 3; i++) { // the first may find the bell rung
+                    idle.bell().orElseThrow().await(Poll.NEVER.toNanos());
+                }
+            });
         }
     }
 }

@@ -1,17 +1,18 @@
 package io.balsa.aeron;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import java.nio.file.Path;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Datagrams lost beneath Aeron, seen from above it. */
 class LinkFaultsTest {
@@ -20,6 +21,7 @@ class LinkFaultsTest {
     private Path directory;
 
     @Test
+    @Tag("system")
     void aCutLinkCarriesNothingWhileOthersDoAndCarriesAgainOnceHealed() {
         try (Group group = group(3)) {
             group.connect();
@@ -40,6 +42,7 @@ class LinkFaultsTest {
     }
 
     @Test
+    @Tag("system")
     void aCutLinkCarriesNoSnapshotEither() {
         try (Group group = group(2)) {
             group.connect();
@@ -57,6 +60,7 @@ class LinkFaultsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Transport.APPEND, Transport.SNAPSHOT})
+    @Tag("system")
     void whatIsLostOnTheWayIsRepaired(int stream) {
         try (Group group = group(2)) {
             group.connect();

@@ -4,9 +4,11 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.balsa.harness.Child;
@@ -27,7 +29,7 @@ final class OtherProcess implements AutoCloseable {
     /** The process itself: says where its link is, and ends when nobody reads that any more. */
     public static void main(String[] args) throws IOException {
         try (RequestLink link = RequestLink.open("127.0.0.1", RequestLink.ANY_PORT, Path.of(args[0]),
-            (request, reply) -> reply.send(request));
+            Optional.empty(), InetAddress::getByName, new PatientLinks(), (request, reply) -> reply.send(request));
              BufferedReader end = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             System.out.println(link.address());
             end.readLine();

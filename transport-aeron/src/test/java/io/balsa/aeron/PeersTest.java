@@ -13,12 +13,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import io.aeron.Aeron;
-import io.aeron.driver.MediaDriver;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.balsa.aeron.internal.address.AddressLookup;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
@@ -30,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Peers that come, move and go while a node runs. */
+@Tag("system")
 class PeersTest {
     private static final String ELSEWHERE = "127.0.0.3";
 
@@ -37,7 +36,7 @@ class PeersTest {
     private Path directory;
 
     private Group start(int count) {
-        return start(count, EmbeddedAeron.Tuning.NONE);
+        return start(count, new TestClock());
     }
 
     private Group start(int count, EmbeddedAeron.Tuning tuning) {
@@ -94,7 +93,7 @@ class PeersTest {
             assertTrue(group.node(0).locate(2, address));
             group.node(0).forget(2); // before there is a log
             group.turnFor(300);
-            assertEquals(2, files(logs));
+            group.turnUntil("no log stays", () -> files(logs) == 2);
 
             assertTrue(group.node(0).locate(2, address));
             group.connect(Transport.SNAPSHOT);
@@ -147,15 +146,7 @@ class PeersTest {
             EmbeddedAeron.Tuning.NONE);
              AeronTransport b = AeronTransport.open(inDirectory(Loopback.config(1, members, directory)))) {
             assertTrue(a.locate(1, "newcomer.test:" + members.get(1).port()));
-            final UnsafeBuffer frame = new UnsafeBuffer(new byte[64]);
-            final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-            for (int heard = 0; heard == 0;) {
-                assertTrue(System.nanoTime() - deadlineNs < 0, "not heard");
-                a.offer(1, Transport.CONTROL, frame, 0, frame.capacity());
-                a.doWork();
-                b.doWork();
-                heard = b.poll((buffer, offset, length) -> {}, 16);
-            }
+            Group.awaitHeard(a, b, Transport.CONTROL, () -> {});
             assertFalse(asked.get() == Thread.currentThread(), "the loop asked a name server");
         }
     }
@@ -177,14 +168,12 @@ class PeersTest {
                 final int length = sender.maxFrameLength(stream);
                 assertEquals(Transport.ACCEPTED,
                     sender.offer(2, stream, new UnsafeBuffer(new byte[length]), 0, length));
-                final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
                 final int[] heard = {0};
-                while (heard[0] == 0) {
-                    assertTrue(System.nanoTime() - deadlineNs < 0, "not heard on stream " + stream);
+                Group.turnUntil("node 2 hears stream " + stream, () -> heard[0] > 0, () -> {
                     sender.doWork();
                     receiver.doWork();
                     receiver.poll((buffer, offset, frameLength) -> heard[0] = frameLength, 1);
-                }
+                });
                 assertEquals(length, heard[0]);
             }
         }
@@ -231,12 +220,7 @@ class PeersTest {
     }
 
     /** One address of this host stands for another host. */
-    private static final class TwoHosts implements EmbeddedAeron.Tuning {
-        @Override
-        public void apply(MediaDriver.Context driver, Aeron.Context client) {
-            // as it is
-        }
-
+    private static final class TwoHosts extends TestClock {
         @Override
         public boolean isOnThisHost(InetAddress address) {
             return !address.getHostAddress().equals(ELSEWHERE);

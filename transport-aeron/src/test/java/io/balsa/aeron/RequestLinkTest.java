@@ -1,5 +1,6 @@
 package io.balsa.aeron;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,16 +30,19 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-import io.balsa.aeron.internal.buffer.SocketBuffers;
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.TransportException;
+import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("system")
 final class RequestLinkTest {
     private static final String HOST = "127.0.0.1";
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final String UNKNOWN = "unknown.test";
     private static final RequestHandler ECHO = (request, reply) -> reply.send(request);
 
     @TempDir
@@ -58,8 +63,8 @@ final class RequestLinkTest {
     void questionsOverIpv6AreAnswered(boolean sealed) throws Exception {
         assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) != null, "no IPv6 here");
         final Optional<ClusterKey> key = sealed ? Optional.of(ClusterKey.generate()) : Optional.empty();
-        try (RequestLink server = RequestLink.open("::1", RequestLink.ANY_PORT, dir, key, ECHO);
-             RequestLink client = RequestLink.open("::1", RequestLink.ANY_PORT, dir, key, RequestHandler.NONE)) {
+        try (RequestLink server = open("::1", RequestLink.ANY_PORT, key, ECHO);
+             RequestLink client = open("::1", RequestLink.ANY_PORT, key, RequestHandler.NONE)) {
             assertEquals("q", text(ask(client, server.address(), bytes("q"))));
         }
     }
@@ -108,7 +113,7 @@ final class RequestLinkTest {
     @Test
     void whoAsksNobodyIsToldInTime() {
         try (RequestLink client = open(0, RequestHandler.NONE)) {
-            final Endpoint nobody = SocketBuffers.freePort(HOST);
+            final Endpoint nobody = Loopback.members(1).get(0);
             final ExecutionException failure = assertThrows(ExecutionException.class,
                 () -> client.ask(nobody, bytes("?"), Duration.ofMillis(50)).get());
             assertInstanceOf(TimeoutException.class, failure.getCause());
@@ -119,7 +124,7 @@ final class RequestLinkTest {
     @Test
     void anEndlessTimeoutDelaysNoOther() throws Exception {
         try (RequestLink client = open(0, RequestHandler.NONE)) {
-            final Endpoint nobody = SocketBuffers.freePort(HOST);
+            final Endpoint nobody = Loopback.members(1).get(0);
             final Future<byte[]> brief = client.ask(nobody, bytes("?"), Duration.ofMillis(50));
             final Future<byte[]> endless = client.ask(nobody, bytes("?"), ChronoUnit.FOREVER.getDuration());
             assertInstanceOf(TimeoutException.class, assertThrows(ExecutionException.class, brief::get).getCause());
@@ -129,10 +134,10 @@ final class RequestLinkTest {
 
     @Test
     void aServiceThatComesBackAtItsAddressIsFoundAgain() throws Exception {
-        try (RequestLink client = open(0, RequestHandler.NONE)) {
-            final RequestLink first = open(0, (request, reply) -> reply.send(bytes("first")));
+        try (RequestLink client = RequestLink.open(HOST, 0, dir, RequestHandler.NONE)) {
+            final RequestLink first = open(FreePorts.neighbours(1), (request, reply) -> reply.send(bytes("first")));
             final Endpoint address = first.address();
-            assertEquals("first", text(ask(client, address, bytes("?"))));
+            assertEquals("first", text(askUntilAnswered(client, address)));
             first.close();
             try (RequestLink second = open(address.port(), (request, reply) -> reply.send(bytes("second")))) {
                 assertEquals(address, second.address());
@@ -159,7 +164,7 @@ final class RequestLinkTest {
     @Test
     void whatWaitsWhenALinkIsClosedIsTold() {
         final RequestLink client = open(0, RequestHandler.NONE);
-        final CompletableFuture<byte[]> answer = client.ask(SocketBuffers.freePort(HOST), bytes("?"), PATIENCE);
+        final CompletableFuture<byte[]> answer = client.ask(Loopback.members(1).get(0), bytes("?"), PATIENCE);
         client.close();
         assertInstanceOf(TransportException.class, assertThrows(ExecutionException.class, answer::get).getCause());
         final CompletableFuture<byte[]> after = client.ask(client.address(), bytes("?"), PATIENCE);
@@ -217,7 +222,7 @@ final class RequestLinkTest {
     void aNameThatNobodyKnowsCostsWhoAsksForItAndNobodyElse() throws Exception {
         try (RequestLink server = open(0, ECHO); RequestLink client = open(0, RequestHandler.NONE)) {
             final Future<byte[]> lost =
-                client.ask(new Endpoint("no..name", 7000), bytes("?"), Duration.ofMillis(300));
+                client.ask(new Endpoint(UNKNOWN, 7000), bytes("?"), Duration.ofMillis(300));
             assertEquals("?", text(ask(client, server.address(), bytes("?"))));
             assertInstanceOf(TimeoutException.class, assertThrows(ExecutionException.class, lost::get).getCause());
             assertEquals("!", text(ask(client, server.address(), bytes("!"))));
@@ -230,9 +235,9 @@ final class RequestLinkTest {
         final AtomicReference<InetAddress> means = new AtomicReference<>(InetAddress.getByName(HOST));
         try (RequestLink client = RequestLink.open(HOST, 0, dir, Optional.empty(),
             host -> host.equals("service.test") ? means.get() : InetAddress.getByName(host), RequestHandler.NONE)) {
-            final RequestLink first = open(0, (request, reply) -> reply.send(bytes("first")));
+            final RequestLink first = open(FreePorts.neighbours(1), (request, reply) -> reply.send(bytes("first")));
             final Endpoint address = new Endpoint("service.test", first.address().port());
-            assertEquals("first", text(ask(client, address, bytes("?"))));
+            assertEquals("first", text(askUntilAnswered(client, address)));
             first.close();
             means.set(InetAddress.getByName("127.0.0.3"));
             try (RequestLink second =
@@ -264,14 +269,24 @@ final class RequestLinkTest {
             throw new IllegalStateException("no idea");
         });
              RequestLink client = open(0, RequestHandler.NONE)) {
-            final Future<byte[]> unanswered = client.ask(server.address(), bytes("?"), Duration.ofSeconds(2));
-            assertThrows(ExecutionException.class, unanswered::get);
+            final Future<byte[]> unanswered = client.ask(server.address(), bytes("?"), Poll.NEVER);
+            Poll.await("the server stops", () -> server.failure().isPresent());
+            assertFalse(unanswered.isDone());
             assertTrue(server.failure().orElseThrow().contains("no idea"), server.failure()::get);
         }
     }
 
     private RequestLink open(int port, RequestHandler handler) {
-        return RequestLink.open(HOST, port, dir, handler);
+        return open(HOST, port, Optional.empty(), handler);
+    }
+
+    private RequestLink open(String host, int port, Optional<ClusterKey> key, RequestHandler handler) {
+        return RequestLink.open(host, port, dir, key, name -> {
+            if (name.equals(UNKNOWN)) {
+                throw new UnknownHostException(name);
+            }
+            return InetAddress.getByName(name);
+        }, new PatientLinks(), handler);
     }
 
     private static byte[] ask(RequestLink client, Endpoint whom, byte[] question) throws Exception {
@@ -279,19 +294,18 @@ final class RequestLinkTest {
     }
 
     /** As real askers do: what was sent to the one that is gone may be lost. */
-    private static byte[] askUntilAnswered(RequestLink client, Endpoint whom) throws Exception {
-        while (true) {
-            try {
-                return client.ask(whom, bytes("?"), Duration.ofSeconds(1)).get();
-            } catch (ExecutionException e) {
-                assertInstanceOf(TimeoutException.class, e.getCause());
-            }
-        }
+    private static byte[] askUntilAnswered(RequestLink client, Endpoint whom) {
+        final CompletableFuture<byte[]> first = new CompletableFuture<>();
+        new Poll(Duration.ofMillis(200), () -> client.failure().orElse("")).until(() -> {
+            final CompletableFuture<?> unused = client.ask(whom, bytes("?"), Poll.NEVER).thenAccept(first::complete);
+            return first.isDone();
+        }, PATIENCE, "no answer");
+        return first.join();
     }
 
     private static void await(CountDownLatch latch) {
         try {
-            assertTrue(latch.await(20, TimeUnit.SECONDS));
+            assertTrue(latch.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +22,10 @@ import io.balsa.aeron.internal.buffer.SocketBuffers;
 import io.balsa.aeron.internal.seal.Envelopes;
 import io.balsa.aeron.internal.seal.Gates;
 import io.balsa.aeron.internal.seal.PortName;
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +42,7 @@ class SealedPeersTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"none|none,OLD", "none,OLD|OLD,none", "OLD,none|OLD", "OLD|OLD,NEW",
         "OLD,NEW|NEW,OLD", "NEW,OLD|NEW"})
+    @Tag("system")
     void neighbouringStepsOfAChangeOfKeyHearEachOther(String before, String after) {
         try (Group group = start(before, after)) {
             group.connect();
@@ -50,6 +53,7 @@ class SealedPeersTest {
     }
 
     @Test
+    @Tag("system")
     void strangersAreCountedAndMembersAreServed() {
         try (Group group = start("OLD", "OLD", "NEW", "none")) {
             group.turnUntil("the strangers are noticed, and notice it", () -> {
@@ -67,6 +71,7 @@ class SealedPeersTest {
     }
 
     @Test
+    @Tag("system")
     void aFloodOfCopiesAndFragmentsDeliversNothingAndOthersAreServed() throws IOException {
         try (Group group = start("OLD", "OLD"); Relay relay = new Relay(group.members.get(1))) {
             final List<byte[]> recording = recordOneFrame(group, relay);
@@ -86,6 +91,7 @@ class SealedPeersTest {
     }
 
     @Test
+    @Tag("system")
     void aRestartedNodeRefusesARecordingOfItsFormerRun() throws IOException {
         try (Group group = start("OLD", "OLD"); Relay relay = new Relay(group.members.get(1))) {
             final List<byte[]> recording = recordOneFrame(group, relay);
@@ -102,6 +108,7 @@ class SealedPeersTest {
 
     @ParameterizedTest
     @CsvSource({"2,0", "1,1"})
+    @Tag("system")
     void trafficThatIsLedToAnotherNodeOrPortIsNotSent(int node, int nextPort) throws IOException {
         try (Group group = start("OLD", "OLD", "OLD");
              Relay relay = new Relay(new Endpoint("127.0.0.1", group.members.get(node).port() + nextPort))) {
@@ -116,6 +123,7 @@ class SealedPeersTest {
     }
 
     @Test
+    @Tag("system")
     void aLateAnswerOfAForgottenPeerIsStale() throws IOException {
         try (Group group = start("OLD", "OLD"); Relay relay = new Relay(group.members.get(1))) {
             final AeronTransport node = group.node(0);
@@ -146,27 +154,30 @@ class SealedPeersTest {
     }
 
     @Test
+    @Tag("system")
     void aLinkAnswersOnlyHoldersOfItsKey() {
-        final Duration patience = Duration.ofSeconds(30);
         final byte[] question = new byte[100_000];
         new SplittableRandom(1).nextBytes(question);
         try (RequestLink server = link("OLD"); RequestLink member = link("OLD"); RequestLink wrong = link("NEW");
              RequestLink keyless = link("none")) {
             final CompletableFuture<?> anyStranger = CompletableFuture.anyOf(
-                wrong.ask(server.address(), question, patience), keyless.ask(server.address(), question, patience));
-            do {
-                assertArrayEquals(question, member.ask(server.address(), question, patience).join());
+                wrong.ask(server.address(), question, Poll.NEVER),
+                keyless.ask(server.address(), question, Poll.NEVER));
+            Poll.await("the strangers are counted", () -> {
+                assertArrayEquals(question, member.ask(server.address(), question, Poll.PATIENCE).join());
                 assertFalse(anyStranger.isDone());
-            } while (server.sealStatus().wrongKey() < 3 || server.sealStatus().unsealed() < 3);
+                return server.sealStatus().wrongKey() >= 3 && server.sealStatus().unsealed() >= 3;
+            });
         }
     }
 
     @Test
+    @Tag("system")
     void aClientKeyIsRefusedAtTheRaftPortEvenWithTheBytesOfTheClusterKey() {
         try (Group group = start("OLD", "OLD"); RequestLink client =
             RequestLink.openAsClient("127.0.0.1", dir, Optional.of(ClientKey.parse(ClusterKeyTest.OLD)))) {
             final CompletableFuture<byte[]> answer =
-                client.ask(group.members.get(0), TEXT.getBytes(UTF_8), Duration.ofMinutes(1));
+                client.ask(group.members.get(0), TEXT.getBytes(UTF_8), Poll.NEVER);
             group.turnUntil("the handshake is refused", () -> group.node(0).sealStatus().wrongKey() > 2);
             assertEquals(0, group.heard[0]);
             assertFalse(answer.isDone());
@@ -174,7 +185,8 @@ class SealedPeersTest {
     }
 
     private RequestLink link(String key) {
-        return RequestLink.open("127.0.0.1", RequestLink.ANY_PORT, dir, key(key), (asked, reply) -> reply.send(asked));
+        return RequestLink.open("127.0.0.1", RequestLink.ANY_PORT, dir, key(key), InetAddress::getByName,
+            new PatientLinks(), (asked, reply) -> reply.send(asked));
     }
 
     private static List<byte[]> recordOneFrame(Group group, Relay relay) {

@@ -11,10 +11,12 @@ import java.util.List;
 
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Left to itself Aeron takes the wall clock, and a step of that clock ends driver and client. */
+@Tag("system")
 final class SteadyClockTest {
     @Test
     void driverAndClientShareAClockThatIsNotTheWallClock(@TempDir Path directory) {

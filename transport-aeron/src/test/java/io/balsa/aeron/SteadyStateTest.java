@@ -7,7 +7,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 
 import com.sun.management.ThreadMXBean;
-import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -18,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a transport costs once it runs: no garbage per frame, and nothing while idle. */
+@Tag("system")
 class SteadyStateTest {
     private static final int ROUND_TRIPS = 1_000;
     /** Some ten times what the optimising compiler needs on a busy machine. */
@@ -31,7 +31,7 @@ class SteadyStateTest {
     @Tag("slow")
     void aRoundTripAllocatesNothing(boolean betweenHosts) {
         try (Group group = Group.start(2, directory, config -> config.withProfile(Profile.SMALL),
-            betweenHosts ? new BetweenHosts() : EmbeddedAeron.Tuning.NONE)) {
+            betweenHosts ? new BetweenHosts() : new TestClock())) {
             group.connect();
             final PingPong game = new PingPong(group.node(0), group.node(1));
             final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

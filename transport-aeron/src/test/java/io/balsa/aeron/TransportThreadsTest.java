@@ -1,5 +1,6 @@
 package io.balsa.aeron;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,7 @@ class TransportThreadsTest {
             || !said.complete(Thread.currentThread().getName() + " " + line.getMessage()));
         try {
             EmbeddedAeron.Tuning.named("orders-0").threads().warn("node 1 is silent");
-            assertEquals("balsa-logging orders-0: node 1 is silent", said.get(1, TimeUnit.MINUTES));
+            assertEquals("balsa-logging orders-0: node 1 is silent", said.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         } finally {
             logger.setFilter(null);
         }

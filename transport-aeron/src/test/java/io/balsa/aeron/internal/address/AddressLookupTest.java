@@ -12,13 +12,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.aeron.Endpoint;
+import io.balsa.harness.Poll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Names that are looked up while the loop runs. */
+@Tag("system")
 class AddressLookupTest {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -28,14 +31,10 @@ class AddressLookupTest {
     void aNameServiceThatBreaksIsAskedAgain() {
         final AddressLookup lookup =
             new AddressLookup(new Endpoint("peer", 9_000), this::breakOnce, Optional.empty(), 0);
-        final long deadline = System.nanoTime() + 30 * SECOND_NS;
-        Optional<InetSocketAddress> address = Optional.empty();
-        for (long nowNs = SECOND_NS; address.isEmpty(); nowNs += SECOND_NS) {
-            assertTrue(System.nanoTime() - deadline < 0, "never asked again, asked " + asked + " times");
-            address = lookup.poll(nowNs);
-            LockSupport.parkNanos(10_000);
-        }
-        assertEquals(new InetSocketAddress(InetAddress.getLoopbackAddress(), 9_000), address.get());
+        final AtomicLong nowNs = new AtomicLong();
+        final InetSocketAddress address =
+            Poll.awaitValue("the name is asked again", () -> lookup.poll(nowNs.addAndGet(SECOND_NS)));
+        assertEquals(new InetSocketAddress(InetAddress.getLoopbackAddress(), 9_000), address);
         assertEquals(2, asked.get());
     }
 
@@ -46,11 +45,11 @@ class AddressLookupTest {
             if (silent) {
                 lookup.again(nowNs);
             }
-            while (lookup.isUnderWay()) { // a look-up takes real time, on a thread of its own
-                lookup.poll(nowNs).ifPresent(address -> found.add(address.getAddress().getHostAddress()));
-                Thread.onSpinWait();
-            }
-            lookup.poll(nowNs).ifPresent(address -> found.add(address.getAddress().getHostAddress()));
+            final long atNs = nowNs;
+            Poll.await("the look-up ends on its thread", () -> {
+                lookup.poll(atNs).ifPresent(address -> found.add(address.getAddress().getHostAddress()));
+                return !lookup.isUnderWay();
+            });
         }
         return found;
     }

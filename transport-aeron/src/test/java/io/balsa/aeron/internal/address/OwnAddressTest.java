@@ -12,6 +12,7 @@ import java.util.Optional;
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.Endpoint;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OwnAddressTest {
@@ -25,6 +26,7 @@ class OwnAddressTest {
     }
 
     @Test
+    @Tag("system")
     void aNodeThatAnswersFromAnotherAddressThanItsOwnIsToldWhatToBind() {
         final InetSocketAddress peer = new InetSocketAddress("127.0.0.1", 9002);
         assertEquals(Optional.of("this node is known as UDP 127.0.0.2:9000 and answers the peer at 127.0.0.1:9002 from "
@@ -51,6 +53,7 @@ class OwnAddressTest {
 
     @Test
     @DisplayName("a node that listens on all of its host is found at the address from which it speaks to a peer")
+    @Tag("system")
     void aNodeIsFoundWhereItSpeaksToAPeer() {
         final Map<Integer, Endpoint> members =
             Map.of(0, new Endpoint("127.0.0.1", 9_000), 1, new Endpoint("127.0.0.1", 9_010));

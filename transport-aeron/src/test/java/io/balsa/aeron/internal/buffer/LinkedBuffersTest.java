@@ -20,10 +20,12 @@ import io.balsa.aeron.internal.link.LinkDirectory;
 import io.balsa.raft.spi.TransportException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No clean-up of buffers follows a link, or touches what another account owns. */
+@Tag("system")
 final class LinkedBuffersTest {
     private static final int NOBODY = 65_534;
 

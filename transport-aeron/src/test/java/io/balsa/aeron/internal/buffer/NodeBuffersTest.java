@@ -12,10 +12,12 @@ import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.Loopback;
 import io.balsa.raft.testkit.NodeBuffers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the test kit finds a node's buffers where the transport puts them. */
+@Tag("system")
 final class NodeBuffersTest {
     @Test
     void onlyTheBuffersOfTheGivenPortsAreRemoved(@TempDir Path data) throws IOException {

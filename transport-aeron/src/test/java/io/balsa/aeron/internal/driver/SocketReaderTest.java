@@ -18,9 +18,11 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.aeron.internal.seal.Gate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A reader spares the calls on a socket that the bell has found empty, and overlooks no datagram for that. */
+@Tag("system")
 class SocketReaderTest {
     private static final long FOR_EVER_NS = TimeUnit.HOURS.toNanos(1);
 

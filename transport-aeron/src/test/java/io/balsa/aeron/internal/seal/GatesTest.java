@@ -22,6 +22,7 @@ import io.balsa.aeron.SealStatus;
 import io.balsa.aeron.internal.driver.QuietWire;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -131,6 +132,7 @@ class GatesTest {
     }
 
     @Test
+    @Tag("system")
     void aRecordedHelloWhoseSourceCannotBeAnsweredLeavesNoTrace() throws IOException {
         try (DatagramChannel socket = DatagramChannel.open()) {
             final InetSocketAddress portZero = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
