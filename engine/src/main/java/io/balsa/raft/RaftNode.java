@@ -101,7 +101,11 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     public static <R> RaftNode<R> start(RaftConfig config, Storage storage, Transport transport,
                                         StateMachine<R> stateMachine, ThreadOptions loop) {
         return SingleRunner.start(config, storage, transport, stateMachine, loop, GuardedLogger.of(RaftNode.class),
-            RaftNode::new);
+            System::nanoTime, RaftNode::new);
+    }
+
+    NodeRunner<R> runner() {
+        return runner;
     }
 
     /**

@@ -17,13 +17,16 @@ final class DataInMemory {
 
     static void warnOf(String member, Path dir) {
         try {
-            final String type = Mounts.typeOf(dir);
-            if (IN_MEMORY.contains(type)) {
-                LOGGER.log(System.Logger.Level.WARNING, member + ": " + dir + " is on " + type + ", which is memory: a "
-                    + "restart of the machine loses this member's log and vote; keep data that matters on a disk");
-            }
+            warnOf(member, dir, Mounts.typeOf(dir));
         } catch (IOException e) {
             LOGGER.log(System.Logger.Level.DEBUG, member + ": the file system of " + dir + " is unknown", e);
+        }
+    }
+
+    static void warnOf(String member, Path dir, String fileSystem) {
+        if (IN_MEMORY.contains(fileSystem)) {
+            LOGGER.log(System.Logger.Level.WARNING, member + ": " + dir + " is on " + fileSystem + ", which is memory: "
+                + "a restart of the machine loses this member's log and vote; keep data that matters on a disk");
         }
     }
 }

@@ -60,7 +60,7 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
                  StateMachine<R> stateMachine) {
         super(config, storage, storage.votes(), transport, stateMachine,
             Resources.onHost(Runtime.getRuntime().maxMemory(), host.pools.alarm), Optional.of(host.pools.futures),
-            host.logger);
+            host.logger, System::nanoTime);
         this.host = host;
         this.visits = visits;
         this.transport = transport;

@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 import io.balsa.raft.Outcome;
@@ -64,7 +66,8 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     private final Listeners listeners;
     private final LeaderListeners leaderListeners;
     private final CompletableFuture<Optional<String>> end = new CompletableFuture<>();
-    private final long startedNs = System.nanoTime();
+    private final LongSupplier clock;
+    private final long startedNs;
     private final AtomicLong statusAsked = new AtomicLong();
     private volatile long statusAnswered;
     private volatile RaftStatus status;
@@ -74,7 +77,9 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /** Builds the parts. Without a {@code listenerPool}, each listener gets a thread of its own. */
     NodeRunner(RaftConfig config, Storage storage, VoteStore votes, Transport transport, StateMachine<R> stateMachine,
-               Resources resources, Optional<Executor> listenerPool, System.Logger logger) {
+               Resources resources, Optional<Executor> listenerPool, System.Logger logger, LongSupplier clock) {
+        this.clock = clock;
+        startedNs = clock.getAsLong();
         name = nameOf(config, storage);
         parts = new Wiring<>(config, storage, votes, transport, stateMachine, this::runOffLoop, new SplittableRandom(),
             nowNs(), this::nowNs, resources);
@@ -162,7 +167,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /** System.nanoTime() may be negative; the core's clock may not. */
     public final long nowNs() {
-        return System.nanoTime() - startedNs;
+        return clock.getAsLong() - startedNs;
     }
 
     /** Comes to its end whatever is thrown on the way: memory may be short, and ports may be the program's. */
@@ -308,10 +313,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     public RaftStatus status() {
         final long asked = statusAsked.incrementAndGet();
         wake();
-        final long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STATUS_TIMEOUT_MS);
+        final long deadline = nowNs() + TimeUnit.MILLISECONDS.toNanos(STATUS_TIMEOUT_MS);
         final boolean mayWait = !holdsUpLoop();
         long pollNs = STATUS_POLL_NS;
-        while (statusAnswered < asked && !ended && mayWait && System.nanoTime() - deadline < 0) {
+        while (statusAnswered < asked && !ended && mayWait && nowNs() - deadline < 0) {
             LockSupport.parkNanos(this, pollNs);
             pollNs += pollNs / 8; // a loop that hangs must not keep its monitor busy
         }
@@ -327,6 +332,11 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** Notes that the member is about to be closed, so that silent peers are no reason for a warning. */
     public void expectClose() {
         warnings.expectClose();
+    }
+
+    /** Changes the clock by which notices of silent peers become warnings. The function gets {@link #nowNs}. */
+    public void shiftNoticeClock(LongUnaryOperator shift) {
+        warnings.ageNoticesBy(() -> shift.applyAsLong(nowNs()));
     }
 
     /** Lets the commands under way finish, and hands leadership over. A thread of this node waits for neither. */

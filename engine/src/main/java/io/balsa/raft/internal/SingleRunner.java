@@ -9,6 +9,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import io.balsa.raft.RaftConfig;
@@ -52,9 +53,10 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     private byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
     private SingleRunner(RaftConfig config, Storage storage, OffLoopVotes votes, Transport transport,
-                         StateMachine<R> stateMachine, Optional<IdleStrategy> strategy, System.Logger logger) {
+                         StateMachine<R> stateMachine, Optional<IdleStrategy> strategy, System.Logger logger,
+                         LongSupplier clock) {
         super(config, storage, votes, transport, stateMachine, Resources.ofOwn(Runtime.getRuntime().maxMemory()),
-            Optional.empty(), logger);
+            Optional.empty(), logger, clock);
         this.votes = votes;
         offLoop = new ThreadPoolExecutor(OFF_LOOP_THREADS, OFF_LOOP_THREADS, 10, TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(), Thread.ofPlatform().name(name + "-snapshot-", 1).daemon().factory());
@@ -70,16 +72,18 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     /**
      * Starts a node, or closes storage and transport.
      *
+     * @param clock  gives the nanoseconds for the timers of Raft
      * @param facade makes what the caller gets, before any thread runs
      */
     public static <R, N> N start(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine,
-                                 ThreadOptions threads, System.Logger logger, Function<NodeRunner<R>, N> facade) {
+                                 ThreadOptions threads, System.Logger logger, LongSupplier clock,
+                                 Function<NodeRunner<R>, N> facade) {
         return Threads.uninterrupted(() -> {
             try {
                 final String name = nameOf(config, storage);
                 final SingleRunner<R> runner =
                     new SingleRunner<>(config, storage, new OffLoopVotes(storage.votes(), transport, name + "-vote"),
-                        transport, stateMachine, threads.newIdleStrategy(name + "-loop"), logger);
+                        transport, stateMachine, threads.newIdleStrategy(name + "-loop"), logger, clock);
                 final N node = facade.apply(runner);
                 runner.startThreads(threads.factory());
                 return node;

@@ -22,7 +22,7 @@ final class Warnings {
 
     private final NodeLog log;
     private final Wiring<?> parts;
-    private final LongSupplier clock;
+    private volatile LongSupplier clock;
     private volatile Applier.Slow slowApply;
     private volatile String snapshotTrouble;
     private volatile String quorumTrouble;
@@ -55,6 +55,10 @@ final class Warnings {
     /** Notes that a planned close follows. Any thread. */
     void expectClose() {
         isClosing = true;
+    }
+
+    void ageNoticesBy(LongSupplier clock) {
+        this.clock = clock;
     }
 
     boolean isClosing() {
