@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 @NullMarked
 public final class Browser implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 180;
+    private static final long PATIENCE_SECONDS = 3 * Long.getLong("test.patience", 60);
     private static final Gson JSON = new Gson();
 
     private final Process process;

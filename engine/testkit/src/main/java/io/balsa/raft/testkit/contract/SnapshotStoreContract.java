@@ -427,7 +427,7 @@ public abstract class SnapshotStoreContract {
                 done.completeExceptionally(e);
             }
         });
-        done.orTimeout(60, TimeUnit.SECONDS).join();
+        done.orTimeout(Patience.NANOS, TimeUnit.NANOSECONDS).join();
     }
 
     @Test

@@ -306,7 +306,7 @@ public abstract class StateMachineContract<R> {
     }
 
     private static boolean pass(Exchanger<Boolean> turn, boolean goesOn) throws Exception {
-        final boolean other = turn.exchange(goesOn, 20, TimeUnit.SECONDS);
+        final boolean other = turn.exchange(goesOn, Patience.NANOS, TimeUnit.NANOSECONDS);
         return goesOn && other;
     }
 

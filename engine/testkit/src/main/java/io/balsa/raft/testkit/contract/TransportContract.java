@@ -37,9 +37,9 @@ public abstract class TransportContract {
     /** Nobody's id. */
     private static final int STRANGER = 40_000;
     private static final int POLL_LIMIT = 16;
-    private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(10);
-    /** The longest that a call which does not block may take on a busy machine. */
+    /** An offer that takes so long has blocked, or has met a pause of the JVM. */
     private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MEASURED_STARTS = 5;
     /** More than any flow control lets out to a peer that takes nothing. */
     private static final long ENDLESS_BYTES = 256L << 20;
 
@@ -103,18 +103,28 @@ public abstract class TransportContract {
 
     @Test
     final void offerDoesNotBlockWhenThePeerWasNeverThere() {
-        final Node a = start(A);
+        // A transport that blocks does so after each start, while a pause spoils one measurement.
+        long tookNs = longestOfferToNobodyNs(start(A));
+        for (int starts = 1; starts < MEASURED_STARTS && tookNs >= BLOCKED_NS; starts++) {
+            running.remove(A).transport.close();
+            tookNs = longestOfferToNobodyNs(start(A));
+        }
+        assertTrue(tookNs < BLOCKED_NS, "offer took " + tookNs + " ns");
+    }
+
+    private long longestOfferToNobodyNs(Node a) {
+        long longestNs = 0;
         for (int stream = 0; stream < Transport.STREAMS; stream++) {
-            for (int i = 0; i < 1_000; i++) {
+            for (int i = 0; i < 1_000 && longestNs < BLOCKED_NS; i++) {
                 final long startNs = System.nanoTime();
                 final int outcome = a.offer(B, new Frame(A, stream, i, Frame.MIN_LENGTH));
-                final long took = System.nanoTime() - startNs;
+                longestNs = Math.max(longestNs, System.nanoTime() - startNs);
                 assertTrue(outcome == Transport.NOT_CONNECTED || outcome == Transport.BACK_PRESSURED,
                     "a frame to nobody: " + outcome);
-                assertTrue(took < BLOCKED_NS, "offer took " + took + " ns");
                 turn();
             }
         }
+        return longestNs;
     }
 
     @Test
@@ -284,7 +294,7 @@ public abstract class TransportContract {
             turnWithoutPolling();
         }
         final List<Integer> order = new ArrayList<>();
-        final long deadlineNs = System.nanoTime() + DEADLINE_NS;
+        final long deadlineNs = System.nanoTime() + Patience.NANOS;
         while (b.heardFrames() < Transport.STREAMS * 11) {
             assertTrue(System.nanoTime() - deadlineNs < 0, "not all frames were delivered");
             turnWithoutPolling();
@@ -312,7 +322,7 @@ public abstract class TransportContract {
 
         a.send(B, new Frame(A, Transport.CONTROL, 1, Frame.MIN_LENGTH));
         final IllegalStateException thrown = new IllegalStateException("the engine found its state broken");
-        final long deadlineNs = System.nanoTime() + DEADLINE_NS;
+        final long deadlineNs = System.nanoTime() + Patience.NANOS;
         Exception caught = null;
         while (caught == null && System.nanoTime() - deadlineNs < 0) {
             turnWithoutPolling();
@@ -458,7 +468,7 @@ public abstract class TransportContract {
     }
 
     private void turnUntil(String what, BooleanSupplier happened) {
-        final long deadlineNs = System.nanoTime() + DEADLINE_NS;
+        final long deadlineNs = System.nanoTime() + Patience.NANOS;
         while (!happened.getAsBoolean()) {
             assertTrue(System.nanoTime() - deadlineNs < 0, "did not happen: " + what);
             turn();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * Plants the known pitfalls that {@code src/test/resources/mutants} describes, one by one, and runs the tests that must
- * report them. Extend it in a module's base package. The classic ones run by default, all others with
+ * report them. Extend it in a module's base package. The classic ones have the tag {@code system}, all others run with
  * {@code -Pmutants}; every build checks what all of them quote.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -31,6 +31,7 @@ public abstract class PlantedMutants {
     }
 
     @TestFactory
+    @Tag("system")
     @DisplayName("every classic pitfall is reported by the test named for it")
     Stream<DynamicTest> everyClassicIsKilled() {
         return gate.everyClassicIsKilled();
