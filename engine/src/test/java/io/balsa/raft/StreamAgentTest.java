@@ -20,6 +20,7 @@ import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.SubmitOutcome.Rejected;
 import io.balsa.raft.SubmitOutcome.Unknown;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules of a stream with a window of four, over a route that the test answers. */
@@ -314,6 +315,7 @@ class StreamAgentTest {
     }
 
     @Test
+    @Tag("system")
     void aCallerWaitsForRoomUntilItsTimeOrTheStreamEnds() throws InterruptedException {
         final CommandStream<byte[], Long> stream =
             agent.forCallers(Function.identity(), () -> {}, Runnable::run, () -> true);

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.ClientKeys;
 import io.balsa.client.Tally.Add;
+import io.balsa.harness.Poll;
 import io.balsa.node.BackupFile;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.Restore;
@@ -36,12 +37,14 @@ import io.balsa.raft.testkit.FreePorts;
 import io.balsa.typed.TypedNode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Administers a typed member over UDP on loopback. Elections and lost messages are the simulator's part. */
+@Tag("system")
 class AdminTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Poll.PATIENCE;
     private static final Map<String, ClientKey> KEYS = Stream.of("admin", "backup", "query,submit,feed")
         .collect(Collectors.toMap(Function.identity(), rights -> ClientKey.generate()));
 
@@ -99,16 +102,14 @@ class AdminTest {
     }
 
     @Test
-    void changesReachTheGroup() throws InterruptedException {
+    void changesReachTheGroup() {
         try (BalsaClient client = open("admin")) {
             final Admin admin = client.admin();
             assertInstanceOf(ChangeOutcome.Done.class, admin.change(Change.upgrade(), TIMEOUT));
             final RaftStatus leader = admin.leaderStatus(TIMEOUT);
             final ChangeOutcome outcome = admin.setPriorities(Map.of(leader.nodeId(), 2), TIMEOUT);
             final ChangeOutcome.Done done = assertInstanceOf(ChangeOutcome.Done.class, outcome);
-            while (node.raft().status().members().index() < done.index()) { // a status may be an earlier one
-                Thread.sleep(5);
-            }
+            Poll.await("the status shows the change", () -> node.raft().status().members().index() >= done.index());
             assertEquals(node.raft().status().members().membership(), done.members());
             assertEquals(2, admin.status(address, TIMEOUT).members().membership().members().getFirst().priority());
             assertTrue(assertInstanceOf(ChangeOutcome.Refused.class, admin.change(Change.remove(0), TIMEOUT)).reason()

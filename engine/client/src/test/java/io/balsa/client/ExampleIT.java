@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarFile;
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -138,7 +138,7 @@ class ExampleIT {
         }
         final Path log = project.resolve("maven.log");
         try (Child build = maven.outputTo(log).start()) {
-            final boolean succeeded = build.endsWithin(Duration.ofMinutes(10)) && build.status() == 0;
+            final boolean succeeded = build.endsWithin(Poll.PATIENCE.multipliedBy(10)) && build.status() == 0;
             final String said = Files.readString(log);
             assertTrue(succeeded, said);
             return said;

@@ -25,12 +25,14 @@ import io.balsa.typed.TypedNode;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One port and one client for the groups of a host. */
+@Tag("system")
 final class HostedGroupsTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Poll.PATIENCE;
     private static final Query<String, Long> SUM = Tally.SUM;
     private static final Poll POLL = new Poll(Duration.ofMillis(20), () -> "");
 

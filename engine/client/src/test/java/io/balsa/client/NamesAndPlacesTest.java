@@ -12,18 +12,21 @@ import java.util.Map;
 
 import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.ClientKeys;
+import io.balsa.harness.Poll;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group with a cluster id of its own, as after a restore, and buffers in directories of the program's choice. */
+@Tag("system")
 final class NamesAndPlacesTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Poll.PATIENCE;
     private static final Query<Long, Long> ECHO = new Query<>("echo", Codec.LONG, Codec.LONG);
 
     @Test

@@ -8,39 +8,42 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 
 import io.balsa.client.Tally.Add;
 import io.balsa.harness.Poll;
 import io.balsa.node.BalsaHost;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
+import io.balsa.raft.NoticeClock;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.typed.TypedNode;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that a planned close warns of nothing, and that a lost majority does. */
+@Tag("system")
 final class PlannedCloseTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Poll.PATIENCE;
     private static final Poll POLL = new Poll(Duration.ofMillis(10), () -> "");
     private static final Add ADD = new Add("ada", 5);
     private static final String NO_MAJORITY = "no majority has answered";
 
     private final Logger balsa = Logger.getLogger("io.balsa");
     private final List<String> lines = new CopyOnWriteArrayList<>();
-    private final BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
     private final Handler collector = new Handler() {
         @Override
         public void publish(LogRecord record) {
@@ -73,7 +76,7 @@ final class PlannedCloseTest {
     void aLocalGroupWhoseMembersCloseSlowly() {
         final List<RaftNode<Long>> nodes = new ArrayList<>();
         final LocalGroup<AutoCloseable> group = opened(LocalGroup.start(3, dir, member -> {
-            final TypedNode<Add, Long> node = TypedNode.start(member, new Tally());
+            final TypedNode<Add, Long> node = start(member);
             nodes.add(node.raft());
             return () -> {
                 if (node.raft() == nodes.getLast() && node.raft().leadership().leads()) {
@@ -105,7 +108,7 @@ final class PlannedCloseTest {
 
     @Test
     void aClientItsPortAndASingleNode() {
-        final TypedNode<Add, Long> node = opened(TypedNode.start(BalsaNode.development(dir), new Tally()));
+        final TypedNode<Add, Long> node = opened(start(BalsaNode.development(dir)));
         final String address = "127.0.0.1:" + FreePorts.neighbours(1);
         final ClientPort port = opened(ClientPort.on(address).serve(node).start());
         final BalsaClient client = opened(BalsaClient.of(List.of(address)).cluster("development").open());
@@ -126,7 +129,7 @@ final class PlannedCloseTest {
         final List<TypedNode<Add, Long>> nodes = new ArrayList<>();
         for (final String name : List.of("a", "b")) {
             for (final BalsaHost host : hosts) {
-                nodes.add(TypedNode.start(host.group(name).bootstrap(true), new Tally()));
+                nodes.add(start(host.group(name).bootstrap(true)));
             }
         }
         nodes.forEach(node -> node.submit(ADD, TIMEOUT).orElseThrow());
@@ -134,21 +137,33 @@ final class PlannedCloseTest {
     }
 
     @Test
-    void aLeaderThatStaysWithoutItsMajorityWarns() throws InterruptedException {
+    void aLeaderThatStaysWithoutItsMajorityWarns() {
         final LocalGroup<TypedNode<Add, Long>> group = startGroup();
+        final int first = group.leaderId();
+        group.stop((first + 1) % 3);
+        // Of two members, the leader loses its term only by stepping down.
         final int leader = group.leaderId();
         balsa.addHandler(collector);
-        group.stop((leader + 1) % 3);
-        group.stop((leader + 2) % 3);
-        String warning = warnings.take();
-        while (!warning.contains(NO_MAJORITY)) {
-            warning = warnings.take();
-        }
+        IntStream.range(0, 3).filter(id -> id != leader).forEach(group::stop);
+        awaitStepDown(group.member(leader).raft());
+        assertEquals(Optional.empty(), warningOfNoMajority());
+        NoticeClock.advance(group.member(leader).raft());
+        final String warning = Poll.awaitValue("the leader warns", this::warningOfNoMajority);
         assertTrue(warning.startsWith("local-" + leader + ": "), warning);
     }
 
+    private Optional<String> warningOfNoMajority() {
+        return warnings.stream().filter(line -> line.contains(NO_MAJORITY)).findFirst();
+    }
+
     private LocalGroup<TypedNode<Add, Long>> startGroup() {
-        return opened(LocalGroup.start(3, dir, member -> TypedNode.start(member, new Tally())));
+        return opened(LocalGroup.start(3, dir, PlannedCloseTest::start));
+    }
+
+    private static TypedNode<Add, Long> start(BalsaNode member) {
+        final TypedNode<Add, Long> node = TypedNode.start(member, new Tally());
+        NoticeClock.stop(node.raft());
+        return node;
     }
 
     private <T extends AutoCloseable> T opened(T resource) {

@@ -2,25 +2,24 @@ package io.balsa.client;
 
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.balsa.client.deployed.Application;
+import io.balsa.harness.Poll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deploys an application below the class loader that holds Balsa, as a server with shared libraries does. */
+@Tag("system")
 class RedeployTest {
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(30);
-
     /** Defines the application's classes itself. */
     private static final class Deployment extends ClassLoader {
         Deployment() {
@@ -51,13 +50,12 @@ class RedeployTest {
 
     @Test
     void nothingKeepsTheLoaderOfAClosedApplication(@TempDir Path directory) throws Exception {
-        final ReferenceQueue<ClassLoader> collected = new ReferenceQueue<>();
-        final WeakReference<ClassLoader> loader = deploy(directory, collected);
-        final long startNs = System.nanoTime();
-        do { // idle threads end within seconds
+        final WeakReference<ClassLoader> loader = deploy(directory);
+        // Idle threads end within seconds.
+        new Poll(Duration.ofMillis(500), () -> "it is the context of " + threadsOf(loader.get())).until(() -> {
             collectAll();
-        } while (collected.remove(500) == null && System.nanoTime() - startNs < PATIENCE_NS);
-        assertTrue(loader.refersTo(null), () -> "the loader is kept; it is the context of " + threadsOf(loader.get()));
+            return loader.refersTo(null);
+        }, Poll.PATIENCE, "the loader is not collected");
     }
 
     /** Also clears soft references, by which the JDK's method handles keep any record that was compared. */
@@ -68,8 +66,7 @@ class RedeployTest {
 
     /** The calling thread lives on, as those of a server do, so what is left in its thread locals counts. */
     @SuppressWarnings("unchecked")
-    private static WeakReference<ClassLoader> deploy(Path directory, ReferenceQueue<ClassLoader> collected)
-        throws ReflectiveOperationException {
+    private static WeakReference<ClassLoader> deploy(Path directory) throws ReflectiveOperationException {
         final ClassLoader loader = new Deployment();
         final ClassLoader former = Thread.currentThread().getContextClassLoader();
         Thread.currentThread().setContextClassLoader(loader);
@@ -79,7 +76,7 @@ class RedeployTest {
         } finally {
             Thread.currentThread().setContextClassLoader(former);
         }
-        return new WeakReference<>(loader, collected);
+        return new WeakReference<>(loader);
     }
 
     private static List<String> threadsOf(ClassLoader loader) {

@@ -18,6 +18,12 @@ class RemoteSeedsTest {
     }
 
     @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        Seeds.play(remote(), 1, 3, line -> {});
+    }
+
+    @Test
+    @Tag("system")
     void streamsQueriesAndTheFeedHold() throws InterruptedException {
         Seeds.playOrReplay(remote(), 10);
     }

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.ClientKeys;
 import io.balsa.client.Tally.Add;
+import io.balsa.harness.Poll;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.raft.CommandStream;
@@ -47,13 +48,15 @@ import io.balsa.raft.testkit.FreePorts;
 import io.balsa.typed.TypedNode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients and three typed members, over UDP on loopback. Each test adds to a name of its own. */
+@Tag("system")
 class RemoteTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Poll.PATIENCE;
     private static final Map<String, ClientKey> KEYS = Stream.of("query", "submit", "feed", "query,submit,feed")
         .collect(Collectors.toMap(Function.identity(), rights -> ClientKey.generate()));
 
@@ -128,10 +131,11 @@ class RemoteTest {
     void eachMemberOfAWorkingGroupHearsFromALeaderAgainAndAgain() {
         for (int id = 0; id < 3; id++) {
             final long startNs = System.nanoTime();
-            while (group.member(id).node.raft().leaderSilence().toNanos() >= System.nanoTime() - startNs) {
-                assertTrue(System.nanoTime() - startNs < TIMEOUT.toNanos(), "member " + id + " stays out of touch");
-                client.query(SUM, "nobody", Reading.ANYWHERE, TIMEOUT);
-            }
+            final TypedNode<Add, Long> node = group.member(id).node;
+            Poll.await("member " + id + " hears from a leader", () -> {
+                final long passedNs = System.nanoTime() - startNs;
+                return node.raft().leaderSilence().toNanos() < passedNs;
+            });
         }
     }
 
@@ -311,7 +315,7 @@ class RemoteTest {
     public static final class Outside implements BiFunction<List<String>, String, Long> {
         @Override
         public Long apply(List<String> ports, String key) {
-            final Duration patience = Duration.ofMinutes(2);
+            final Duration patience = Poll.PATIENCE;
             try (BalsaClient own = BalsaClient.of(ports).cluster("tally").key(ClientKey.parse(key)).open();
                  CommandStream<Add, Long> stream = own.stream(COMMANDS, REPLIES, patience)) {
                 stream.submitAsync(new Add("eve", 3), patience).join().orElseThrow();
@@ -331,7 +335,7 @@ class RemoteTest {
         }
         // One class of each library that remains when "node" is excluded from "typed".
         final List<URL> path = new ArrayList<>();
-        for (final String name : List.of("io.balsa.client.Tally", "io.balsa.client.BalsaClient",
+        for (final String name : List.of("io.balsa.client.Tally", Poll.class.getName(), "io.balsa.client.BalsaClient",
             "io.balsa.raft.Reading", "io.balsa.aeron.Endpoint", "io.balsa.typed.RecordCodec", "io.aeron.Aeron",
             "io.aeron.driver.MediaDriver", "org.agrona.DirectBuffer", "org.HdrHistogram.Histogram",
             "org.pcollections.TreePMap", "com.fasterxml.jackson.core.JsonParser",

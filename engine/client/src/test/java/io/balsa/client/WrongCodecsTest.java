@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
+import io.balsa.harness.Poll;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.ExactlyOnce;
@@ -22,13 +23,15 @@ import io.balsa.raft.testkit.FreePorts;
 import io.balsa.typed.RecordCodec;
 import io.balsa.typed.TypedMachine;
 import io.balsa.typed.TypedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A port or a client with the wrong codec gets an error, and the member serves on. */
 @SuppressWarnings("try") // a port only has to be open
+@Tag("system")
 class WrongCodecsTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Poll.PATIENCE;
 
     private final String address = "127.0.0.1:" + FreePorts.neighbours(1);
 

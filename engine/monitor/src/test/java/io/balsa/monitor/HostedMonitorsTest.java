@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.logging.Logger;
 
+import io.balsa.harness.Poll;
 import io.balsa.node.BalsaHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.testkit.FreePorts;
@@ -21,10 +22,12 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The monitors of a host's groups, behind one HTTP port. */
+@Tag("system")
 class HostedMonitorsTest {
     @TempDir
     private Path dir;
@@ -63,7 +66,7 @@ class HostedMonitorsTest {
         final RaftNode<Long> ofA = start("a");
         final Monitor a = show(ofA, "a");
         final Monitor b = show(start("b"), "b");
-        Watched.await(() -> a.health().ready() && b.health().ready() && b.disk().isPresent());
+        Poll.await("both groups are ready", () -> a.health().ready() && b.health().ready() && b.disk().isPresent());
         final String all = assertAnswers("/metrics", 200, "raft_live{group=\"a\"} 1\nraft_live{group=\"b\"} 1\n");
         assertEquals(List.of(), all.lines().filter(line -> line.matches("raft_(?!\\w+\\{group=).*")).toList());
         assertFalse(assertAnswers("/groups/b/metrics", 200, "group=\"b\"").contains("group=\"a\""));
@@ -79,7 +82,7 @@ class HostedMonitorsTest {
         }
 
         ofA.close();
-        Watched.await(() -> !a.health().live());
+        Poll.await("the monitor sees the stop", () -> !a.health().live());
         assertAnswers("/live", 200, "live");
         assertAnswers("/ready", 503, "not ready in 1 of 2 groups");
         assertAnswers("/groups/a/live", 503, "stopped");
@@ -125,7 +128,7 @@ class HostedMonitorsTest {
                 }).start(), Access.OPEN);
                 assertAnswers("/metrics", 200, "raft_live{group=\"" + name);
             }
-            Watched.await(() -> causes.contains("b"));
+            Poll.await("the second cause is logged", () -> causes.contains("b"));
             assertEquals(List.of("a", "b"), causes);
         } finally {
             logger.setFilter(null);

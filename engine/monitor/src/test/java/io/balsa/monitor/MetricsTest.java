@@ -1,6 +1,6 @@
 package io.balsa.monitor;
 
-import static io.balsa.monitor.Watched.PATIENCE;
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.LookOutcome;
@@ -37,6 +38,7 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,7 +53,7 @@ class MetricsTest {
 
         @Override
         public Long apply(long index, long term, DirectBuffer command, int offset, int length) {
-            Watched.await(() -> open);
+            Poll.await("the gate opens", () -> open);
             return index;
         }
 
@@ -67,6 +69,7 @@ class MetricsTest {
     }
 
     @Test
+    @Tag("system")
     void theExampleOfTheManualLabelsItsMetrics() {
         final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         final int port = 0;
@@ -83,6 +86,7 @@ class MetricsTest {
     }
 
     @Test
+    @Tag("system")
     void prometheusTextAndMicrometerCountTheSameWorkUnderTheSameNames() {
         final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         try (Watched one = Watched.alone(dir, machine, true).ready();
@@ -116,9 +120,10 @@ class MetricsTest {
     }
 
     @Test
+    @Tag("system")
     void aGroupWithALeaseCountsItsReadsByLease() {
         try (Watched one = Watched.alone(dir, machine, true).ready()) {
-            Watched.await(() -> one.node().leadership().level() >= Levels.LEADER_POLICY);
+            Poll.await("the level allows a lease", () -> one.node().leadership().level() >= Levels.LEADER_POLICY);
             assertInstanceOf(ChangeOutcome.Done.class, one.node().setLease(Duration.ofMillis(100), PATIENCE));
             assertInstanceOf(LookOutcome.Seen.class, one.node().look(() -> 1, Reading.LEASE, PATIENCE));
             one.monitor().refresh();
@@ -131,6 +136,7 @@ class MetricsTest {
     }
 
     @Test
+    @Tag("system")
     void aGroupWithSessionsWeighsItsReplies() {
         final StateMachine<Long> echo = (index, term, command, offset, length) -> (long) length;
         final Codec<Long> padded = Codec.of(length -> new byte[length.intValue()], bytes -> (long) bytes.length);
@@ -157,6 +163,7 @@ class MetricsTest {
     }
 
     @Test
+    @Tag("system")
     void flightRecorderGetsElectionsForcesSnapshotsAndSlowApplies() throws IOException {
         final Path file = dir.resolve("node.jfr");
         final long slowIndex;
@@ -166,7 +173,7 @@ class MetricsTest {
             try (Watched one = Watched.alone(dir, machine, true).ready()) {
                 machine.open = false;
                 final CompletableFuture<Outcome<Long>> slow = one.node().proposeAsync(new byte[1]);
-                Watched.await(() -> one.node().status().slowApplies().count() > 0);
+                Poll.await("the call counts as slow", () -> one.node().status().slowApplies().count() > 0);
                 machine.open = true;
                 slowIndex = ((Outcome.Committed<Long>) slow.join()).index();
                 one.node().takeSnapshot().join();
@@ -186,6 +193,7 @@ class MetricsTest {
     }
 
     @Test
+    @Tag("system")
     void aNodeThatReplaysItsLogIsLiveAndNotReadyAndSaysWhy() {
         try (Watched first = Watched.alone(dir, machine, true).ready()) {
             first.node().propose(new byte[1], PATIENCE);
@@ -193,7 +201,7 @@ class MetricsTest {
         machine.open = false;
         final Watched again = Watched.alone(dir, machine, false);
         try (again) {
-            Watched.await(() -> {
+            Poll.await("the diagnosis names the replay", () -> {
                 again.monitor().refresh();
                 assertFalse(again.monitor().health().ready());
                 return Diagnosis.ofSelf(again.monitor().sample()).toString().contains("state machine is behind");
@@ -202,7 +210,7 @@ class MetricsTest {
             machine.open = true;
             again.ready();
         }
-        Watched.await(() -> !again.monitor().health().live());
+        Poll.await("the monitor sees the stop", () -> !again.monitor().health().live());
     }
 
     @Test

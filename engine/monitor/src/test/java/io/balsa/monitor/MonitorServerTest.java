@@ -28,16 +28,19 @@ import java.util.logging.Logger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("system")
 class MonitorServerTest {
     private static final String LOCAL = "Host: localhost";
 
@@ -90,7 +93,7 @@ class MonitorServerTest {
     @Test
     void theServiceMayWithholdReadiness() {
         try (Monitor monitor = Monitor.of(one.node()).unreadyWhen(() -> Optional.of("warming up")).start()) {
-            Watched.await(() -> monitor.health().equals(Health.notReady("warming up")));
+            Poll.await("the monitor gives the reason", () -> monitor.health().equals(Health.notReady("warming up")));
             assertTrue(one.monitor().health().ready());
         }
     }

@@ -1,5 +1,6 @@
 package io.balsa.monitor;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +15,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.Browser;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses the page in Chromium. Screenshots are left in {@code target/screenshots}. */
+@Tag("system")
 class PageTest {
     private static final StateMachine<Long> MACHINE = (index, term, command, offset, length) -> index;
 
@@ -66,9 +69,9 @@ class PageTest {
             client -> client.login().equals(Optional.of(new Access.Login("ops", "señal")))
                 ? Access.Verdict.ALLOWED : Access.Verdict.NEEDS_LOGIN));
         final Watched leader = nodes.getFirst();
-        Watched.await(() -> {
-            nodes.forEach(each -> each.node().handOver(OptionalInt.of(0), Watched.PATIENCE));
-            return leader.node().propose(new byte[1], Watched.PATIENCE) instanceof Outcome.Committed;
+        Poll.await("node 0 leads", () -> {
+            nodes.forEach(each -> each.node().handOver(OptionalInt.of(0), PATIENCE));
+            return leader.node().propose(new byte[1], PATIENCE) instanceof Outcome.Committed;
         });
         browser.resize(1200, 900);
         browser.open(URI.create(leader.http().url()));
@@ -79,8 +82,8 @@ class PageTest {
         signIn("señal");
         await("#detail", "All 3 members are in step");
         await("#node-2", "iB free");
-        Watched.await(() -> { // stages forget a command after some seconds
-            nodes.forEach(each -> each.node().propose(new byte[1], Watched.PATIENCE));
+        Poll.await("the page shows a stage", () -> { // stages forget a command after some seconds
+            nodes.forEach(each -> each.node().propose(new byte[1], PATIENCE));
             return browser.text("#stage-follower_force").endsWith("s");
         });
         browser.click("#stage-commit");

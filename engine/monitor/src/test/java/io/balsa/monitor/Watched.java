@@ -1,7 +1,7 @@
 package io.balsa.monitor;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,11 +11,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.RaftNode;
@@ -24,7 +23,8 @@ import io.balsa.raft.testkit.FreePorts;
 
 /** Runs a real node with its monitor and its HTTP port, on loopback. */
 record Watched(RaftNode<Long> node, Monitor monitor, MonitorServer http) implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** Outlasts the pauses of a busy machine. A single member leads at once. */
+    private static final Duration ELECTION_TIMEOUT = PATIENCE.dividedBy(20);
 
     static Watched alone(Path dir, StateMachine<Long> machine, boolean bootstrap) {
         return start(0, 1, FreePorts.neighbours(3), dir, machine, bootstrap);
@@ -36,6 +36,7 @@ record Watched(RaftNode<Long> node, Monitor monitor, MonitorServer http) impleme
         final MonitorServer http = MonitorServer
             .open(new HttpSettings("127.0.0.1", port + 3 * id + 2, Set.of("Kv.Example"), addresses(size, port + 2)));
         final RaftNode<Long> node = BalsaNode.of(id, addresses(size, port), own).bootstrap(bootstrap)
+            .raft(raft -> raft.electionTimeout(ELECTION_TIMEOUT))
             .log(new MmapConfig(16 << 20, MmapConfig.defaults().tailBytes())).start(machine);
         final Monitor monitor = Monitor.of(node).directory(own).start();
         return new Watched(node, monitor, http.serve(monitor, Access.OPEN));
@@ -46,16 +47,8 @@ record Watched(RaftNode<Long> node, Monitor monitor, MonitorServer http) impleme
             .collect(Collectors.toMap(id -> id, id -> "127.0.0.1:" + (port + 3 * id)));
     }
 
-    /** Waits within the test's timeout. */
-    static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            assertFalse(Thread.currentThread().isInterrupted(), "the condition did not come true");
-            LockSupport.parkNanos(20_000_000);
-        }
-    }
-
     Watched ready() {
-        await(() -> {
+        Poll.await("the node is ready", () -> {
             monitor.refresh();
             return monitor.health().ready() && monitor.disk().isPresent();
         });

@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -16,10 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotList;
@@ -37,13 +40,14 @@ import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Saves, restores and rescues a group of a machine that is not the store's. */
+@Tag("system")
 final class BackupsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final byte[] ONE = {1};
 
     @TempDir
@@ -260,12 +264,18 @@ final class BackupsTest {
         final Map<Integer, String> members = Loopback.members(2);
         final long clusterId = Restore.of(dir.resolve("backup"), members)
             .into(Map.of(0, dir.resolve("0"), 1, dir.resolve("1"))).clusterId();
-        // A leader that a busy machine pauses for an election timeout steps down, and has nothing to hand over.
+        // Member 0 wins the election. Member 1 takes over, and its timeout outlasts every pause of a busy machine.
         final IntFunction<RaftNode<Long>> start = id -> BalsaNode.of(id, members, dir.resolve(Integer.toString(id)))
-            .clusterId(clusterId).raft(raft -> raft.electionTimeout(Duration.ofSeconds(2))).start(counter());
-        try (RaftNode<Long> first = start.apply(0); RaftNode<Long> second = start.apply(1)) {
+            .raft(raft -> raft.checkQuorum(false)
+                .electionTimeout(id == 0 ? Duration.ofMillis(300) : Duration.ofMinutes(9)))
+            .clusterId(clusterId).start(counter());
+        try (RaftNode<Long> first = start.apply(0); RaftNode<Long> leader = start.apply(1)) {
             assertEquals(1, first.submit(ONE, PATIENCE).orElseThrow());
-            final RaftNode<Long> leader = first.leadership().leads() ? first : second;
+            Poll.await("member 1 leads", () -> {
+                first.handOver(OptionalInt.of(1), PATIENCE);
+                return leader.leadership().leads();
+            });
+            assertEquals(2, first.submit(ONE, PATIENCE).orElseThrow());
             final long term = leader.leadership().term();
             leader.stop(PATIENCE);
             assertTrue(leader.status().term() > term, "the other member has begun a term");

@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,16 +16,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
+import io.balsa.harness.Poll;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftConfig;
@@ -36,13 +36,13 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts real members, on UDP of the loopback interface and in temporary directories. */
+@Tag("system")
 final class BalsaNodeTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-
     @TempDir
     private Path temp;
 
@@ -81,11 +81,11 @@ final class BalsaNodeTest {
         final List<RaftNode<Long>> nodes = new ArrayList<>();
         try {
             List.of(0, 1).forEach(id -> nodes.add(founder(id, members)));
-            await("a leader of two", () -> nodes.getFirst().status().commitIndex() > 0);
+            Poll.await("one of two leads", () -> nodes.getFirst().status().commitIndex() > 0);
             nodes.forEach(RaftNode::close);
             nodes.clear();
             members.keySet().forEach(id -> nodes.add(founder(id, members)));
-            await("the newest level",
+            Poll.await("the group reaches the newest level",
                 () -> nodes.getFirst().status().members().membership().level() == Levels.newest());
         } finally {
             nodes.forEach(RaftNode::close);
@@ -94,14 +94,6 @@ final class BalsaNodeTest {
 
     private RaftNode<Long> founder(int id, Map<Integer, String> members) {
         return BalsaNode.of(id, members, dir(id)).bootstrap(true).start(new Counter());
-    }
-
-    private static void await(String what, BooleanSupplier happened) {
-        final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        while (!happened.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNs < 0, what);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
     }
 
     @Test
@@ -188,6 +180,7 @@ final class BalsaNodeTest {
             assertEquals(1, commitAlone(BalsaNode.of(0, alone, dir(0)).bootstrap(true)));
             assertEquals(2, commitAlone(BalsaNode.of(0, alone, dir(0)).log(calls)));
             assertEquals(3, commitAlone(BalsaNode.of(0, alone, dir(0))));
+            Poll.await("each start is logged", () -> lines.size() >= 3);
         } finally {
             logger.setLevel(null);
             logger.setFilter(null);
@@ -208,9 +201,8 @@ final class BalsaNodeTest {
     @Test
     void onceTheLogNamesTheMembersTheyMayBeLeftOut() {
         try (RaftNode<Long> node = BalsaNode.of(0, alone, dir(0)).bootstrap(true).start(new Counter())) {
-            do {
-                commit(List.of(node));
-            } while (node.status().members().membership().level() < 2);
+            Poll.await("the log names the members",
+                () -> commit(List.of(node)) > 0 && node.status().members().membership().level() >= 2);
         }
         try (OpenNode open = BalsaNode.of(0, Map.of(), dir(0)).open()) {
             assertEquals(alone, open.members());
@@ -360,21 +352,14 @@ final class BalsaNodeTest {
 
     /** Proposes a command to each member in turn until one commits it, and returns how many were applied by then. */
     private static long commit(List<RaftNode<Long>> nodes) {
-        final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        while (System.nanoTime() - deadlineNs < 0) {
+        return Poll.awaitValue("a leader commits", () -> {
             for (final RaftNode<Long> node : nodes) {
-                switch (node.propose("x".getBytes(UTF_8), PATIENCE)) {
-                    case Outcome.Committed<Long> done -> {
-                        return done.reply();
-                    }
-                    case Outcome.Rejected<Long> refused -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-                    case Outcome.Indeterminate<Long> unknown -> {
-                        // a leader that a busy machine held up was deposed: the next one is asked
-                    }
+                if (node.propose("x".getBytes(UTF_8), PATIENCE) instanceof Outcome.Committed<Long> done) {
+                    return Optional.of(done.reply());
                 }
             }
-        }
-        throw new AssertionError("no leader within " + PATIENCE);
+            return Optional.empty();
+        });
     }
 
     /** Replies how many commands there were. */

@@ -7,19 +7,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Optional;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the examples of the byte-level API that the documentation quotes. */
+@Tag("system")
 final class EmbeddingExampleTest {
+    private static final Duration TIMEOUT = Poll.PATIENCE;
+
     @TempDir
     private Path dir;
 
@@ -39,7 +44,7 @@ final class EmbeddingExampleTest {
     }
 
     static String call(RaftNode<Long> node, String name) {
-        return switch (node.propose(name.getBytes(UTF_8), Duration.ofSeconds(5))) {
+        return switch (node.propose(name.getBytes(UTF_8), TIMEOUT)) {
             case Outcome.Committed<Long> done -> name + " was called " + done.reply() + " times";
             case Outcome.Rejected<Long> refused -> refused.reason() + ", ask node " + refused.leaderHint();
             case Outcome.Indeterminate<Long> unknown -> "counted or not: " + unknown.cause();
@@ -47,7 +52,7 @@ final class EmbeddingExampleTest {
     }
 
     static String read(RaftNode<Long> node, Tally tally, String name) {
-        return switch (node.look(() -> tally.counts.getOrDefault(name, 0L), Reading.LEADER, Duration.ofSeconds(5))) {
+        return switch (node.look(() -> tally.counts.getOrDefault(name, 0L), Reading.LEADER, TIMEOUT)) {
             case LookOutcome.Seen<Long> now -> name + " was called " + now.value() + " times";
             case LookOutcome.NotReadable<Long> refused -> refused.reason() + ", ask node " + refused.leaderHint();
             case LookOutcome.TimedOut<Long> late -> "no answer, ask again";
@@ -73,12 +78,7 @@ final class EmbeddingExampleTest {
 
     /** Nobody leads before the first election. */
     private static String callOnceItLeads(RaftNode<Long> node, String name) {
-        final long deadlineNs = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        String answer = call(node, name);
-        while (answer.startsWith("NOT_LEADER") && System.nanoTime() - deadlineNs < 0) {
-            LockSupport.parkNanos(10_000_000);
-            answer = call(node, name);
-        }
-        return answer;
+        return Poll.awaitValue("the node leads",
+            () -> Optional.of(call(node, name)).filter(answer -> !answer.startsWith("NOT_LEADER")));
     }
 }

@@ -8,12 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.StateMachine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What was logged before a start failed reaches the handlers before the program can exit. */
+@Tag("system")
 class FailedStartLoggingTest {
     @Test
     void aStartThatFailsWaitsForTheHandlers(@TempDir Path dir) {
@@ -21,9 +24,7 @@ class FailedStartLoggingTest {
         final CompletableFuture<String> first = new CompletableFuture<>();
         final Logger logger = Logger.getLogger(FailedStartLoggingTest.class.getName());
         logger.setFilter(line -> {
-            while (!first.isDone() && !isFlushing(starter)) {
-                Thread.onSpinWait();
-            }
+            Poll.await("the start flushes or fails", () -> first.isDone() || isFlushing(starter));
             first.complete(line.getMessage());
             return false;
         });

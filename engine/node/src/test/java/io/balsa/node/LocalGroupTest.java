@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+import io.balsa.harness.RealPart;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
@@ -26,9 +28,8 @@ import io.balsa.raft.spi.StateMachine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@RealPart("members with real logs and UDP")
 final class LocalGroupTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     @TempDir
     private Path dir;
 

@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,10 +9,10 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.LogStats;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.raft.Outcome;
@@ -21,16 +22,17 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member tells its log the level, the size to expect, and who waits for a force. */
+@Tag("system")
 final class LogUseTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int SEGMENT = 256 << 10;
     private static final int LENGTH = 10_000;
-    /** So many pauses of a second take longer than a test may. */
-    private static final int ROUNDS = 80;
+    /** So many pauses of a second take longer than one wait may. */
+    private static final long ROUNDS = PATIENCE.toSeconds() + 20;
 
     @TempDir
     private Path dir;
@@ -64,13 +66,6 @@ final class LogUseTest {
             node.propose(new UnsafeBuffer(new byte[LENGTH]), 0, LENGTH, PATIENCE)).index();
     }
 
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            assertTrue(!Thread.currentThread().isInterrupted(), "waited in vain");
-            LockSupport.parkNanos(5_000);
-        }
-    }
-
     /** Counts the files that stand ready; a log that reuses none has one at most. */
     private long readyFiles() {
         return Stream.of(dir.resolve("node0/log/run-0000000001").toFile().list())
@@ -81,8 +76,8 @@ final class LogUseTest {
     void aNewGroupPacksItsEntriesAndKeepsFreedSegments() {
         try (LocalGroup<RaftNode<Long>> group = start(Durability.FORCED, 4L * SEGMENT)) {
             final RaftNode<Long> node = group.leader();
-            await(() -> node.leadership().level() >= Levels.BATCHES);
-            await(() -> commit(node) > 0 && readyFiles() > 1);
+            Poll.await("the group packs its entries", () -> node.leadership().level() >= Levels.BATCHES);
+            Poll.await("a freed segment is kept", () -> commit(node) > 0 && readyFiles() > 1);
             commit(node);
         }
         assertTrue(LogStats.read(dir.resolve("node0")).recordsByKind().containsKey("entries"));
@@ -92,10 +87,14 @@ final class LogUseTest {
     void aCallerWhoAsksForTheDurableIndexEndsThePause() {
         try (LocalGroup<RaftNode<Long>> group = start(Durability.MEMORY_QUORUM, 0)) {
             final RaftNode<Long> node = group.leader();
-            for (int i = 0; i < ROUNDS; i++) {
-                final long index = commit(node);
-                await(() -> node.status().durableIndex() >= index);
-            }
+            final AtomicLong index = new AtomicLong(commit(node));
+            final long last = index.get() + ROUNDS;
+            Poll.await("one command after another becomes durable", () -> {
+                if (node.status().durableIndex() >= index.get()) {
+                    index.set(commit(node));
+                }
+                return index.get() >= last;
+            });
         }
     }
 }

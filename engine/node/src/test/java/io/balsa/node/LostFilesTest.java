@@ -1,23 +1,24 @@
 package io.balsa.node;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 import io.balsa.raft.RaftEvent;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Trees;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An idle member notices by itself that its files are gone. */
+@Tag("system")
 final class LostFilesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final byte[] ONE = {1};
 
     @TempDir

@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -11,10 +12,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.RaftException;
@@ -41,8 +43,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs real members on the program's threads and idle strategies. */
+@Tag("system")
 final class ThreadOptionsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final byte[] COMMAND = {1};
     private static final Path OWN_STATUS = Path.of("/proc/thread-self/status");
     private static final StateMachine<Thread> TELLS_ITS_THREAD =
@@ -113,10 +115,10 @@ final class ThreadOptionsTest {
             assertEquals(9, made.size());
             assertEquals(3, made.stream().filter(thread -> thread.getName().matches("local-.-log")).count());
             group.stop(group.leaderId());
-            Outcome<Thread> outcome;
-            do { // only timers elect the next leader, and a busy machine may depose it again
-                outcome = group.leader().propose(COMMAND, PATIENCE);
-            } while (!(outcome instanceof Outcome.Committed));
+            // Only timers elect the next leader, and a busy machine may depose it again.
+            final Outcome<Thread> outcome = Poll.awaitValue("the next leader commits",
+                () -> Optional.of(group.leader().propose(COMMAND, PATIENCE))
+                    .filter(Outcome.Committed.class::isInstance));
             assertTrue(made.contains(((Outcome.Committed<Thread>) outcome).reply()));
         }
         assertEquals(List.of(), made.stream().filter(Thread::isAlive).toList());

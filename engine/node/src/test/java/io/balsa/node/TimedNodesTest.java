@@ -1,5 +1,6 @@
 package io.balsa.node;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadOutcome;
@@ -26,12 +27,13 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a machine with a timer on three nodes with real logs and UDP. The test turns their clocks. */
+@Tag("system")
 final class TimedNodesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final long START = Duration.ofDays(20_000).toMillis();
     private static final long HOUR = Duration.ofHours(1).toMillis();
     private static final long YEAR = Duration.ofDays(365).toMillis();
@@ -198,11 +200,7 @@ final class TimedNodesTest {
     }
 
     private void await(String what, BooleanSupplier condition) {
-        final long startNs = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - startNs < PATIENCE.toNanos(),
-                () -> what + ": " + machines.stream().map(machine -> machine.state).toList());
-            LockSupport.parkNanos(5_000_000);
-        }
+        new Poll(Duration.ofMillis(5), () -> machines.stream().map(machine -> machine.state).toList().toString())
+            .until(condition, PATIENCE, '"' + what + "\" did not happen");
     }
 }

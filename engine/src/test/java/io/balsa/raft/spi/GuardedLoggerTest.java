@@ -1,6 +1,8 @@
 package io.balsa.raft.spi;
 
+import static io.balsa.raft.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,17 +13,17 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds the rule that no thread that serves waits for a log handler. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class GuardedLoggerTest {
     private static final Pattern DIRECT_OUTPUT =
         Pattern
@@ -34,15 +36,18 @@ final class GuardedLoggerTest {
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
     @Test
+    @Tag("system")
     void aHandlerThatBlocksHoldsUpNeitherACallerNorAFlush() throws InterruptedException {
         final Logger handled = Logger.getLogger(GuardedLoggerTest.class.getName());
         handled.setFilter(line -> written.add(line.getMessage()) && released.join());
         try {
             final System.Logger logger = GuardedLogger.of(GuardedLoggerTest.class);
-            logger.log(System.Logger.Level.WARNING, "first");
-            assertEquals("first", written.take());
-            logger.log(System.Logger.Level.ERROR, "second", new IOException());
-            GuardedLogger.flush();
+            assertTimeoutPreemptively(PATIENCE, () -> {
+                logger.log(System.Logger.Level.WARNING, "first");
+                assertEquals("first", written.take());
+                logger.log(System.Logger.Level.ERROR, "second", new IOException());
+                GuardedLogger.flush();
+            });
             released.complete(false);
             assertEquals("second", written.take());
         } finally {
@@ -54,15 +59,17 @@ final class GuardedLoggerTest {
     @Test
     void linesBeyondTheBoundAreCountedAndTheOthersKeepTheirOrder() throws InterruptedException {
         final LogQueue queue = new LogQueue(count -> written.add(count + " dropped"));
-        queue.add(() -> {
-            written.add("blocks");
-            released.join();
+        assertTimeoutPreemptively(PATIENCE, () -> {
+            queue.add(() -> {
+                written.add("blocks");
+                released.join();
+            });
+            assertEquals("blocks", written.take());
+            for (int i = 0; i < LogQueue.MOST + 7; i++) {
+                final String line = "line " + i;
+                queue.add(() -> written.add(line));
+            }
         });
-        assertEquals("blocks", written.take());
-        for (int i = 0; i < LogQueue.MOST + 7; i++) {
-            final String line = "line " + i;
-            queue.add(() -> written.add(line));
-        }
         released.complete(true);
         for (int i = 0; i < LogQueue.MOST; i++) {
             assertEquals("line " + i, written.take());
@@ -71,11 +78,12 @@ final class GuardedLoggerTest {
     }
 
     @Test
+    @Tag("system")
     void theExitWaitsForTheLastLine() throws IOException, InterruptedException {
         final Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Exiting.class.getName()).start();
-        assertEquals("last", new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
         assertEquals(3, process.waitFor());
+        assertEquals("last", new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
     }
 
     /** Writes its line only once the exit has begun. */
@@ -87,7 +95,7 @@ final class GuardedLoggerTest {
                 final String line = exits.join();
                 while (Thread.getAllStackTraces().keySet().stream()
                     .noneMatch(thread -> thread.getName().equals("balsa-logging-exit"))) {
-                    Thread.onSpinWait();
+                    LockSupport.parkNanos(100_000);
                 }
                 System.out.print(line);
                 System.out.flush();

@@ -19,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ final class TreesTest {
 
     /** Rights do not stop root, but the attribute "immutable" does. */
     @Test
+    @Tag("system")
     void aFailureNamesTheWholePath() throws Exception {
         final Path inner = Files.createDirectories(dir.resolve("tree/inner"));
         final Path file = Files.createFile(inner.resolve("file"));
@@ -127,6 +129,7 @@ final class TreesTest {
     /** The folder is replaced as soon as its first file is gone. */
     @ParameterizedTest
     @ValueSource(strings = {"tree", "tree/inner"})
+    @Tag("system")
     void aLinkThatReplacesAFolderMeanwhileIsNotFollowed(String replaced) throws Exception {
         assumeOpenFolders();
         final Path other = filled(dir.resolve("other"));

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,16 +13,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import io.balsa.raft.core.Role;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The callers that a run of entries has answered are woken, whatever becomes of the rest of the run. */
 @OwnThread
+@Tag("system")
 class AppliedRunsTest {
-    private static final Duration FOREVER = Duration.ofHours(1);
     private static final int COMMANDS = 12;
     private static final int MIDDLE = 8;
 
@@ -36,11 +37,9 @@ class AppliedRunsTest {
     @BeforeEach
     void start() {
         // With this budget every lap is quick.
-        node = RaftNode.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(8).applyBudget(FOREVER).build(),
+        node = RaftNode.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(8).applyBudget(Poll.NEVER).build(),
             new MemoryStorage(1, log), new Loopback(1, 8 << 10).port(1), this::apply);
-        while (node.status().role() != Role.LEADER || node.status().appliedIndex() == 0) {
-            Thread.onSpinWait();
-        }
+        Poll.await("the node leads", () -> node.status().role() == Role.LEADER && node.status().appliedIndex() > 0);
         log.stalled = true;
     }
 
@@ -62,7 +61,7 @@ class AppliedRunsTest {
         for (int number = 0; number < commands; number++) {
             final long before = node.status().lastIndex();
             outcomes.add(number % 2 == 0 ? node.proposeAsync(new byte[1])
-                : CompletableFuture.supplyAsync(() -> node.propose(new byte[1], FOREVER),
+                : CompletableFuture.supplyAsync(() -> node.propose(new byte[1], Poll.NEVER),
                     task -> Thread.ofPlatform().daemon().start(task)));
             awaitEntryBehind(before);
         }
@@ -70,9 +69,7 @@ class AppliedRunsTest {
     }
 
     private void awaitEntryBehind(long index) {
-        while (node.status().lastIndex() == index) {
-            Thread.onSpinWait();
-        }
+        Poll.await("the log has the command", () -> node.status().lastIndex() > index);
     }
 
     private static void assertCommitted(List<CompletableFuture<Outcome<Integer>>> outcomes) {

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +16,7 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.Registers;
 import io.balsa.raft.testkit.Simulation;
 import io.balsa.raft.testkit.checks.Violation;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -24,11 +26,20 @@ import org.junit.jupiter.api.Test;
 /** A state machine that throws stops its node at that entry and no other node; mended, it goes on with that entry. */
 @OwnThread
 class ApplyThrowsTest {
-    private final NodeGroup group = new NodeGroup(3, Duration.ofSeconds(1), Duration.ofMillis(50));
+    private NodeGroup group;
+    /** The term of the first leader, which is above 1 after a split vote. */
+    private long firstTerm;
 
     @AfterEach
     void close() {
-        group.close();
+        CloseHelper.close(group);
+    }
+
+    private int startAndElect() {
+        group = new NodeGroup(3, Duration.ofSeconds(1), Duration.ofMillis(50));
+        final int leader = group.leader();
+        firstTerm = group.node(leader).status().term();
+        return leader;
     }
 
     /** Node {@code id} stops where its machine throws, and says so in one line. */
@@ -36,13 +47,14 @@ class ApplyThrowsTest {
         group.until(() -> group.node(id).status().failure().isPresent(), "node " + id + " stops");
         final RaftStatus status = group.node(id).status();
         final String why = status.failure().orElseThrow();
-        assertTrue(why.startsWith("the state machine threw at entry " + (status.appliedIndex() + 1) + " of term 1 "
-            + "(java.lang.AssertionError: no such number): this node stops there"), why);
+        final long index = status.appliedIndex() + 1;
+        assertTrue(why.startsWith("the state machine threw at entry " + index + " of term " + firstTerm
+            + " (java.lang.AssertionError: no such number): this node stops there"), why);
         assertFalse(why.contains("\n"));
         assertEquals(applied, group.machine(id).size(), "nothing skipped, nothing after it applied");
         assertEquals(new Outcome.Rejected<>(Outcome.Reason.STOPPED, -1), group.propose(id, 0));
         assertEquals(new ReadOutcome.NotReadable(Outcome.Reason.STOPPED, -1),
-            group.node(id).awaitReadable(Reading.LEADER, NodeGroup.LONG));
+            group.node(id).awaitReadable(Reading.LEADER, PATIENCE));
         group.node(id).close();
         assertEquals(IntStream.range(0, applied).boxed().toList(), group.machine(id).applied());
     }
@@ -57,8 +69,9 @@ class ApplyThrowsTest {
 
     @Test
     @DisplayName("on a follower: it stops there, the others go on; mended and started again it applies that entry")
+    @Tag("system")
     void onAFollower() {
-        final int leader = group.leader();
+        final int leader = startAndElect();
         final int broken = leader % 3 + 1;
         group.machine(broken).throwAt(5, noSuchNumber());
         final Answers answers = group.offer(leader, 0, 10);
@@ -74,10 +87,13 @@ class ApplyThrowsTest {
 
     @Test
     @DisplayName("on the leader: nobody is told that what may commit has failed; the others elect and go on")
+    @Tag("system")
     void onTheLeader() {
-        final int leader = group.leader();
+        final int leader = startAndElect();
         group.machine(leader).throwAt(5, noSuchNumber());
+        group.machine(leader).dwellOn(0); // a stopped node would accept no more offers
         final Answers answers = group.offer(leader, 0, 10);
+        group.machine(leader).release();
         assertStopped(leader, 5);
         group.until(() -> answers.all().size() == 10, "all are answered");
         assertEquals(Collections.nCopies(5, "committed"), answers.all().subList(0, 5));
@@ -87,7 +103,7 @@ class ApplyThrowsTest {
         assertEquals(10 - inLog, Collections.frequency(answers.all(), "rejected STOPPED"));
         assertTrue(inLog > 5, "the command it threw at is committed");
         assertEquals(ReadOutcome.Readable.class,
-            group.node(next).awaitReadable(Reading.LEADER, NodeGroup.LONG).getClass());
+            group.node(next).awaitReadable(Reading.LEADER, PATIENCE).getClass());
         final int present = group.machine(next).size(); // with all that the former leader's log gave it
         assertTrue(present <= inLog, present + " of " + inLog);
         for (int number = present; number < 20; number++) {
@@ -103,7 +119,7 @@ class ApplyThrowsTest {
     @DisplayName("on all nodes at once: the group stops and nothing is lost; mended, it goes on with that entry")
     @Tag("slow")
     void onAllAtOnce() {
-        final int leader = group.leader();
+        final int leader = startAndElect();
         group.machines.forEach(machine -> machine.throwAt(5, noSuchNumber()));
         for (int number = 0; number < 5; number++) {
             assertEquals(new Outcome.Committed<>(2L + number, number), group.propose(leader, number));
@@ -127,7 +143,7 @@ class ApplyThrowsTest {
     @DisplayName("after seconds, when the loop was long taken from it: the node stops there all the same")
     @Tag("slow")
     void afterALongTime() throws InterruptedException {
-        final int leader = group.leader();
+        final int leader = startAndElect();
         group.machine(leader).dwellOn(5);
         group.machine(leader).throwAt(5, noSuchNumber());
         final Answers answers = group.offer(leader, 0, 10);

@@ -21,6 +21,7 @@ import io.balsa.raft.testkit.contract.StateMachineContract;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs a state machine of one's own in the simulator. */
@@ -97,6 +98,7 @@ class BankExampleTest {
     }
 
     @Test
+    @Tag("system")
     void aBankKeepsItsMoneyWhateverHappens() throws InterruptedException {
         final Simulation<Long> simulation = Simulation.of(Bank::new, Bank::randomTransfer);
         assertEquals(30, Seeds.play(simulation, 1, 30, System.out::println).seeds());

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Asks for every change, of a server in every role, in every phase. Node 1 leads, 2 votes, 3 is a learner, and 4 and 5
  * are strangers. Nodes 3 to 5 are cut off, so that no newcomer catches up.
  */
+@Tag("slow")
 class ChangeTableTest {
     private static final Map<String, String> REFUSALS = Map.of("busy", "another change is under way, from voters [",
         "voter", "votes, and cannot", "votes", "votes already", "self", "its own place", "voteless", "has no vote to",

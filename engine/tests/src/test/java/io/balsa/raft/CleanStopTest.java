@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 import io.balsa.raft.spi.Storage.Committed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an orderly stop does to the commands under way, and what the next start knows of it. */
@@ -18,13 +20,14 @@ class CleanStopTest {
     private static final Duration HEARTBEAT = Duration.ofMillis(20);
 
     @Test
+    @Tag("system")
     void aStopRefusesNewCommandsAndWaitsForTheOthers() throws InterruptedException {
         try (NodeGroup nodes = new NodeGroup(1, ELECTION, HEARTBEAT)) {
             final RaftNode<Integer> node = nodes.node(nodes.leader());
             nodes.machine(1).dwellOn(0);
             final Answers answers = nodes.offer(1, 0, 100);
             nodes.machine(1).awaitEntered();
-            final Thread stopping = Thread.ofPlatform().start(() -> node.stop(NodeGroup.LONG));
+            final Thread stopping = Thread.ofPlatform().start(() -> node.stop(PATIENCE));
             nodes.until(() -> stopping.getState() == Thread.State.TIMED_WAITING, "the stop waits");
             assertEquals(new Outcome.Rejected<>(Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER),
                 nodes.propose(1, 100));
@@ -36,6 +39,7 @@ class CleanStopTest {
     }
 
     @Test
+    @Tag("system")
     void aStopEndsAtItsTimeout() throws InterruptedException {
         try (NodeGroup nodes = new NodeGroup(1, ELECTION, HEARTBEAT)) {
             final RaftNode<Integer> node = nodes.node(nodes.leader());

@@ -28,6 +28,11 @@ class ClusterTimeTest {
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=ClusterTimeTest -Dseed=" + seed);
 
     @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        Seeds.play(simulation, 1, 3, line -> {});
+    }
+
+    @Test
     @Tag("slow")
     void everySeedKeepsEveryPromise() throws InterruptedException {
         Seeds.playOrReplay(simulation, SEEDS);

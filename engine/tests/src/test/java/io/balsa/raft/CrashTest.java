@@ -21,6 +21,7 @@ import io.balsa.raft.testkit.Schedule;
 import io.balsa.raft.testkit.SimDisk;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -122,9 +123,20 @@ class CrashTest {
     }
 
     @Test
+    void aFewSeedsKeepEveryPromise() {
+        playVotes(5);
+        playAppends(5);
+    }
+
+    @Test
     @DisplayName("T-36 with T-12: no second vote in a term, wherever it crashes")
+    @Tag("system")
     void noSecondVoteWhereverItCrashes() {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        playVotes(SEEDS);
+    }
+
+    private void playVotes(int seeds) {
+        for (int seed = 0; seed < seeds; seed++) {
             newWorld(seed);
             for (term = 1; term <= 4; term++) {
                 voters.clear();
@@ -142,9 +154,14 @@ class CrashTest {
 
     @Test
     @DisplayName("T-36 with T-33, T-35: acknowledged entries survive, and a suffix that was cut does not come back")
+    @Tag("system")
     void whatWasPromisedSurvivesAnyCrash() {
+        playAppends(SEEDS);
+    }
+
+    private void playAppends(int seeds) {
         long promised = 0;
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = 0; seed < seeds; seed++) {
             newWorld(seed);
             final List<Long> leaders = new ArrayList<>();
             for (term = 1; term <= 6; term++) {
@@ -160,7 +177,7 @@ class CrashTest {
                 assertHolds(leaders.subList(0, (int) acknowledged), "seed " + seed + ", term " + term);
             }
         }
-        assertTrue(promised > SEEDS, "acknowledged in all: " + promised);
+        assertTrue(promised > seeds, "acknowledged in all: " + promised);
     }
 
     private void leads(int peer, List<Long> terms) {

@@ -1,11 +1,11 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Handler;
@@ -14,6 +14,7 @@ import java.util.logging.Logger;
 
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +34,7 @@ class ExitTest {
     void theProcessEndsWithThatStatusAndTheFilesAreClosed(Where where) throws IOException, InterruptedException {
         try (Child program =
             Jvm.withFlags(Program.class, "-XX:+UseSerialGC").with(where).errorsTo(Redirect.DISCARD).start()) {
-            assertTrue(program.endsWithin(Duration.ofSeconds(20)), "it ends");
+            assertTrue(program.endsWithin(PATIENCE), "it ends");
             assertEquals(List.of("closed true"), program.output().lines().toList());
             assertEquals(STATUS, program.status());
         }
@@ -68,10 +69,8 @@ class ExitTest {
                 node.close();
                 System.out.println("closed " + storage.closed);
             }));
-            while (where != Where.REJECTED
-                && node.awaitReadable(Reading.LEADER, Duration.ofSeconds(20)) instanceof ReadOutcome.NotReadable) {
-                Thread.onSpinWait();
-            }
+            Poll.await("the node leads", () -> where == Where.REJECTED
+                || node.awaitReadable(Reading.LEADER, PATIENCE) instanceof ReadOutcome.Readable);
             if (where == Where.LOG_HANDLER) {
                 LOGGER.addHandler(new Exiting());
             }

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
@@ -33,8 +33,10 @@ class FailedAppendTest implements Completion<Long> {
         final Storage storage = disk.open();
         final SimNetwork alone = new SimNetwork(1, new int[] {4 << 10, 32 << 10, 32 << 10},
             new int[] {1 << 16, 1 << 16, 1 << 16}, schedule, random, Faults.none().network(), SimNetwork.Observer.NONE);
-        final RaftAgent<Long> agent = new RaftAgent<>(RaftConfig.of(0, List.of(0)).withLimits(960, 64 << 10, 8 << 10,
-            8), storage, alone.connect(0), new Registers(), Runnable::run, random, 0);
+        final RaftConfig config = RaftConfig.builder(0, List.of(0)).maxCommandBytes(960).windowBytes(64 << 10)
+            .proposalBytes(8 << 10).maxPending(8).build();
+        final RaftAgent<Long> agent =
+            new RaftAgent<>(config, storage, alone.connect(0), new Registers(), Runnable::run, random, 0);
         agent.doWork(1);
         assertEquals(Role.LEADER, agent.status().role());
 
@@ -42,7 +44,7 @@ class FailedAppendTest implements Completion<Long> {
         assertEquals(RaftNode.ACCEPTED, agent.offer(new UnsafeBuffer(new byte[8]), 0, 8, this));
         assertThrows(StorageException.class, () -> agent.doWork(2));
         assertEquals(List.of(), answers);
-        assertTimeoutPreemptively(Duration.ofSeconds(10), agent::close);
+        assertTimeoutPreemptively(Poll.PATIENCE, agent::close);
         assertEquals(List.of("indeterminate STOPPED"), answers);
     }
 

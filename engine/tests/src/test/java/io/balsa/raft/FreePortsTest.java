@@ -9,9 +9,11 @@ import java.net.URLClassLoader;
 import java.util.BitSet;
 
 import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that run side by side get different ports, though none has opened its own yet. */
+@Tag("system")
 final class FreePortsTest {
     private final BitSet given = new BitSet();
 

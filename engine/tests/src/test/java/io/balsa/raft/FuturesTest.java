@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -22,27 +23,30 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.internal.thread.FutureThreads;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.testkit.HeldCarriers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The futures of a node complete whatever the program's virtual threads and chained actions do. */
 @SuppressWarnings("try") // carriers are held, not used
 class FuturesTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
     private static final byte[] COMMAND = {1};
+    private static final int CALLERS = 4 * Runtime.getRuntime().availableProcessors();
 
     @Test
+    @Tag("system")
     void everyAnswerComesWithoutAFreeCarrier() throws Exception {
         final CompletableFuture<Optional<String>> ended;
         try (HeldCarriers held = HeldCarriers.hold()) {
             try (RaftNode<Long> node = start(List.of(1))) {
                 ended = node.ended();
-                assertInstanceOf(SubmitOutcome.Applied.class, await(node.submitAsync(COMMAND, LONG)));
+                assertInstanceOf(SubmitOutcome.Applied.class, await(node.submitAsync(COMMAND, PATIENCE)));
                 assertInstanceOf(ReadOutcome.Readable.class, await(node.readableAsync(Reading.LEADER)));
                 assertInstanceOf(LookOutcome.Seen.class, await(node.lookAsync(() -> 7, Reading.LEADER)));
                 assertInstanceOf(ChangeOutcome.class, await(node.changeAsync(new Change.Cancel())));
@@ -54,6 +58,7 @@ class FuturesTest {
     }
 
     @Test
+    @Tag("system")
     void refusalsAndTimeoutsComeWithoutAFreeCarrier() throws Exception {
         try (RaftNode<Long> leaderless = start(List.of(1, 2)); HeldCarriers held = HeldCarriers.hold()) {
             assertInstanceOf(Outcome.Rejected.class, await(leaderless.proposeAsync(COMMAND)));
@@ -63,10 +68,11 @@ class FuturesTest {
     }
 
     @Test
+    @Tag("system")
     void virtualThreadsMayWaitUnderAMonitor() throws Exception {
         try (RaftNode<Long> node = start(List.of(1))) {
             final List<FutureTask<Long>> callers = new ArrayList<>();
-            for (int i = 0; i < 4 * Runtime.getRuntime().availableProcessors(); i++) {
+            for (int i = 0; i < CALLERS; i++) {
                 callers.add(new FutureTask<>(() -> submitUnder(new Object(), node)));
             }
             callers.forEach(Thread::startVirtualThread);
@@ -80,13 +86,14 @@ class FuturesTest {
         long last = 0;
         synchronized (monitor) {
             for (int i = 0; i < 20; i++) {
-                last = await(node.submitAsync(COMMAND, LONG).thenApply(SubmitOutcome::orElseThrow));
+                last = await(node.submitAsync(COMMAND, PATIENCE).thenApply(SubmitOutcome::orElseThrow));
             }
         }
         return last;
     }
 
     @Test
+    @Tag("system")
     void tasksThatBlockDelayNoOtherAndLeaveNoThread() throws Exception {
         final int tasks = 100;
         final FutureThreads futures = new FutureThreads(Thread.ofPlatform().daemon().factory());
@@ -99,12 +106,13 @@ class FuturesTest {
             });
         }
         together.awaitAdvanceInterruptibly(together.arrive());
-        futures.close(LONG.toNanos());
+        futures.close(PATIENCE.toNanos());
         assertEquals(tasks, used.size());
         assertFalse(used.stream().anyMatch(Thread::isAlive));
     }
 
     @Test
+    @Tag("system")
     void aBurstOfQuickTasksSharesThreads() throws Exception {
         final int tasks = 100_000;
         final FutureThreads futures = new FutureThreads(Thread.ofPlatform().daemon().factory());
@@ -117,7 +125,7 @@ class FuturesTest {
             });
         }
         done.await();
-        futures.close(LONG.toNanos());
+        futures.close(PATIENCE.toNanos());
         assertTrue(used.size() < tasks / 100, () -> used.size() + " threads");
     }
 
@@ -133,6 +141,7 @@ class FuturesTest {
     }
 
     @Test
+    @Tag("system")
     void aTaskWaitsForALivingThreadWhereNoOtherCanBeStarted() throws Exception {
         final CompletableFuture<Thread> only = new CompletableFuture<>();
         final FutureThreads futures = new FutureThreads(task -> {
@@ -154,10 +163,11 @@ class FuturesTest {
         for (int i = 0; i < 1_000; i++) { // these also meet the thread on its way to being idle
             assertSame(only.get(), await(CompletableFuture.supplyAsync(Thread::currentThread, futures)));
         }
-        futures.close(LONG.toNanos());
+        futures.close(PATIENCE.toNanos());
     }
 
     @Test
+    @Tag("system")
     void beyondTheProcessorsOneThreadStandsByUntilTheQueueHasStalled() throws Exception {
         final int tasks = 50;
         final CompletableFuture<Integer> allQueued = new CompletableFuture<>();
@@ -178,13 +188,12 @@ class FuturesTest {
             });
         }
         allQueued.complete(0);
-        while (made.size() <= 3 && made.getLast().getState() != Thread.State.TIMED_WAITING) {
-            Thread.onSpinWait();
-        }
+        Poll.await("a thread stands by",
+            () -> made.size() > 3 || made.getLast().getState() == Thread.State.TIMED_WAITING);
         final int whileBusy = made.size();
         released.complete(0);
         done.await();
-        futures.close(LONG.toNanos());
+        futures.close(PATIENCE.toNanos());
         assertEquals(3, whileBusy);
         assertFalse(made.stream().anyMatch(Thread::isAlive));
     }
@@ -192,12 +201,12 @@ class FuturesTest {
     private static RaftNode<Long> start(List<Integer> members) {
         final StateMachine<Long> machine = (index, term, command, offset, length) -> index;
         return RaftNode.start(RaftConfig.builder(1, members).maxCommandBytes(256).windowBytes(1 << 16)
-            .proposalBytes(1 << 16).maxPending(64).build(),
+            .proposalBytes(1 << 16).maxPending(64 + CALLERS).build(),
             new MemoryStorage(1, new RingLog(1 << 14, 512)).reopenedAtLevel(Levels.newest()),
             new Loopback(2, 1 << 12).port(1), ExactlyOnce.of(machine, Codec.LONG));
     }
 
     private static <T> T await(Future<T> future) throws Exception {
-        return future.get(LONG.toSeconds(), TimeUnit.SECONDS);
+        return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -18,6 +19,7 @@ import io.balsa.raft.internal.call.HandOvers;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.PublishedLeadership;
 import io.balsa.raft.internal.status.Members;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a member publishes of term, leader and level, and when. */
@@ -149,14 +151,16 @@ class LeadershipTest {
     }
 
     @Test
+    @Tag("system")
     void stopDoesNotWaitWhereNoOtherMemberCanLead() {
         try (NodeGroup nodes = new NodeGroup(1, Duration.ofMillis(200), Duration.ofMillis(20))) {
             final RaftNode<Integer> alone = nodes.node(nodes.leader());
-            assertTimeoutPreemptively(NodeGroup.LONG, () -> alone.stop(Duration.ofDays(1)));
+            assertTimeoutPreemptively(PATIENCE, () -> alone.stop(Duration.ofDays(1)));
         }
     }
 
     @Test
+    @Tag("system")
     void aNodeShowsItsLeaderUntilItEnds() {
         try (NodeGroup nodes = new NodeGroup(1, Duration.ofMillis(200), Duration.ofMillis(20))) {
             final RaftNode<Integer> node = nodes.node(nodes.leader());

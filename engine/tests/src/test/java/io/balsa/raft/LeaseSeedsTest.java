@@ -13,6 +13,12 @@ class LeaseSeedsTest {
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=LeaseSeedsTest -Dseed=" + seed);
 
     @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        Seeds.play(simulation, 1, 3, line -> {});
+    }
+
+    @Test
+    @Tag("system")
     void noLaterTermHasALeaderWhileALeaseIsValid() throws InterruptedException {
         Seeds.playOrReplay(simulation, 20);
     }

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -19,6 +20,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.status.Listeners;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.spi.GuardedLogger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Listeners on their threads: none of them harms the node or another listener. */
@@ -41,6 +43,7 @@ class ListenersTest {
     }
 
     @Test
+    @Tag("system")
     void aLateListenerLearnsThePresentAndTheEndWhileOthersBlockAndThrow() throws InterruptedException {
         try (NodeGroup group = oneLeader()) {
             group.node(1).addListener((event, at) -> release.join());
@@ -62,6 +65,7 @@ class ListenersTest {
     }
 
     @Test
+    @Tag("system")
     void aListenerMayProposeAndClose() throws InterruptedException {
         try (NodeGroup group = oneLeader()) {
             group.node(1).addListener((event, at) -> {
@@ -77,6 +81,7 @@ class ListenersTest {
     }
 
     @Test
+    @Tag("system")
     void aNewLeaderIsLoggedAtInfoAndTheRoutineAtDebug() {
         final List<String> lines = new CopyOnWriteArrayList<>();
         final Logger logger = Logger.getLogger(RaftListener.class.getName());
@@ -106,7 +111,7 @@ class ListenersTest {
         Collections.nCopies(Listeners.MOST_QUEUED, other).forEach(listeners::publish);
         release.complete(null);
         listeners.end();
-        listeners.awaitEnd(NodeGroup.LONG.toNanos());
+        listeners.awaitEnd(PATIENCE.toNanos());
         assertEquals(List.of(new RaftEvent.Missed(Listeners.MOST_QUEUED), deposed, other), List.copyOf(events));
     }
 

@@ -24,6 +24,11 @@ class LivingClusterTest {
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=LivingClusterTest -Dseed=" + seed);
 
     @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        Seeds.play(simulation, 1, 3, line -> {});
+    }
+
+    @Test
     @Tag("slow")
     void everySeedKeepsEveryPromise() throws InterruptedException {
         Seeds.playOrReplay(simulation, SEEDS);
@@ -135,6 +140,7 @@ class LivingClusterTest {
     }
 
     @Test
+    @Tag("system")
     void membersChangeAndLeadersHandOver() throws InterruptedException {
         final Seeds.Totals totals = Seeds.play(simulation, 1, 20, line -> {});
         assertTrue(totals.changes() > 20 && totals.successions() > 1, totals.toString());

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -22,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.Look;
 import io.balsa.raft.internal.apply.Looks;
@@ -46,7 +48,6 @@ import org.junit.jupiter.api.Test;
 /** A function of the state runs between two commands, at a leader that was confirmed after it was asked. */
 @OwnThread
 class LookTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
     private static final int ACCOUNTS = 8;
     private static final int TOTAL = 800;
 
@@ -77,13 +78,13 @@ class LookTest {
         final RaftNode<Long> node = RaftNode.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(256)
             .windowBytes(1 << 16).proposalBytes(1 << 16).maxPending(64).build(),
             new MemoryStorage(1, new RingLog(1 << 12, 256)), new Loopback(1, 1 << 12).port(1), bank);
-        while (node.awaitReadable(Reading.LEADER, LONG) instanceof ReadOutcome.NotReadable) {
-            Thread.onSpinWait(); // it has not elected itself yet
-        }
+        Poll.await("the node leads",
+            () -> node.awaitReadable(Reading.LEADER, PATIENCE) instanceof ReadOutcome.Readable);
         return node;
     }
 
     @Test
+    @Tag("system")
     void noLookSeesHalfACommand() {
         final Bank bank = new Bank();
         final AtomicBoolean stop = new AtomicBoolean();
@@ -93,12 +94,12 @@ class LookTest {
                 final byte[] command = {(byte) caller};
                 callers.add(Thread.ofVirtual().start(() -> {
                     while (!stop.get()) {
-                        node.propose(command, LONG);
+                        node.propose(command, PATIENCE);
                     }
                 }));
             }
             for (int i = 0; i < 500; i++) {
-                assertEquals(TOTAL, seen(node.look(bank::total, Reading.LEADER, LONG)));
+                assertEquals(TOTAL, seen(node.look(bank::total, Reading.LEADER, PATIENCE)));
             }
             stop.set(true);
             callers.forEach(Threads::join);
@@ -160,6 +161,7 @@ class LookTest {
     }
 
     @Test
+    @Tag("system")
     void whatTheFunctionThrowsIsTheCallersAlone() {
         try (RaftNode<Long> node = alone(new Bank())) {
             for (final Throwable thrown : List.of(new IllegalStateException("mine"), new IOException("checked"),
@@ -168,21 +170,22 @@ class LookTest {
                     LangUtil.rethrowUnchecked(thrown);
                     return 0;
                 };
-                assertSame(thrown, assertThrows(Throwable.class, () -> node.look(function, Reading.LEADER, LONG)));
+                assertSame(thrown, assertThrows(Throwable.class, () -> node.look(function, Reading.LEADER, PATIENCE)));
                 assertSame(thrown,
                     assertThrows(CompletionException.class, () -> node.lookAsync(function, Reading.LEADER).join())
                         .getCause());
             }
-            assertEquals(TOTAL, seen(node.look(new Bank()::total, Reading.LEADER, LONG)));
-            assertThrows(NullPointerException.class, () -> node.look(null, Reading.LEADER, LONG));
+            assertEquals(TOTAL, seen(node.look(new Bank()::total, Reading.LEADER, PATIENCE)));
+            assertThrows(NullPointerException.class, () -> node.look(null, Reading.LEADER, PATIENCE));
         }
         final RaftNode<Long> closed = alone(new Bank());
         closed.close();
         assertEquals(new LookOutcome.NotReadable<>(Outcome.Reason.STOPPED, -1),
-            closed.look(() -> 1, Reading.LEADER, LONG));
+            closed.look(() -> 1, Reading.LEADER, PATIENCE));
     }
 
     @Test
+    @Tag("system")
     void aFunctionWhoseCallerHasGoneIsNotBegun() {
         final CountDownLatch halfDone = new CountDownLatch(1);
         final CountDownLatch goOn = new CountDownLatch(1);
@@ -198,14 +201,15 @@ class LookTest {
             assertEquals(new LookOutcome.TimedOut<>(),
                 node.look(() -> begun.getAndSet(true), Reading.LEADER, Duration.ofMillis(1)));
             Thread.currentThread().interrupt();
-            assertEquals(new LookOutcome.TimedOut<>(), node.look(() -> begun.getAndSet(true), Reading.LEADER, LONG));
+            assertEquals(new LookOutcome.TimedOut<>(),
+                node.look(() -> begun.getAndSet(true), Reading.LEADER, PATIENCE));
             assertTrue(Thread.interrupted());
             assertTrue(node.lookAsync(() -> begun.getAndSet(true), Reading.LEADER).cancel(false));
             assertTrue(node.lookAsync(() -> begun.getAndSet(true), Reading.LEADER)
                 .completeExceptionally(new TimeoutException()));
             assertThrows(RaftException.class, () -> node.read(() -> begun.getAndSet(true), Duration.ofMillis(1)));
             goOn.countDown();
-            assertEquals(TOTAL, seen(node.look(bank::total, Reading.LEADER, LONG)));
+            assertEquals(TOTAL, seen(node.look(bank::total, Reading.LEADER, PATIENCE)));
         }
         assertFalse(begun.get());
     }

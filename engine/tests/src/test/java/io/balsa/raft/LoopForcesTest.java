@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -13,12 +14,14 @@ import java.util.function.BooleanSupplier;
 import io.balsa.harness.OwnThread;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A loop that forces a batch itself loses nothing of its duties when that force stalls. */
 @OwnThread
+@Tag("system")
 class LoopForcesTest {
     private static final int HEARTBEATS = 10;
 
@@ -81,7 +84,7 @@ class LoopForcesTest {
         assertEquals(1, group.storage(follower).log.forcedByLoop.get());
 
         released.complete(true);
-        assertTrue(stalled.join().join(NodeGroup.LONG), "the thread that lost the loop ends");
+        assertTrue(stalled.join().join(PATIENCE), "the thread that lost the loop ends");
         assertFalse(group.node(follower).ended().isDone(), "and the node goes on without it");
         commitUntil(() -> group.storage(follower).log.forcedByLoop.get() >= 3, "the new loop forces too");
         group.allApplied(commands, 1, 2, 3);
@@ -130,7 +133,7 @@ class LoopForcesTest {
         final long term = group.node(leader).status().term();
         stallLoopOf(leader);
         commit();
-        assertInstanceOf(ReadOutcome.Readable.class, group.node(leader).awaitReadable(Reading.LEADER, NodeGroup.LONG));
+        assertInstanceOf(ReadOutcome.Readable.class, group.node(leader).awaitReadable(Reading.LEADER, PATIENCE));
         final RaftStatus status = group.node(leader).status();
         assertTrue(status.durableIndex() < status.commitIndex());
         assertEquals(term, status.term());

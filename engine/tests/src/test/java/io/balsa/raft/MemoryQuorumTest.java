@@ -37,6 +37,11 @@ class MemoryQuorumTest {
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=MemoryQuorumTest -Dseed=" + seed);
 
     @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        Seeds.play(simulation, 1, 3, line -> {});
+    }
+
+    @Test
     @DisplayName("while only a minority lacks what it acknowledged, every seed keeps every promise")
     @Tag("slow")
     void everySeedKeepsEveryPromise() throws InterruptedException {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 
 import io.balsa.raft.testkit.mutants.MutationGate;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ class MutationGateTest {
 
     @Test
     @DisplayName("a mutant that the named test reports is killed")
+    @Tag("system")
     void aMutantThatTheNamedTestReportsIsKilled() throws IOException {
         assertDoesNotThrow(planting(MAJORITY + "+ return Long.bitCount(mask & those) >= sorted.length / 2;",
             "core.ElectionTest.aCandidateLeadsWithExactlyAMajority"));
@@ -46,6 +48,7 @@ class MutationGateTest {
 
     @Test
     @DisplayName("a mutant that the named test lets pass lives, whatever other tests say")
+    @Tag("system")
     void aMutantThatTheNamedTestLetsPassLives() throws IOException {
         assertNotKilled("is not killed by ElectionTest.aDenialIsNoVote, which says: passed",
             MAJORITY + "+ return Long.bitCount(mask & those) >= sorted.length / 2 + 1;",
@@ -54,6 +57,7 @@ class MutationGateTest {
 
     @Test
     @DisplayName("a mutant that does not compile is not killed by that, nor by a fault that nobody checks")
+    @Tag("system")
     void aMutantThatDoesNotCompileIsNotKilled() throws IOException {
         assertNotKilled("does not compile", MAJORITY + "+ return noSuchName;",
             "core.ElectionTest.aCandidateLeadsWithExactlyAMajority");
@@ -63,12 +67,14 @@ class MutationGateTest {
 
     @Test
     @DisplayName("a test that is not there kills nothing")
+    @Tag("system")
     void aTestThatIsNotThereKillsNothing() throws IOException {
         assertNotKilled("has 0 methods noSuchTest", MAJORITY + "+ return true;", "core.ElectionTest.noSuchTest");
     }
 
     @Test
     @DisplayName("a mutant whose lines have changed says which file to update")
+    @Tag("system")
     void aMutantWhoseLinesHaveChangedSaysWhichFileToUpdate() throws IOException {
         final String why =
             ": mutant X1 quotes lines of core/Electorate.java that are there 0 times, from \"return 7;\"";

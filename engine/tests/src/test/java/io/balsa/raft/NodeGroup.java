@@ -1,7 +1,7 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,21 +10,24 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.core.Role;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Nodes 1 to n with their real threads, on in-memory ports. A command is a number. */
+/** Nodes 1 to n with their real threads, on in-memory ports and a {@link PauselessClock}. A command is a number. */
 final class NodeGroup implements AutoCloseable {
-    static final Duration LONG = Duration.ofSeconds(20);
     private static final int MAX_FRAME = 8 << 10;
 
     final Loopback network;
     final List<Recorder> machines = new ArrayList<>();
+    private final PauselessClock clock = new PauselessClock();
     private final TreeSet<Integer> members;
     private final Duration electionTimeout;
     private final Duration heartbeat;
     private final List<MemoryStorage> storages = new ArrayList<>();
     private final List<RaftNode<Integer>> nodes = new ArrayList<>();
+    private final Poll poll =
+        new Poll(Duration.ofMillis(1), () -> nodes.stream().map(RaftNode::status).toList().toString());
 
     NodeGroup(int size, Duration electionTimeout, Duration heartbeat) {
         network = new Loopback(size, MAX_FRAME);
@@ -39,8 +42,10 @@ final class NodeGroup implements AutoCloseable {
     }
 
     private RaftNode<Integer> startNode(int id) {
-        return RaftNode.start(RaftConfig.of(id, members).withTimeouts(electionTimeout, heartbeat)
-            .withLimits(64, 1 << 20, 1 << 20, 4096), storages.get(id - 1), network.port(id), machine(id));
+        final RaftConfig config = RaftConfig.builder(id, members).electionTimeout(electionTimeout)
+            .heartbeatInterval(heartbeat).diskStallTimeout(Poll.NEVER).maxCommandBytes(64).windowBytes(1 << 20)
+            .proposalBytes(1 << 20).maxPending(4096).build();
+        return clock.start(config, storages.get(id - 1), network.port(id), machine(id));
     }
 
     RaftNode<Integer> node(int id) {
@@ -81,12 +86,7 @@ final class NodeGroup implements AutoCloseable {
     }
 
     void until(BooleanSupplier happened, String what) {
-        final long deadlineNs = System.nanoTime() + LONG.toNanos();
-        while (!happened.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNs < 0, () -> "not within 20 s: " + what + "; "
-                + nodes.stream().map(node -> node.status().toString()).toList());
-            Thread.onSpinWait();
-        }
+        poll.until(happened, PATIENCE, '"' + what + "\" did not happen");
     }
 
     /** Waits until the leader has spoken this often to each other node and heard from it as often. */
@@ -114,7 +114,7 @@ final class NodeGroup implements AutoCloseable {
     }
 
     Outcome<Integer> propose(int id, int number) {
-        return node(id).propose(command(number), 0, Integer.BYTES, LONG);
+        return node(id).propose(command(number), 0, Integer.BYTES, PATIENCE);
     }
 
     /** Offers the numbers {@code from} (inclusive) to {@code to} (exclusive). */

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -26,9 +27,11 @@ import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.TransportException;
 import io.balsa.raft.spi.VoteStore;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A host's threads, between ports that stall or fail. */
+@Tag("system")
 class RaftHostTest {
     private static final StateMachine<Long> INDEXES = (index, term, command, offset, length) -> index;
 
@@ -49,7 +52,7 @@ class RaftHostTest {
     @AfterEach
     void stopHost() {
         released.complete(null);
-        host.stop(NodeGroup.LONG);
+        host.stop(PATIENCE);
     }
 
     /** Returns a port that asks {@code answers} first, by the method's name. */
@@ -76,12 +79,12 @@ class RaftHostTest {
 
     private RaftNode<Long> leader(String group, StateMachine<Long> machine) {
         final RaftNode<Long> node = start(group, () -> {}, machine);
-        node.read(() -> true, NodeGroup.LONG);
+        node.read(() -> true, PATIENCE);
         return node;
     }
 
     private static void assertCommits(RaftNode<Long> node) {
-        assertInstanceOf(Outcome.Committed.class, node.propose(new byte[1], NodeGroup.LONG));
+        assertInstanceOf(Outcome.Committed.class, node.propose(new byte[1], PATIENCE));
     }
 
     @Test

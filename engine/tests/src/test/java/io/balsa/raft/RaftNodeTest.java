@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -11,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.RaftException;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -26,18 +27,19 @@ import org.junit.jupiter.api.Test;
 
 /** One node, alone in its group, with its real threads on in-memory ports. */
 @OwnThread
+@Tag("system")
 class RaftNodeTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
     private static final byte[] POISON = {13};
 
     private final RingLog log = new RingLog(1024, 256);
     private final MemoryStorage storage = new MemoryStorage(1, log);
     private final Loopback.Port transport = new Loopback(1, 1 << 12).port(1);
     private final AtomicInteger applied = new AtomicInteger();
+    private final PauselessClock clock = new PauselessClock();
     private RaftNode<Integer> node;
 
     private RaftNode<Integer> start() {
-        node = RaftNode.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(256).windowBytes(1 << 16)
+        node = clock.start(RaftConfig.builder(1, List.of(1)).maxCommandBytes(256).windowBytes(1 << 16)
             .proposalBytes(1 << 16).maxPending(64).build(), storage, transport,
             (index, term, command, offset, length) -> {
                 if (length == 1 && command.getByte(offset) == POISON[0]) {
@@ -62,9 +64,8 @@ class RaftNodeTest {
     /** The node leads and has committed its no-op. */
     private RaftNode<Integer> started() {
         start();
-        while (node.awaitReadable(Reading.LEADER, LONG) instanceof ReadOutcome.NotReadable) {
-            Thread.onSpinWait(); // it has not elected itself yet
-        }
+        Poll.await("the node leads",
+            () -> node.awaitReadable(Reading.LEADER, PATIENCE) instanceof ReadOutcome.Readable);
         return node;
     }
 
@@ -72,7 +73,7 @@ class RaftNodeTest {
     @DisplayName("a command is committed, applied and answered, on every way in")
     void aCommandIsCommittedAppliedAndAnswered() {
         started();
-        assertEquals(new Outcome.Committed<>(2, 1), node.propose(command(), LONG));
+        assertEquals(new Outcome.Committed<>(2, 1), node.propose(command(), PATIENCE));
         assertEquals(new Outcome.Committed<>(3, 2), node.proposeAsync(command()).join());
         final CompletableFuture<Long> index = new CompletableFuture<>();
         assertEquals(RaftNode.ACCEPTED, node.offer(new UnsafeBuffer(command()), 0, 3, new Completion<>() {
@@ -100,8 +101,8 @@ class RaftNodeTest {
     void aReadThatFollowsACommitSeesIt() {
         started();
         for (int i = 1; i <= 50; i++) {
-            node.propose(command(), LONG);
-            assertEquals(new ReadOutcome.Readable(1 + i), node.awaitReadable(Reading.LEADER, LONG));
+            node.propose(command(), PATIENCE);
+            assertEquals(new ReadOutcome.Readable(1 + i), node.awaitReadable(Reading.LEADER, PATIENCE));
             assertEquals(i, applied.get());
         }
         assertEquals(new ReadOutcome.Readable(51), node.readableAsync(Reading.LEADER).join());
@@ -112,7 +113,7 @@ class RaftNodeTest {
     void theStatusIsNeverOlderThanTheQuestion() {
         started();
         for (int i = 1; i <= 200; i++) {
-            node.propose(command(), LONG);
+            node.propose(command(), PATIENCE);
             final RaftStatus status = node.status();
             assertEquals(1 + i, status.appliedIndex());
             assertEquals(Role.LEADER, status.role());
@@ -123,7 +124,7 @@ class RaftNodeTest {
     @DisplayName("too long a command is refused at the edge; however long a timeout is, it is one")
     void tooLongACommandIsRefusedAtTheEdge() {
         started();
-        assertEquals(new Outcome.Rejected<>(Outcome.Reason.TOO_LARGE, -1), node.propose(new byte[257], LONG));
+        assertEquals(new Outcome.Rejected<>(Outcome.Reason.TOO_LARGE, -1), node.propose(new byte[257], PATIENCE));
         assertEquals(new Outcome.Rejected<>(Outcome.Reason.TOO_LARGE, -1), node.proposeAsync(new byte[257]).join());
         assertInstanceOf(Outcome.Committed.class, node.propose(command(), Duration.ofSeconds(Long.MAX_VALUE)));
         assertEquals(1, applied.get());
@@ -136,7 +137,7 @@ class RaftNodeTest {
         log.stalled = true;
         assertEquals(new Outcome.Indeterminate<>(Outcome.Cause.TIMEOUT), node.propose(command(), Duration.ofMillis(1)));
         log.stalled = false;
-        assertEquals(new Outcome.Committed<>(3, 2), node.propose(command(), LONG));
+        assertEquals(new Outcome.Committed<>(3, 2), node.propose(command(), PATIENCE));
     }
 
     @Test
@@ -145,7 +146,7 @@ class RaftNodeTest {
         started();
         log.stalled = true;
         Thread.currentThread().interrupt();
-        assertEquals(new Outcome.Indeterminate<>(Outcome.Cause.INTERRUPTED), node.propose(command(), LONG));
+        assertEquals(new Outcome.Indeterminate<>(Outcome.Cause.INTERRUPTED), node.propose(command(), PATIENCE));
         assertTrue(Thread.interrupted());
     }
 
@@ -153,18 +154,20 @@ class RaftNodeTest {
     @DisplayName("apply throws: the node stops there, says at which entry, and answers whoever waits")
     void applyThrows() {
         started();
-        node.propose(command(), LONG);
+        node.propose(command(), PATIENCE);
         final CompletableFuture<Outcome<Integer>> poison = node.proposeAsync(POISON);
         final CompletableFuture<Outcome<Integer>> after = node.proposeAsync(command());
         assertEquals(new Outcome.Indeterminate<>(Outcome.Cause.STOPPED), poison.join());
         assertFalse(after.join() instanceof Outcome.Committed);
+        Poll.await("the node ends", node.ended()::isDone);
         final RaftStatus status = node.status();
         assertTrue(status.failure().orElseThrow().startsWith("the state machine threw at entry 3 of term 1"),
             status.failure().orElseThrow());
         assertEquals(2, status.appliedIndex());
         assertEquals(1, applied.get(), "nothing is skipped and nothing after it applied");
-        assertEquals(new Outcome.Rejected<>(Outcome.Reason.STOPPED, -1), node.propose(command(), LONG));
-        assertEquals(new ReadOutcome.NotReadable(Outcome.Reason.STOPPED, -1), node.awaitReadable(Reading.LEADER, LONG));
+        assertEquals(new Outcome.Rejected<>(Outcome.Reason.STOPPED, -1), node.propose(command(), PATIENCE));
+        assertEquals(new ReadOutcome.NotReadable(Outcome.Reason.STOPPED, -1),
+            node.awaitReadable(Reading.LEADER, PATIENCE));
         assertTrue(storage.closed);
         assertTrue(transport.closed);
     }
@@ -177,15 +180,11 @@ class RaftNodeTest {
         start();
         storage.votes.asked.await();
         final long before = transport.cycles.get();
-        while (transport.cycles.get() < before + 1_000) {
-            Thread.onSpinWait();
-        }
+        Poll.await("the transport works", () -> transport.cycles.get() >= before + 1_000);
         assertEquals(0, storage.votes.currentTerm());
         final Thread closer = Thread.ofPlatform().start(node::close);
         final long closing = transport.cycles.get();
-        while (transport.cycles.get() < closing + 1_000) {
-            Thread.onSpinWait();
-        }
+        Poll.await("the transport works during the close", () -> transport.cycles.get() >= closing + 1_000);
         assertFalse(storage.closed);
         heldBack.countDown();
         closer.join();
@@ -204,9 +203,7 @@ class RaftNodeTest {
         final CompletableFuture<Outcome<Integer>> command = node.proposeAsync(command());
         try {
             final long before = transport.cycles.get();
-            while (transport.cycles.get() < before + 10_000 && !command.isDone()) {
-                Thread.onSpinWait();
-            }
+            Poll.await("the transport works", () -> transport.cycles.get() >= before + 10_000 || command.isDone());
             assertFalse(command.isDone(), "the group's only vote may be lost yet");
             assertEquals(0, applied.get());
         } finally {
@@ -220,12 +217,10 @@ class RaftNodeTest {
     void aVoteThatCannotBeForcedStopsTheNode() {
         storage.votes.failure = new InternalError("a fault in a memory-mapped file");
         start();
-        while (node.status().failure().isEmpty()) {
-            Thread.onSpinWait();
-        }
+        Poll.await("the node stops", () -> node.status().failure().isPresent());
         final String failure = node.status().failure().orElseThrow();
         assertTrue(failure.startsWith("the vote in term 1 could not be forced"), failure);
-        assertEquals(new Outcome.Rejected<>(Outcome.Reason.STOPPED, -1), node.propose(command(), LONG));
+        assertEquals(new Outcome.Rejected<>(Outcome.Reason.STOPPED, -1), node.propose(command(), PATIENCE));
     }
 
     @Test
@@ -253,15 +248,13 @@ class RaftNodeTest {
     @DisplayName("a completion may close the node and ask for its status without waiting for itself")
     void aCompletionMayCloseTheNode() {
         started();
-        final ConcurrentLinkedQueue<Object> seen = new ConcurrentLinkedQueue<>();
         final CompletableFuture<Void> told = new CompletableFuture<>();
         node.offerRead(Reading.LEADER, new ReadCompletion() {
             @Override
             public void onReadable(long readIndex) {
-                final long before = System.nanoTime();
-                seen.add(node.status().role());
-                node.close();
-                seen.add(System.nanoTime() - before < 500_000_000L);
+                clock.stop(); // so that no timeout ends a wait for the loop
+                node.status();
+                node.close(Poll.NEVER.toNanos());
                 told.complete(null);
             }
 
@@ -270,9 +263,9 @@ class RaftNodeTest {
                 told.completeExceptionally(new AssertionError(reason));
             }
         });
+        Poll.await("the completion returns", told::isDone);
         told.join();
         node.close();
-        assertEquals(true, seen.toArray()[1], "without waiting");
         assertTrue(storage.closed);
     }
 

@@ -28,6 +28,12 @@ class ReadingTest {
         .withReadings().withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=ReadingTest -Dseed=" + seed);
 
     @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        Seeds.play(simulation, 1, 3, line -> {});
+    }
+
+    @Test
+    @Tag("system")
     void everySeedKeepsEveryPromise() throws InterruptedException {
         Seeds.playOrReplay(simulation, SEEDS);
     }

@@ -19,6 +19,11 @@ class SessionSeedsTest {
     }
 
     @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        Seeds.play(of(Registers::new), 1, 3, line -> {});
+    }
+
+    @Test
     @Tag("slow")
     void eachCommandIsAppliedOnceAtMost() throws InterruptedException {
         Seeds.playOrReplay(of(Registers::new), 30);

@@ -29,6 +29,12 @@ class SimulatorTest {
         .withReplay(seed -> "mvn -q -pl engine/tests -am verify -Dtest=SimulatorTest -Dseed=" + seed);
 
     @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        Seeds.play(simulation, 1, 3, line -> {});
+    }
+
+    @Test
+    @Tag("system")
     void everySeedKeepsEveryPromise() throws InterruptedException {
         Seeds.playOrReplay(simulation, SEEDS);
     }

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,12 +14,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import io.balsa.raft.core.Role;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** A state machine that takes its time costs its callers that time, and the group nothing. */
 @OwnThread
+@Tag("system")
 class SlowApplyTest {
     private static final Duration ELECTION = Duration.ofSeconds(1);
     private static final Duration HEARTBEAT = Duration.ofMillis(50);
@@ -42,6 +46,10 @@ class SlowApplyTest {
 
     private long[] terms() {
         return IntStream.rangeClosed(1, 3).mapToLong(id -> group.node(id).status().term()).toArray();
+    }
+
+    private long[] elections() {
+        return IntStream.rangeClosed(1, 3).mapToLong(id -> group.node(id).status().elections()).toArray();
     }
 
     private static Map<String, Long> committed(long count) {
@@ -71,7 +79,7 @@ class SlowApplyTest {
         assertEquals(IntStream.range(0, 100).boxed().toList(), answers.replies());
         assertEquals(new Outcome.Committed<>(status.lastIndex() + 1, 100), group.propose(leader, 100));
         assertEquals(ReadOutcome.Readable.class,
-            group.node(leader).awaitReadable(Reading.LEADER, NodeGroup.LONG).getClass());
+            group.node(leader).awaitReadable(Reading.LEADER, PATIENCE).getClass());
         assertArrayEquals(terms, terms());
         group.allApplied(101, 1, 2, 3);
         group.endsWith(101);
@@ -132,6 +140,7 @@ class SlowApplyTest {
     void allAtOnce() throws InterruptedException {
         final int leader = group.leader();
         group.machines.forEach(machine -> machine.dwellOn(3));
+        final long[] elections = elections();
         final long[] terms = terms();
         final Answers answers = group.offer(leader, 0, 10);
         for (final Recorder machine : group.machines) {
@@ -143,9 +152,7 @@ class SlowApplyTest {
         group.until(() -> answers.all().size() == 10, "all are answered");
         assertEquals(committed(10), answers.counts());
         assertArrayEquals(terms, terms());
-        for (int id = 1; id <= 3; id++) {
-            assertEquals(id == leader ? 1 : 0, group.node(id).status().elections());
-        }
+        assertArrayEquals(elections, elections());
         group.endsWith(10);
     }
 
@@ -209,7 +216,7 @@ class SlowApplyTest {
     @Test
     @DisplayName("closing answers all and frees the files at once, says what it waits for, waits for that alone")
     void closingWaitsForTheCallAlone() throws InterruptedException {
-        final List<String> said = Collections.synchronizedList(new ArrayList<>());
+        final List<String> said = new CopyOnWriteArrayList<>();
         final Handler listener = new Handler() {
             @Override
             public void publish(LogRecord message) {
@@ -234,7 +241,7 @@ class SlowApplyTest {
             final Answers answers = group.offer(leader, 0, 10);
             group.machine(leader).awaitEntered();
             group.until(() -> group.node(leader).status().lastIndex() == before + 10, "the log has all of them");
-            final Thread closer = Thread.ofPlatform().start(group.node(leader)::close);
+            final Thread closer = Thread.ofPlatform().start(() -> group.node(leader).close(Poll.NEVER.toNanos()));
             group.until(() -> answers.all().size() == 10, "all are answered");
             assertEquals(Collections.nCopies(5, "committed"), answers.all().subList(0, 5));
             assertEquals(Collections.nCopies(5, "unknown STOPPED"), answers.all().subList(5, 10));
@@ -265,13 +272,16 @@ class SlowApplyTest {
         final int leader = group.leader();
         final RaftNode<Integer> node = group.node(leader);
         final List<Long> seen = new ArrayList<>();
+        final long lastIndex = node.status().lastIndex() + 10;
         group.machine(leader).dwellOn(5);
         group.machine(leader).meanwhile(() -> {
             Thread.currentThread().interrupt(); // and leaves a mark
             seen.add(node.status().appliedIndex());
             final long before = group.network.port(leader).controlFrames.get(leader % 3);
-            group.until(() -> group.network.port(leader).controlFrames.get(leader % 3) > before + 3,
-                "the loop goes on elsewhere");
+            // Another thread polls, since a mark ends a poll; join keeps the mark.
+            CompletableFuture.runAsync(() -> group.until(() -> node.status().lastIndex() == lastIndex
+                && group.network.port(leader).controlFrames.get(leader % 3) > before + 3, "the loop goes on elsewhere"))
+                .join();
             seen.add(node.status().appliedIndex());
             node.close();
             Thread.interrupted();

@@ -24,6 +24,12 @@ class StreamSeedsTest {
     }
 
     @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        Seeds.play(of(Registers::new), 1, 3, line -> {});
+    }
+
+    @Test
+    @Tag("system")
     void streamsKeepTheirOrderAndTheFeedShowsIt() throws InterruptedException {
         Seeds.playOrReplay(of(Registers::new), 12);
     }

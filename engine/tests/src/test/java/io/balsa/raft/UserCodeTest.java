@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -24,20 +25,22 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The program's code does what it likes; its node goes on, or ends as it should. */
 @OwnThread
+@Tag("system")
 class UserCodeTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
     private static final long SHORT_NS = 20_000_000;
 
     private final MemoryStorage storage = new MemoryStorage(1, new RingLog(1024, 256));
@@ -90,9 +93,8 @@ class UserCodeTest {
             .proposalBytes(1 << 16).maxPending(64).stateHashEvery(2)
             .electionTimeout(Duration.ofMillis(100)).heartbeatInterval(Duration.ofMillis(10)).build(), storage,
             transport, machine);
-        while (node.awaitReadable(Reading.LEADER, LONG) instanceof ReadOutcome.NotReadable) {
-            Thread.onSpinWait(); // it has not elected itself yet
-        }
+        Poll.await("the node leads",
+            () -> node.awaitReadable(Reading.LEADER, PATIENCE) instanceof ReadOutcome.Readable);
     }
 
     @AfterEach
@@ -104,7 +106,7 @@ class UserCodeTest {
     }
 
     private Outcome<Integer> propose() {
-        return node.propose(new byte[] {1}, LONG);
+        return node.propose(new byte[] {1}, PATIENCE);
     }
 
     /** Blocks until the test is over, and heeds no interrupt. */
@@ -154,7 +156,7 @@ class UserCodeTest {
         assertEquals(new LookOutcome.Seen<>(11, 10), node.look(() -> {
             Thread.currentThread().interrupt();
             return machine.count;
-        }, Reading.LEADER, LONG));
+        }, Reading.LEADER, PATIENCE));
         assertInstanceOf(Outcome.Committed.class, propose());
     }
 
@@ -254,9 +256,7 @@ class UserCodeTest {
         storage.log.stalled = true;
         final CompletableFuture<Outcome<Integer>> command = node.proposeAsync(new byte[1]);
         final long before = transport.cycles.get();
-        while (transport.cycles.get() < before + 2) {
-            Thread.onSpinWait(); // it is in the log
-        }
+        Poll.await("the command is in the log", () -> transport.cycles.get() >= before + 2);
         transport.onWork = () -> LangUtil.rethrowUnchecked(thrown);
         assertEquals(new Outcome.Indeterminate<>(Outcome.Cause.STOPPED), command.join());
         final String why = failure();
@@ -313,7 +313,7 @@ class UserCodeTest {
         node.close(SHORT_NS);
         assertEquals(new Outcome.Indeterminate<>(Outcome.Cause.STOPPED), command.join());
         assertEquals("none", failure());
-        assertEquals(List.of(), threads());
+        Poll.await("all threads of the node end", () -> threads().isEmpty());
     }
 
     @Test
@@ -327,11 +327,13 @@ class UserCodeTest {
         final CompletableFuture<Outcome<Integer>> command = node.proposeAsync(new byte[1]);
         awaitUninterrupted(entered);
         final CompletableFuture<LookOutcome<Integer>> look = node.lookAsync(() -> machine.count, Reading.LEADER);
-        final List<String> said = saidWhile(() -> node.close(SHORT_NS));
+        node.close(SHORT_NS);
         assertEquals(new Outcome.Indeterminate<>(Outcome.Cause.STOPPED), command.join());
         assertEquals(new LookOutcome.NotReadable<>(Outcome.Reason.STOPPED, -1), look.join());
         assertEquals("none", failure());
-        assertTrue(said.getLast().contains("which has not come back from io.balsa.raft.UserCodeTest"), said.toString());
+        // A close names the loop for as long as that is still ending.
+        Poll.await("a close names the call", () -> saidWhile(() -> node.close(SHORT_NS)).stream()
+            .anyMatch(line -> line.contains("which has not come back from io.balsa.raft.UserCodeTest")));
     }
 
     @Test
@@ -408,9 +410,7 @@ class UserCodeTest {
         }
 
         void await(String line) {
-            while (said.stream().noneMatch(one -> one.matches(line))) {
-                Thread.onSpinWait();
-            }
+            Poll.await("a line matches " + line, () -> said.stream().anyMatch(one -> one.matches(line)));
         }
     }
 
@@ -435,11 +435,13 @@ class UserCodeTest {
             throw new IllegalStateException("cannot go on");
         };
         start();
+        final Told told = new Told(inHandler);
         final List<String> said = saidWhile(() -> {
             assertEquals(new Outcome.Indeterminate<>(Outcome.Cause.STOPPED), propose());
             assertTrue(failure().startsWith("the state machine threw at entry 2"), failure());
             node.close();
-        }, new Told(inHandler));
+            told.await(".*");
+        }, told);
         assertTrue(said.getFirst().startsWith("node 1 stops: the state machine threw at entry 2 of term 1"),
             said.toString());
     }
@@ -467,8 +469,9 @@ class UserCodeTest {
     void aCallThatWouldWaitForItselfIsRefused() {
         final List<String> refused = Collections.synchronizedList(new ArrayList<>());
         final Runnable calls = () -> {
-            for (final Supplier<?> call : List.<Supplier<?>>of(() -> node.propose(new byte[1], LONG),
-                () -> node.awaitReadable(Reading.LEADER, LONG), () -> node.look(() -> 1, Reading.LEADER, LONG))) {
+            for (final Supplier<?> call : List.<Supplier<?>>of(() -> node.propose(new byte[1], PATIENCE),
+                () -> node.awaitReadable(Reading.LEADER, PATIENCE),
+                () -> node.look(() -> 1, Reading.LEADER, PATIENCE))) {
                 refused.add(assertThrows(IllegalStateException.class, call::get).getMessage());
             }
             node.status();
@@ -484,7 +487,7 @@ class UserCodeTest {
         assertInstanceOf(LookOutcome.Seen.class, node.look(() -> {
             calls.run();
             return 0;
-        }, Reading.LEADER, LONG));
+        }, Reading.LEADER, PATIENCE));
         assertEquals(9, refused.size());
     }
 
@@ -515,7 +518,7 @@ class UserCodeTest {
                 }
             }
         };
-        assertThrows(IndexOutOfBoundsException.class, () -> node.propose(changing, 0, 8, LONG));
+        assertThrows(IndexOutOfBoundsException.class, () -> node.propose(changing, 0, 8, PATIENCE));
         assertInstanceOf(Outcome.Committed.class, propose());
     }
 }

@@ -1,7 +1,6 @@
 package io.balsa.typed;
 
 import static io.balsa.typed.Hosts.TIMEOUT;
-import static io.balsa.typed.Hosts.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -21,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.harness.Poll;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.node.BalsaHost;
 import io.balsa.node.BalsaNode;
@@ -45,6 +45,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A hosted member does what a single one does. */
+@Tag("system")
 class HostedMembersTest {
     @TempDir
     private Path dir;
@@ -168,11 +169,12 @@ class HostedMembersTest {
         for (int i = 0; i < 50; i++) {
             group.get(0).node().submit(new Add(1, "x".repeat(200_000)), TIMEOUT).orElseThrow();
         }
-        await(() -> group.stream().allMatch(member -> member.node().raft().status().snapshots().firstIndex() > 1));
+        Poll.await("each log loses its front",
+            () -> group.stream().allMatch(member -> member.node().raft().status().snapshots().firstIndex() > 1));
         group.get(2).node().close();
         Trees.delete(hosts.dirOf(2).resolve("orders"));
         final Member rebuilt = Member.of(hosts.host(2).group("orders").rebuild(true).raft(Hosts::quick));
-        await(() -> rebuilt.node().raft().status().voter());
+        Poll.await("the rebuilt member votes", () -> rebuilt.node().raft().status().voter());
         assertEquals(50, rebuilt.sum());
         assertEquals(1, rebuilt.node().raft().status().snapshots().installed());
     }
@@ -180,13 +182,13 @@ class HostedMembersTest {
     @Test
     @Tag("slow")
     void oneGroupMovesToANewHostAndTheOtherKeepsTheOldOne() {
-        final List<Member> moving = hosts.found("moving");
-        final List<Member> staying = hosts.found("staying");
+        final List<Member> moving = hosts.found("moving", SteadyLeader::timeouts);
+        final List<Member> staying = hosts.found("staying", SteadyLeader::timeouts);
         moving.get(0).addOne();
         staying.get(0).addOne();
         final RaftNode<Long> node = moving.get(0).node().raft();
         hosts.addresses.put(3, Hosts.newAddress());
-        final Member newcomer = Member.of(hosts.host(3).group("moving").joining(true).raft(Hosts::quick));
+        final Member newcomer = Member.of(hosts.host(3).group("moving").joining(true).raft(SteadyLeader::timeouts));
         assertInstanceOf(ChangeOutcome.Done.class, node.change(Change.replace(2, 3, hosts.addresses.get(3)), TIMEOUT));
         assertEquals(2, newcomer.addOne());
         final ChangeOutcome elsewhere = node.change(Change.add(2, Hosts.newAddress()), TIMEOUT);
@@ -214,8 +216,9 @@ class HostedMembersTest {
         hosts.close(2);
         hosts.addresses.put(2, Hosts.newAddress());
         assertEquals(3, moved(2, clusterId).addOne());
-        await(() -> hosted.get(0).node().raft().status().members().membership().members().stream()
-            .allMatch(member -> member.address().equals(hosts.addresses.get(member.id()))));
+        Poll.await("the group knows the new address",
+            () -> hosted.get(0).node().raft().status().members().membership().members().stream()
+                .allMatch(member -> member.address().equals(hosts.addresses.get(member.id()))));
     }
 
     private Member moved(int id, long clusterId) {
@@ -227,17 +230,18 @@ class HostedMembersTest {
     @Tag("slow")
     void aHostHandsOverAtItsCloseAndGetsItsShareBack() {
         final List<String> names = List.of("a", "b", "c", "d", "e", "f");
-        final List<List<Member>> groups = names.stream().map(hosts::found).toList();
+        final List<List<Member>> groups =
+            names.stream().map(name -> hosts.found(name, SteadyLeader::timeouts)).toList();
         groups.forEach(group -> group.get(0).addOne());
-        await(() -> groups.stream().anyMatch(group -> group.get(2).leads()));
+        Poll.await("host 2 leads a group", () -> groups.stream().anyMatch(group -> group.get(2).leads()));
         final Map<Member, Long> terms = new ConcurrentHashMap<>();
         groups.stream().map(List::getLast).filter(Member::leads)
             .forEach(leader -> terms.put(leader, leader.node().raft().leadership().term()));
         hosts.close(2);
         terms.forEach((leader, term) -> assertTrue(leader.node().raft().status().term() > term, "saw a successor"));
         final List<Member> back =
-            names.stream().map(name -> Member.of(hosts.host(2).group(name).raft(Hosts::quick))).toList();
-        await(() -> back.stream().filter(Member::leads).count() == 2
+            names.stream().map(name -> Member.of(hosts.host(2).group(name).raft(SteadyLeader::timeouts))).toList();
+        Poll.await("the leaders are spread evenly", () -> back.stream().filter(Member::leads).count() == 2
             && groups.stream().filter(group -> group.get(0).leads()).count() == 2);
         back.forEach(member -> assertEquals(2, member.addOne()));
     }

@@ -1,7 +1,6 @@
 package io.balsa.typed;
 
 import static io.balsa.typed.Hosts.TIMEOUT;
-import static io.balsa.typed.Hosts.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -16,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
+import io.balsa.harness.Poll;
 import io.balsa.node.BalsaHost;
 import io.balsa.raft.LeaderListener;
 import io.balsa.raft.Outcome;
@@ -26,10 +26,12 @@ import io.balsa.typed.Hosts.Add;
 import io.balsa.typed.Hosts.Member;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group goes on while its neighbour on the host throws or hangs. The benchmarks measure the delays. */
+@Tag("system")
 class HostedNeighboursTest {
     private final CompletableFuture<Void> entered = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -89,7 +91,8 @@ class HostedNeighboursTest {
         entered.join();
         assertEquals(1, quiet.addOne());
         final CompletableFuture<SubmitOutcome<Long>> third = hung.node().submitAsync(Add.ONE, TIMEOUT);
-        await(() -> hung.node().raft().status().commitIndex() >= hung.node().raft().status().appliedIndex() + 2);
+        Poll.await("the hung member commits",
+            () -> hung.node().raft().status().commitIndex() >= hung.node().raft().status().appliedIndex() + 2);
         released.complete(null);
         assertEquals(List.of(2L, 3L), List.of(second.join().orElseThrow(), third.join().orElseThrow()));
     }
@@ -131,11 +134,11 @@ class HostedNeighboursTest {
                 leading.remove(i);
             }
         }));
-        await(() -> leading.size() == 8);
+        Poll.await("all listeners hang", () -> leading.size() == 8);
         assertEquals(1, alone("quiet").node().submitAsync(Add.ONE, TIMEOUT).join().orElseThrow());
         released.complete(null);
         hosts.close();
-        await(leading::isEmpty);
+        Poll.await("all listeners hear of the end", leading::isEmpty);
     }
 
     @Test
@@ -160,7 +163,7 @@ class HostedNeighboursTest {
         assertFalse(hasThread("threadless"));
         assertTrue(hasThread("host-0"));
         hosts.close();
-        await(() -> !hasThread("host-0"));
+        Poll.await("the host's threads end", () -> !hasThread("host-0"));
     }
 
     private static boolean hasThread(String prefix) {

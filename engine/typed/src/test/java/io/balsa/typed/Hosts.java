@@ -1,18 +1,16 @@
 package io.balsa.typed;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.harness.Poll;
 import io.balsa.node.BalsaHost;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.RaftConfig;
@@ -20,7 +18,7 @@ import io.balsa.raft.testkit.FreePorts;
 
 /** Runs hosts 0 to 2 in this process, over UDP with a key and on real files. */
 final class Hosts implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Poll.PATIENCE;
 
     final Map<Integer, String> addresses = newAddresses();
 
@@ -101,16 +99,12 @@ final class Hosts implements AutoCloseable {
     }
 
     List<Member> found(String group) {
-        return Stream.of(0, 1, 2).map(id -> Member.of(host(id).group(group).bootstrap(true).raft(Hosts::quick)))
-            .toList();
+        return found(group, Hosts::quick);
     }
 
-    static void await(BooleanSupplier condition) {
-        final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNs < 0, "not within " + TIMEOUT);
-            LockSupport.parkNanos(5_000_000);
-        }
+    List<Member> found(String group, Consumer<RaftConfig.Builder> timeouts) {
+        return Stream.of(0, 1, 2).map(id -> Member.of(host(id).group(group).bootstrap(true).raft(timeouts)))
+            .toList();
     }
 
     void close(int id) {

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,17 +11,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotList;
@@ -43,9 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** States on disk beside real directories: starts, refusals, rebuilds, installs and backups. */
+@Tag("system")
 class OnDiskNodesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     @TempDir
     private Path dir;
     private final Map<Integer, String> alone = Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2));
@@ -64,14 +61,6 @@ class OnDiskNodesTest {
         return small(BalsaNode.of(0, alone, directory()));
     }
 
-    private static void await(BooleanSupplier condition) {
-        final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNs < 0, "not within " + PATIENCE);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
-    }
-
     private static void addTen(TypedNode<Add, Long> node) {
         for (int i = 0; i < 10; i++) {
             node.submit(new Add(1), PATIENCE).orElseThrow();
@@ -85,7 +74,7 @@ class OnDiskNodesTest {
             // At level 1 a mark names no members.
             assertInstanceOf(ChangeOutcome.Done.class, node.raft().change(Change.upgrade(), PATIENCE));
             addTen(node);
-            await(() -> node.raft().status().snapshots().firstIndex() > 5);
+            Poll.await("the log loses its front", () -> node.raft().status().snapshots().firstIndex() > 5);
         }
         assertEquals(List.of(), SnapshotList.list(directory()));
         return StateMark.decode(database.get().mark().orElseThrow());
@@ -152,7 +141,7 @@ class OnDiskNodesTest {
         final StateMark mark = runsAlone();
         Files.move(directory().resolve("log"), dir.resolve("lost"));
         try (TypedNode<Add, Long> node = TypedNode.start(member().rebuild(true), new Sum(database))) {
-            await(() -> node.raft().status().appliedIndex() >= mark.index());
+            Poll.await("the member reaches its mark", () -> node.raft().status().appliedIndex() >= mark.index());
             assertEquals(mark.index(), node.raft().status().appliedIndex());
         }
         assertEquals(Standing.REBUILDING, MmapStorage.identityOf(directory()).orElseThrow().standing());
@@ -200,17 +189,18 @@ class OnDiskNodesTest {
             group.stop(2);
             final long behind = group.member(0).raft().status().lastIndex() + 10;
             final AtomicLong added = new AtomicLong();
-            await(() -> { // the leader may hold some bytes of its log for the member that has just left
+            Poll.await("two logs lose their fronts", () -> {
+                // The leader may hold some bytes of its log for the member that has just left.
                 group.member(0).submit(new Add(1), PATIENCE); // a member that is sent a snapshot may miss a reply
                 return added.incrementAndGet() >= 30 && Stream.of(0, 1)
                     .map(id -> group.member(id).raft().status().snapshots())
                     .allMatch(files -> files.firstIndex() > behind && files.index() == 0 && !files.writing());
             });
             group.restart(2);
-            await(() -> databases.get(2).get().sum() == added.get());
-            await(() -> group.member(2).raft().status().snapshots().installed() > 0);
+            Poll.await("member 2 catches up", () -> databases.get(2).get().sum() == added.get());
+            Poll.await("member 2 installs a file", () -> group.member(2).raft().status().snapshots().installed() > 0);
             assertEquals(added.get() + 1, group.member(2).submit(new Add(1), PATIENCE).orElseThrow());
-            await(() -> group.member(2).raft().status().snapshots().index() == 0
+            Poll.await("the file is deleted", () -> group.member(2).raft().status().snapshots().index() == 0
                 && SnapshotList.list(dir.resolve("node2")).isEmpty());
         }
     }

@@ -1,12 +1,12 @@
 package io.balsa.typed;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import io.balsa.aeron.LinkFaults;
+import io.balsa.harness.Poll;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.raft.CommandStream;
@@ -24,13 +25,13 @@ import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.RaftException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A stream and the feed over real sockets and disks. */
+@Tag("system")
 class OrderTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-
     @TempDir
     private Path dir;
     private final List<CompletableFuture<SubmitOutcome<Long>>> outcomes = new ArrayList<>();
@@ -93,9 +94,10 @@ class OrderTest {
                 for (int handOvers = 0; handOvers < 3; handOvers++) {
                     submit(stream, 300);
                     final long term = group.leader().raft().leadership().term();
-                    do {
-                        group.leader().raft().handOver(OptionalInt.empty(), Duration.ofSeconds(5));
-                    } while (group.leader().raft().leadership().term() <= term);
+                    Poll.await("another member leads", () -> {
+                        group.leader().raft().handOver(OptionalInt.empty(), PATIENCE);
+                        return group.leader().raft().leadership().term() > term;
+                    });
                 }
             }
             assertAnsweredInOrder();

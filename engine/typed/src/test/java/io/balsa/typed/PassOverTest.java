@@ -1,17 +1,20 @@
 package io.balsa.typed;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
+import io.balsa.harness.Poll;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
 import io.balsa.node.Rescue;
@@ -31,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program names entries whose commands no member can apply, and the group goes on without them. */
+@Tag("system")
 class PassOverTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final RecordCodec<Add> CODEC = RecordCodec.of(Add.class);
     private static final byte[] UNREADABLE = {1, 2, 3};
     private static final SubmitOutcome<Long> GONE = new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
@@ -150,9 +153,10 @@ class PassOverTest {
         try (LocalGroup<TypedNode<Add, Long>> group = LocalGroup.start(3, dir,
             member -> TypedNode.start(option.get().apply(member.raft(raft -> raft.stateHashEvery(1))), new Total()))) {
             group.member(0).submit(new Add(5), PATIENCE).orElseThrow();
-            final int leader = group.leaderId();
-            group.member(leader).submit(new Add(Long.MAX_VALUE), PATIENCE);
-            final String[] words = group.member(leader).raft().ended().join().orElseThrow()
+            final CompletableFuture<SubmitOutcome<Long>> unused =
+                group.leader().submitAsync(new Add(Long.MAX_VALUE), PATIENCE);
+            final String[] words = Poll.awaitValue("a member stops", () -> IntStream.range(0, 3).boxed()
+                .flatMap(id -> group.member(id).raft().status().failure().stream()).findFirst())
                 .replaceFirst(".*passOver\\((.*?)\\).*", "$1").split(", ", -1);
             for (int id = 0; id < 3; id++) {
                 group.stop(id);

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -7,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,13 +21,13 @@ import io.balsa.raft.CommandStream;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Levels;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Raw bytes reach a typed node's log only if its machine can read them. */
 class RecordGuardTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final RecordCodec<Command> CODEC = RecordCodec.of(Command.class);
     private static final AtomicInteger MADE = new AtomicInteger();
 
@@ -132,6 +132,7 @@ class RecordGuardTest {
     }
 
     @Test
+    @Tag("system")
     void everyWayInIsGuardedAndTypedCallsAreDecodedOnlyToBeApplied(@TempDir Path dir) {
         final byte[] wrong = RecordCodec.of(Add.class).exact().encode(new Add(2));
         final Add add = new Add(2);

@@ -16,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
+import io.balsa.harness.Poll;
 import io.balsa.node.BackupFile;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
@@ -29,12 +30,14 @@ import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a service does with its members beside commands and reads: it deploys, backs up, rescues and leads. */
+@Tag("system")
 final class ServiceTest {
-    private final Duration timeout = Duration.ofSeconds(60);
+    private final Duration timeout = Poll.PATIENCE;
 
     @TempDir
     private Path root;
@@ -99,7 +102,7 @@ final class ServiceTest {
     @Test
     void aDeploymentLeavesNoOutcomeUnknown() {
         final Map<Integer, Tally> tallies = new HashMap<>();
-        try (LocalGroup<TypedNode<Add, Receipt>> group = LocalGroup.start(3, root, member -> {
+        try (LocalGroup<TypedNode<Add, Receipt>> group = SteadyLeader.start(root, member -> {
             final Tally tally = new Tally();
             final TypedNode<Add, Receipt> node = TypedNode.start(member, tally);
             tallies.put(node.raft().leadership().nodeId(), tally);
@@ -126,18 +129,16 @@ final class ServiceTest {
             assertEquals(400, node.read(() -> tallies.get(gone).sum, timeout));
             assertInstanceOf(ChangeOutcome.Done.class, node.raft().change(Change.remove(gone), timeout));
             assertEquals("the read was refused: this member was removed from its group; ask another",
-                assertThrows(RaftException.class, () -> {
-                    while (true) {
-                        node.read(() -> 1, timeout); // until it has heard of its removal
-                    }
-                }).getMessage());
+                assertThrows(RaftException.class,
+                    () -> Poll.await("the member hears of its removal", () -> node.read(() -> false, timeout)))
+                    .getMessage());
         }
     }
 
     @Test
     void aStopWaitsForTheChangeThatItsNodePassedOn() {
         try (LocalGroup<TypedNode<Add, Receipt>> group =
-            LocalGroup.start(3, root, member -> TypedNode.start(member, new Tally()))) {
+            SteadyLeader.start(root, member -> TypedNode.start(member, new Tally()))) {
             final int leader = group.leaderId();
             final TypedNode<Add, Receipt> node = group.member((leader + 1) % 3);
             node.submit(new Add(1), timeout).orElseThrow();

@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,13 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import com.sun.management.ThreadMXBean;
 import io.balsa.node.LocalGroup;
 import io.balsa.raft.SubmitOutcome;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bounds what the caller and three members allocate for a command. The bound holds without escape analysis. */
+@Tag("system")
 class SubmitAllocationTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int WINDOWS = 5;
     /** Under way together, so that the periodic work of slow members counts for little. */
     private static final int COMMANDS = 2_000;
@@ -58,7 +60,7 @@ class SubmitAllocationTest {
     @Test
     void aCommandAllocatesLittleAtTheLeaderAndAtAFollower() {
         try (LocalGroup<TypedNode<Command, Long>> group =
-            LocalGroup.start(3, dir, member -> TypedNode.start(member, new Total()))) {
+            SteadyLeader.start(dir, member -> TypedNode.start(member, new Total()))) {
             final int leader = group.leaderId();
             for (final int id : new int[] {leader, (leader + 1) % 3}) {
                 // Classes that load and buffers that grow show in a few windows, a command's garbage in all.
@@ -71,18 +73,7 @@ class SubmitAllocationTest {
         }
     }
 
-    /** Measures a window without an election, since a new leader is sent every command again. */
     private long bytesForEach(LocalGroup<TypedNode<Command, Long>> group, int id) {
-        while (true) {
-            final long term = group.member(id).raft().status().term();
-            final long bytes = measureWindow(group, id);
-            if (group.member(id).raft().status().term() == term) {
-                return bytes;
-            }
-        }
-    }
-
-    private long measureWindow(LocalGroup<TypedNode<Command, Long>> group, int id) {
         submitted += COMMANDS;
         final TypedNode<Command, Long> node = group.member(id);
         final CompletableFuture<?>[] outcomes = new CompletableFuture<?>[COMMANDS];

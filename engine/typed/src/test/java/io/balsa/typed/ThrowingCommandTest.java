@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -8,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigDecimal;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,13 +19,12 @@ import io.balsa.node.BalsaNode;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.testkit.ThrowingCommands;
 import io.balsa.raft.testkit.checks.Violation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Finds a command that throws, before production and after it, and takes the manual's way back. */
 class ThrowingCommandTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     sealed interface Command {}
 
     record Pay(BigDecimal amount) implements Command {
@@ -110,6 +109,7 @@ class ThrowingCommandTest {
     }
 
     @Test
+    @Tag("system")
     void theMessageAndTheDumpNameItAndACorrectedProgramGoesOn(@TempDir Path dir) {
         final String why;
         final long index;

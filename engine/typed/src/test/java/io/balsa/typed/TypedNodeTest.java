@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,8 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 
+import io.balsa.harness.Poll;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.SubmitOutcome;
@@ -26,12 +29,12 @@ import io.balsa.raft.spi.ThreadOptions;
 import io.balsa.raft.spi.Timed;
 import io.balsa.raft.testkit.FreePorts;
 import org.agrona.concurrent.IdleStrategy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system")
 class TypedNodeTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     @TempDir
     private Path dir;
 
@@ -135,15 +138,12 @@ class TypedNodeTest {
             "127.0.0.1:" + FreePorts.neighbours(2), 2, "127.0.0.1:" + FreePorts.neighbours(2));
         final IntFunction<TypedNode<Bank.Open, Bank.Account>> start = id -> TypedNode
             .start(BalsaNode.of(id, members, dir.resolve("n" + id)).bootstrap(true), new Bank());
-        final long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
         try (TypedNode<Bank.Open, Bank.Account> first = start.apply(0);
              TypedNode<Bank.Open, Bank.Account> second = start.apply(1)) { // the third founder stays away
             for (TypedNode<Bank.Open, Bank.Account> node : List.of(first, second)) {
-                SubmitOutcome<Bank.Account> outcome;
-                do { // until there is a leader
-                    outcome = node.submit(new Bank.Open("ada", 500, "5e88"), Duration.ofMillis(30));
-                } while (outcome.equals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NO_LEADER))
-                    && System.nanoTime() - deadlineNs < 0);
+                final SubmitOutcome<Bank.Account> outcome = Poll.awaitValue("the member knows a leader",
+                    () -> Optional.of(node.submit(new Bank.Open("ada", 500, "5e88"), Duration.ofMillis(30)))
+                        .filter(one -> !one.equals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NO_LEADER))));
                 assertEquals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED), outcome);
             }
         }
@@ -180,7 +180,7 @@ class TypedNodeTest {
         final Bank.Open open = new Bank.Open("ada", 500, "5e88");
         final SubmitOutcome<Bank.Account> noLeader = new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NO_LEADER);
         try (TypedNode<Bank.Open, Bank.Account> node = TypedNode.start(member, new Bank()); loop) {
-            assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+            assertTimeoutPreemptively(PATIENCE, () -> {
                 loop.hang();
                 assertEquals(noLeader, node.submit(open, Duration.ofMillis(30)));
                 assertEquals(noLeader, node.submitAsync(open, Duration.ofMillis(30)).get());
@@ -210,7 +210,7 @@ class TypedNodeTest {
                 held.complete(true);
                 released.join();
             }
-            Thread.onSpinWait();
+            LockSupport.parkNanos(100_000);
         }
 
         @Override

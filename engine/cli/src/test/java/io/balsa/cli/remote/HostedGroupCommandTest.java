@@ -1,5 +1,6 @@
 package io.balsa.cli.remote;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,6 +22,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.raft.testkit.Registers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -28,8 +30,9 @@ import org.junit.jupiter.api.parallel.Resources;
 
 /** {@code balsa group}, as typed, to groups that share their hosts and client ports. */
 @ResourceLock(Resources.SYSTEM_OUT)
+@Tag("system")
 final class HostedGroupCommandTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final String TIMEOUT = " --timeout " + PATIENCE.toSeconds() + "s";
 
     private final int first = FreePorts.neighbours(6);
     @TempDir
@@ -55,7 +58,7 @@ final class HostedGroupCommandTest {
     }
 
     private String ask(String group, String line) {
-        return run(line + " --cluster " + address(4) + "," + address(5) + " --timeout 1m --cluster-name " + group);
+        return run(line + " --cluster " + address(4) + "," + address(5) + TIMEOUT + " --cluster-name " + group);
     }
 
     private String failure(String group, String line) {
@@ -64,12 +67,13 @@ final class HostedGroupCommandTest {
             .setExecutionExceptionHandler((thrown, command, parsed) -> {
                 message.append(thrown.getMessage());
                 return 1;
-            }).execute((line + " --cluster " + address(4) + " --timeout 1m --cluster-name " + group).split(" "));
+            }).execute((line + " --cluster " + address(4) + TIMEOUT + " --cluster-name " + group).split(" "));
         return message.toString();
     }
 
     private static RaftNode<Long> serve(ClientPort port, BalsaNode member, Registers state) {
-        final RaftNode<Long> node = member.start(state);
+        // A single founder leads at once, and with this timeout a pause of the JVM deposes nobody.
+        final RaftNode<Long> node = member.raft(raft -> raft.electionTimeout(Duration.ofSeconds(15))).start(state);
         port.add(more -> more.serve(node));
         return node;
     }

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientPort;
+import io.balsa.harness.Poll;
 import io.balsa.monitor.Monitor;
 import io.balsa.node.BalsaNode;
 import io.balsa.raft.CommandStream;
@@ -25,7 +26,7 @@ import org.pcollections.TreePVector;
 
 /** Runs a member, its port, its monitor and a client, and closes them, as an application in a server would. */
 public final class Application implements Consumer<Path> {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Poll.PATIENCE;
 
     /** Jackson remembers the annotations that it has met. */
     @Retention(RetentionPolicy.RUNTIME)

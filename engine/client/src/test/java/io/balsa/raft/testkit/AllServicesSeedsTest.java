@@ -32,9 +32,9 @@ class AllServicesSeedsTest {
     private static final int REPORT_EVERY = 1_000;
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    private final long startNs = System.nanoTime();
     private final Map<Milestone, Long> totals = new EnumMap<>(Milestone.class);
     private final Map<Long, String> failures = new TreeMap<>();
+    private long startNs;
     private long played;
     private long events;
     private long cpuNs;
@@ -71,6 +71,12 @@ class AllServicesSeedsTest {
     }
 
     @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        ParallelSeeds.play(1, 4, seed -> simulationOf(seed).run(seed));
+    }
+
+    @Test
+    @Tag("system")
     void allServicesHoldTogether() throws InterruptedException {
         final Long seed = Long.getLong("seed");
         if (seed == null) {
@@ -198,6 +204,7 @@ class AllServicesSeedsTest {
     private void play(long usualFirst, int usualCount) throws InterruptedException {
         final long first = Long.getLong("seeds.first", usualFirst);
         final int count = Integer.getInteger("seeds", usualCount);
+        startNs = System.nanoTime();
         try {
             ParallelSeeds.play(first, count, this::playOne);
         } finally {

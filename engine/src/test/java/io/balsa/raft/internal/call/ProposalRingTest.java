@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.call;
 
+import static io.balsa.raft.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -126,7 +127,7 @@ class ProposalRingTest {
 
     private boolean offerOnALoop(int length) throws Exception {
         return CompletableFuture.supplyAsync(() -> offer(0, 0, length),
-            task -> new NodeThread(this, "loop", task).start()).get(1, TimeUnit.MINUTES);
+            task -> new NodeThread(this, "loop", task).start()).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -137,8 +138,9 @@ class ProposalRingTest {
         logger.setFilter(line -> warnedOn.complete(Thread.currentThread().getName()) && released.join());
         try {
             memoryLacks = true;
-            assertFalse(CompletableFuture.supplyAsync(() -> offer(0, 0, 200_000)).get(1, TimeUnit.MINUTES));
-            assertEquals("balsa-logging", warnedOn.get(1, TimeUnit.MINUTES));
+            assertFalse(
+                CompletableFuture.supplyAsync(() -> offer(0, 0, 200_000)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+            assertEquals("balsa-logging", warnedOn.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
             assertFalse(offerOnALoop(200_000));
         } finally {
             logger.setFilter(null);

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.session;
 
+import static io.balsa.raft.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
@@ -9,13 +10,14 @@ import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.internal.thread.Alarm;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Waits for outcomes in the only worker of a pool. */
 class SubmissionTest {
     @Test
     void aPoolGoesOnWhileItsWorkerWaits() throws Exception {
-        final Submission<Long> submission = Submission.ofSession(Duration.ofSeconds(60));
+        final Submission<Long> submission = Submission.ofSession(PATIENCE);
         final SubmitOutcome<Long> applied = new SubmitOutcome.Applied<>(1, 1L);
         try (ForkJoinPool pool = new ForkJoinPool(1)) {
             assertEquals(applied, awaitIn(pool, submission, () -> pool.execute(() -> submission.answer(applied))));
@@ -23,6 +25,7 @@ class SubmissionTest {
     }
 
     @Test
+    @Tag("system")
     void aPoolThatMayNotGrowStillGetsAnOutcome() throws Exception {
         try (ForkJoinPool pool = new ForkJoinPool(1, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, false, 1, 1,
             1, null, 1, TimeUnit.MINUTES)) {
@@ -32,6 +35,7 @@ class SubmissionTest {
     }
 
     @Test
+    @Tag("system")
     void aVirtualThreadTimesOutWithoutTheLoop() throws Exception {
         final Submission<Long> submission = Submission.ofSession(Duration.ofMillis(500));
         assertEquals(new SubmitOutcome.Rejected<Long>(SubmitOutcome.Reason.NO_LEADER), CompletableFuture.supplyAsync(

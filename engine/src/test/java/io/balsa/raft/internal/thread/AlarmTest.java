@@ -1,16 +1,18 @@
 package io.balsa.raft.internal.thread;
 
+import static io.balsa.raft.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 class AlarmTest {
     private static final long HOUR_NS = TimeUnit.HOURS.toNanos(1);
 
@@ -56,7 +58,7 @@ class AlarmTest {
     @Test
     void closingEndsItsThreadForGood() throws InterruptedException {
         Thread.startVirtualThread(() -> alarm.enter(HOUR_NS).leave()).join();
-        alarm.close();
+        assertTimeoutPreemptively(PATIENCE, alarm::close);
         assertFalse(made.getFirst().isAlive());
         waitsTwice(alarm, Thread.ofVirtual(), HOUR_NS);
         assertEquals(1, made.size());

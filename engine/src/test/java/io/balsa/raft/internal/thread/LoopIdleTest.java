@@ -1,6 +1,8 @@
 package io.balsa.raft.internal.thread;
 
+import static io.balsa.raft.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.balsa.raft.spi.Transport;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LoopIdleTest {
@@ -101,7 +104,7 @@ class LoopIdleTest {
             loop.begin();
             final int now = handedOver.get();
             if (now == seen) {
-                loop.rest(0, 20 * SECOND);
+                loop.rest(0, PATIENCE.toNanos());
             }
             seen = now;
         }
@@ -112,16 +115,17 @@ class LoopIdleTest {
     @DisplayName("a log that wakes nobody is asked again and again")
     void aLogThatWakesNobodyIsAskedAgain() {
         final LoopIdle looking = new LoopIdle(wake -> false, Optional.of(bell), false);
-        final long beforeNs = System.nanoTime();
-        looking.worked(beforeNs);
-        looking.begin();
-        looking.rest(beforeNs, 30 * SECOND);
+        assertTimeoutPreemptively(PATIENCE, () -> {
+            looking.worked(SECOND);
+            looking.begin();
+            looking.rest(SECOND, TimeUnit.HOURS.toNanos(1));
+        });
         assertEquals(List.of(), bell.waits);
-        assertTrue(System.nanoTime() - beforeNs < 20 * SECOND);
     }
 
     @Test
     @DisplayName("a thrifty loop that has to look by itself sleeps for milliseconds when all is quiet")
+    @Tag("system")
     void aThriftyLoopSleepsForMilliseconds() {
         final LoopIdle thrifty = new LoopIdle(wake -> true, Optional.empty(), true);
         long sleptNs = 0;

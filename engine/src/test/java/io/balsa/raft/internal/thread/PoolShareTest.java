@@ -1,6 +1,8 @@
 package io.balsa.raft.internal.thread;
 
+import static io.balsa.raft.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,7 +11,6 @@ import java.util.Queue;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Groups take turns in a shared pool. */
 class PoolShareTest {
@@ -30,13 +31,12 @@ class PoolShareTest {
     }
 
     @Test
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aTaskDoesNotWaitForItself() {
         busy.execute(() -> {
             busy.await(Long.MAX_VALUE);
             ran.add(1);
         });
-        pool.remove().run();
+        assertTimeoutPreemptively(PATIENCE, pool.remove()::run);
         assertEquals(List.of(1), ran);
     }
 

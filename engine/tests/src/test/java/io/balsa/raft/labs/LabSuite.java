@@ -20,6 +20,7 @@ import org.junit.jupiter.api.TestInfo;
  */
 final class LabSuite {
     private static final int SEEDS = 10;
+    private static final int FEW_SEEDS = 2;
 
     private final String test;
 
@@ -30,22 +31,31 @@ final class LabSuite {
 
     /** Plays the scenario with the rules that the product ships with. */
     List<LabFigures> play(LabScenario scenario) throws InterruptedException {
-        final List<LabFigures> runs = play(scenario, false);
+        final List<LabFigures> runs = play(scenario, false, seeds());
         LabTable.rewrite(scenario.id(), LabFigures.medianOf(runs));
         return runs;
     }
 
     /** Plays it without PreVote and CheckQuorum: the Raft of the paper, which the course's figures are of. */
     List<LabFigures> playPlain(LabScenario scenario) throws InterruptedException {
-        return play(scenario, true);
+        return play(scenario, true, seeds());
     }
 
-    private List<LabFigures> play(LabScenario scenario, boolean plainRaft) throws InterruptedException {
+    /** Plays it too seldom for a median, and so leaves the table alone. */
+    void playAFewSeeds(LabScenario scenario) throws InterruptedException {
+        play(scenario, false, FEW_SEEDS);
+    }
+
+    private static int seeds() {
+        return Integer.getInteger("seeds", SEEDS);
+    }
+
+    private List<LabFigures> play(LabScenario scenario, boolean plainRaft, int seeds) throws InterruptedException {
         final long seed = Long.getLong("seed", -1);
         if (seed >= 0) {
             System.out.println(new SimLabRun(scenario, seed, plainRaft).transcript());
         }
-        return ParallelSeeds.play(seed >= 0 ? seed : 1, seed >= 0 ? 1 : Integer.getInteger("seeds", SEEDS),
+        return ParallelSeeds.play(seed >= 0 ? seed : 1, seed >= 0 ? 1 : seeds,
             each -> play(new SimLabRun(scenario, each, plainRaft), "mvn -q -pl engine/tests -am verify -Dtest=" + test
                 + " -Dseed="
                 + each));

@@ -40,7 +40,8 @@ final class RandomHistoriesTest {
         int rejected = 0;
         for (int seed = 0; seed < HISTORIES; seed++) {
             final RandomGenerator random = new SplittableRandom(seed);
-            final var good = register(random, 4, 2 + random.nextInt(6));
+            final History<Register.Request<Integer>, Register.Reply<Integer>> good =
+                register(random, 4, 2 + random.nextInt(6));
             requireAccepted(REGISTER, good, seed);
             rejected += judgedAlike(REGISTER, falsified(good, random, reply -> falseReply(reply, random)), seed);
         }
@@ -52,7 +53,7 @@ final class RandomHistoriesTest {
         int rejected = 0;
         for (int seed = 0; seed < HISTORIES; seed++) {
             final RandomGenerator random = new SplittableRandom(seed);
-            final var good = store(random, 4, 2 + random.nextInt(6), 1, 3);
+            final History<KeyValue.Request, String> good = store(random, 4, 2 + random.nextInt(6), 1, 3);
             requireAccepted(STORE, good, seed);
             rejected += judgedAlike(STORE, falsified(good, random, reply -> falseValue(reply, random)), seed);
         }
@@ -69,7 +70,7 @@ final class RandomHistoriesTest {
 
     @Test
     void fiftyClientsOnTenKeysStayFarWithinTheBudget() {
-        final var history = store(new SplittableRandom(50), 50, 5_000, 10, 1_000_000);
+        final History<KeyValue.Request, String> history = store(new SplittableRandom(50), 50, 5_000, 10, 1_000_000);
         final Verdict.Linearizable verdict = assertInstanceOf(Verdict.Linearizable.class,
             LinearizabilityChecker.of(STORE).check(history));
         assertTrue(verdict.explored() < LinearizabilityChecker.DEFAULT_BUDGET,
@@ -85,11 +86,11 @@ final class RandomHistoriesTest {
         final boolean expected = AllOrders.isOneLinear(model, history.operations());
         return switch (LinearizabilityChecker.of(model).check(history)) {
             case Verdict.Linearizable linearizable -> {
-                assertTrue(expected, "seed " + seed + " is accepted and has no order: " + history);
+                assertTrue(expected, () -> "seed " + seed + " is accepted and has no order: " + history);
                 yield 0;
             }
             case Verdict.NotLinearizable bad -> {
-                assertFalse(expected, "seed " + seed + " is rejected and has an order: " + bad);
+                assertFalse(expected, () -> "seed " + seed + " is rejected and has an order: " + bad);
                 requireContradiction(model, history, bad.window(), seed);
                 yield 1;
             }
@@ -109,7 +110,7 @@ final class RandomHistoriesTest {
                 freed.add(kept.contains(number) || operation.called() < window.from() ? operation : opened(operation));
             }
         }
-        assertFalse(AllOrders.isOneLinear(model, freed), "seed " + seed + " claims too much: " + window.text());
+        assertFalse(AllOrders.isOneLinear(model, freed), () -> "seed " + seed + " claims too much: " + window.text());
     }
 
     private static <I, O> Operation<I, O> opened(Operation<I, O> operation) {
@@ -154,7 +155,7 @@ final class RandomHistoriesTest {
     }
 
     private static History<Register.Request<Integer>, Register.Reply<Integer>> register(RandomGenerator random,
-                                                                                      int clients, int operations) {
+                                                                                        int clients, int operations) {
         return new RandomClients<Optional<Integer>, Register.Request<Integer>, Register.Reply<Integer>>(random,
             Optional.empty(),
             dice -> switch (dice.nextInt(3)) {

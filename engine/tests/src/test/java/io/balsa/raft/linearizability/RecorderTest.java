@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.raft.testkit.linearizability.History;
 import io.balsa.raft.testkit.linearizability.LinearizabilityChecker;
@@ -68,7 +69,8 @@ final class RecorderTest {
 
     @Test
     void realThreadsOnARealAtomicAreLinearizable() throws Exception {
-        final Recorder<Register.Request<Integer>, Register.Reply<Integer>> threads = new Recorder<>(System::nanoTime);
+        final Recorder<Register.Request<Integer>, Register.Reply<Integer>> threads =
+            new Recorder<>(new AtomicLong()::incrementAndGet);
         final AtomicInteger atomic = new AtomicInteger();
         threads.returned(threads.invoked(0, new Register.Write<>(0)), new Register.Written<>());
         final List<Callable<Object>> clients = new ArrayList<>();

@@ -28,6 +28,12 @@ class HostSeedsTest {
     private long played;
 
     @Test
+    void aFewSeedsKeepEveryPromise() throws InterruptedException {
+        ParallelSeeds.play(2, 3, seed -> new HostRun(seed, false).play());
+    }
+
+    @Test
+    @Tag("system")
     void groupsShareTheirHosts() throws InterruptedException {
         final Long seed = Long.getLong("seed");
         if (seed == null) {
