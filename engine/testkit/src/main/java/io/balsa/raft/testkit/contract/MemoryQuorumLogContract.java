@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
@@ -17,8 +16,6 @@ import org.junit.jupiter.api.Test;
 
 /** What every {@link RaftLog} must do beside the rest under {@link Durability#MEMORY_QUORUM}. */
 public abstract class MemoryQuorumLogContract {
-    private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     private RaftLog log;
 
     /** Opens the log: a new one at first, then what the last crash left. */
@@ -60,7 +57,7 @@ public abstract class MemoryQuorumLogContract {
     }
 
     private void awaitForced(long index) {
-        final long deadline = System.nanoTime() + DEADLINE_NANOS;
+        final long deadline = System.nanoTime() + RaftLogContract.DEADLINE_NANOS;
         while (log.forcedIndex() < index) {
             assertTrue(System.nanoTime() < deadline, "entry " + index + " is not forced");
             work();
@@ -82,6 +79,20 @@ public abstract class MemoryQuorumLogContract {
         letForcesEnd();
         awaitForced(4);
         assertEquals(List.of(), reported(), "that it is forced now is no news");
+    }
+
+    @Test
+    void everyBatchCountsWhenItEndsAndIsForcedLater() throws Exception {
+        for (int batch = 1; batch <= 3; batch++) {
+            holdForcesBack();
+            log.beginBatch();
+            append(batch, 4);
+            log.endBatch();
+            assertEquals(List.of(4 * batch + "/" + batch), reported());
+            assertEquals(4L * (batch - 1), log.forcedIndex());
+            letForcesEnd();
+            awaitForced(4L * batch);
+        }
     }
 
     @Test

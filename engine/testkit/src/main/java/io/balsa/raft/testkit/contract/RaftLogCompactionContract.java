@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.Test;
 
 /** What every {@link RaftLog} must do when entries are dropped from its front, or all of them. */
 public abstract class RaftLogCompactionContract extends RaftLogFaultContract {
-    private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int LENGTH = 1_000;
     private static final int PER_TERM = 500;
     private static final int MANY = 3_000;
@@ -273,6 +271,27 @@ public abstract class RaftLogCompactionContract extends RaftLogFaultContract {
         crashAndReopen();
         assertEquals(2 * MANY + 2, log().firstIndex());
         assertEquals(21, log().baseTerm());
+    }
+
+    @Test
+    void aResetAndACompactionMayFallInsideABatch() throws Exception {
+        for (long base = 10; base <= 20; base += 10) {
+            log().beginBatch();
+            appendAll(1, "void", "void too");
+            reset(base, 1);
+            appendAll(1, "a", "b");
+            log().endBatch();
+            awaitPersisted(base + 2, 1);
+            log().beginBatch();
+            append(1, "c");
+            compact(base + 1, 0);
+            append(1, "d");
+            log().endBatch();
+            awaitPersisted(base + 4, 1);
+        }
+        crashAndReopen();
+        final List<String> all = List.of("21/1 a", "22/1 b", "23/1 c", "24/1 d");
+        assertEquals(log().firstIndex() == 21 ? all : all.subList(1, 4), entries());
     }
 
     @Test

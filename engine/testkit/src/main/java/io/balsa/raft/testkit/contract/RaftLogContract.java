@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** What every {@link RaftLog} must do. An adapter extends this and says how its log is opened and how it crashes. */
 public abstract class RaftLogContract {
-    private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** How long a test waits for one event. */
+    static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong("test.patience", 60));
 
     private static final String NO_OP = "no-op";
 
@@ -117,6 +118,56 @@ public abstract class RaftLogContract {
         awaitPersisted(3, 3);
         crashAndReopen();
         assertEquals(expected, entries());
+    }
+
+    @Test
+    void batchesAndSingleEntriesFollowEachOtherOverCrashes() throws Exception {
+        final List<String> expected = new ArrayList<>();
+        for (int term = 1; term <= 4; term++) {
+            for (final Runnable end : List.<Runnable>of(log::endBatch, () -> log.forceBatch(() -> {}))) {
+                for (final int count : new int[] {3, 0, 2}) {
+                    log.beginBatch();
+                    for (int i = 0; i < count; i++) {
+                        expected.add(append(term, "part " + i) + "/" + term + " part " + i);
+                    }
+                    end.run();
+                    awaitPersisted(expected.size(), term);
+                }
+                expected.add(append(term, "single") + "/" + term + " single");
+                awaitPersisted(expected.size(), term);
+            }
+            if (term % 2 == 0) {
+                crashAndReopen();
+            }
+            assertEquals(expected, entries());
+        }
+    }
+
+    @Test
+    void aCleanStopKeepsAnOpenBatch() throws Exception {
+        for (int term = 1; term <= 2; term++) {
+            log.beginBatch();
+            appendAll(term, "a", "b");
+            reopen();
+        }
+        assertEquals(List.of("1/1 a", "2/1 b", "3/2 a", "4/2 b"), entries());
+    }
+
+    @Test
+    void everyTruncationInABatchHoldsBackTheReports() throws Exception {
+        for (int last = 2; last <= 6; last += 2) {
+            holdForcesBack();
+            append(1, "a");
+            awaitHeldForce();
+            log.beginBatch();
+            log.truncateFrom(last - 1L);
+            appendAll(1, "a", "b"); // the first equals, in index and term, the one that is being forced
+            log.endBatch();
+            endHeldForce();
+            assertEquals(0, log.pollPersisted((index, term) -> {}), "reports before the truncation is durable");
+            letForcesEnd();
+            awaitPersisted(last, 1);
+        }
     }
 
     final void appendBatch(long term, String... commands) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
@@ -14,8 +13,6 @@ import org.junit.jupiter.api.Test;
 
 /** What every {@link RaftLog} must do when its disk fails or is full. */
 public abstract class RaftLogFaultContract extends RaftLogContract {
-    private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     /** From now on every force fails. */
     protected abstract void failForces() throws Exception;
 
@@ -72,6 +69,23 @@ public abstract class RaftLogFaultContract extends RaftLogContract {
         } catch (StorageException e) {
             assertFalse(e.getMessage().isEmpty());
         }
+        awaitFailure();
+        mendForces();
+        crashAndReopen();
+        assertEquals(List.of("1/1 kept", "2/1 kept too"), entries().subList(0, 2));
+    }
+
+    @Test
+    void aFailedForceOfTheCallerIsReportedByThePoll() throws Exception {
+        log().beginBatch();
+        appendAll(1, "kept", "kept too");
+        log().forceBatch(() -> {});
+        awaitPersisted(2, 1);
+        failForces();
+        log().beginBatch();
+        appendIfItTakesOne();
+        appendIfItTakesOne();
+        log().forceBatch(() -> {});
         awaitFailure();
         mendForces();
         crashAndReopen();
