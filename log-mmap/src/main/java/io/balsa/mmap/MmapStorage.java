@@ -23,6 +23,7 @@ import io.balsa.mmap.internal.disk.Platform;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.disk.SpareSpace;
 import io.balsa.mmap.internal.log.LogPools;
+import io.balsa.mmap.internal.log.LogTiming;
 import io.balsa.mmap.internal.log.LogWiring;
 import io.balsa.mmap.internal.log.MmapRaftLog;
 import io.balsa.mmap.internal.recovery.Housekeeping;
@@ -238,7 +239,8 @@ public final class MmapStorage implements Storage {
      */
     public static MmapStorage open(Path dir, MmapConfig config, String groupName, ThreadOptions logThread) {
         Objects.requireNonNull(logThread, "logThread");
-        return Threads.uninterrupted(() -> open(dir, config, groupName, logThread, Optional.empty(), RealDisk.REAL));
+        return Threads.uninterrupted(
+            () -> open(dir, config, groupName, logThread, Optional.empty(), RealDisk.REAL, LogTiming.REAL));
     }
 
     /**
@@ -258,15 +260,15 @@ public final class MmapStorage implements Storage {
     }
 
     static MmapStorage open(Path dir, MmapConfig config, String group, LogPools pools, Disk real) {
-        return open(dir, config, group, ThreadOptions.defaults(), Optional.of(pools), real);
+        return open(dir, config, group, ThreadOptions.defaults(), Optional.of(pools), real, LogTiming.REAL);
     }
 
     static MmapStorage open(Path dir, MmapConfig config, Disk real) {
-        return open(dir, config, DEFAULT_GROUP_NAME, ThreadOptions.defaults(), Optional.empty(), real);
+        return open(dir, config, DEFAULT_GROUP_NAME, ThreadOptions.defaults(), Optional.empty(), real, LogTiming.REAL);
     }
 
-    private static MmapStorage open(Path dir, MmapConfig config, String group, ThreadOptions logThread,
-                                    Optional<LogPools> pools, Disk real) {
+    static MmapStorage open(Path dir, MmapConfig config, String group, ThreadOptions logThread,
+                            Optional<LogPools> pools, Disk real, LogTiming timing) {
         JvmFlags.check();
         if (!isFormatted(dir)) {
             if (isEmpty(dir)) {
@@ -294,7 +296,7 @@ public final class MmapStorage implements Storage {
             disk.createDirectories(logDirectory);
             final WriterChoice choice = WriterChoice.of(config.writer(), logDirectory, disk);
             final MmapRaftLog log = LogWiring.open(dir, group, config.withWriter(choice.writer()), logThread, pools,
-                votes, snapshots, spare);
+                votes, snapshots, spare, timing);
             return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock, config);
         } catch (IOException e) {
             release(snapshots, votes, lock);

@@ -10,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import com.sun.management.ThreadMXBean;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The loop thread's side of the log makes no garbage, and the log thread next to none. */
 @ParameterizedClass
 @EnumSource(Form.class)
+@Tag("system")
 class AllocationTest {
     private static final int LENGTH = 100;
     private static final int COUNT = 100_000;
@@ -43,9 +45,7 @@ class AllocationTest {
                 read += buffer.getByte(offset) + 1;
                 return true;
             };
-            while (log.roomFor(log.maxCommandLength()) != RaftLog.Room.YES) { // which grows the tail to its limit
-                Directories.pause();
-            }
+            Directories.awaitGrownTail(log);
             appendPollRead(log, onPersisted, onEntry);
 
             final Thread writer = thread("balsa-3-log");
@@ -62,6 +62,7 @@ class AllocationTest {
         }
     }
 
+    /** Parks by itself, since {@code Poll} allocates. */
     private void appendPollRead(RaftLog log, RaftLog.PersistedConsumer onPersisted, RaftLog.EntryConsumer onEntry) {
         for (int i = 0; i < COUNT; i++) {
             while (log.roomFor(LENGTH) != RaftLog.Room.YES) {

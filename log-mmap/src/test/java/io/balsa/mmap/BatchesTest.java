@@ -1,25 +1,25 @@
 package io.balsa.mmap;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 import io.balsa.mmap.Directories.Place;
-import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.segment.RecordEntries;
 import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.tail.EntryPacker;
+import io.balsa.mmap.record.RecordHeaderDecoder;
+import io.balsa.mmap.record.SegmentHeaderDecoder;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftLog;
@@ -27,6 +27,7 @@ import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.testkit.MemoryDir;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** From the level of batches on, a run of entries is one record. */
 @ParameterizedClass
 @EnumSource(MmapConfig.Writer.class)
+@Tag("system")
 class BatchesTest {
     private static final int LENGTH = 64;
 
@@ -67,20 +69,15 @@ class BatchesTest {
             .map(entries -> (int) (entries.lastIndex() - entries.index() + 1)).toList();
     }
 
-    private List<Integer> versionsOfVoteSlots() throws IOException {
-        final ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(VoteFile.path(dir))).order(ByteOrder.LITTLE_ENDIAN);
-        return List.of(file.getInt(Integer.BYTES), file.getInt(VoteFile.SLOT_DISTANCE + Integer.BYTES));
-    }
-
     @Test
     void entriesShareARecordOnlyOnceTheLevelIsCommittedAndMarked() throws IOException {
         try (MmapStorage storage = open()) {
             storage.log().onLevel(Levels.BATCHES - 1);
             Directories.appendBatchDurably(storage.log(), 1, 3, LENGTH);
-            assertEquals(List.of(1, 1), versionsOfVoteSlots());
+            assertEquals(List.of(1, 1), Directories.versionsOfVoteSlots(dir));
             storage.log().onLevel(Levels.BATCHES);
             Directories.appendBatchDurably(storage.log(), 1, 100, LENGTH);
-            assertEquals(List.of(2, 2), versionsOfVoteSlots());
+            assertEquals(List.of(2, 2), Directories.versionsOfVoteSlots(dir));
             storage.votes().persist(4, 1);
         }
         try (MmapStorage storage = open()) {
@@ -89,14 +86,14 @@ class BatchesTest {
             Directories.appendBatchDurably(storage.log(), 4, 5, LENGTH);
         }
         assertEquals(List.of(1, 1, 1, 100, 5), entriesOfRecords());
-        assertEquals(List.of(2, 2), versionsOfVoteSlots());
+        assertEquals(List.of(2, 2), Directories.versionsOfVoteSlots(dir));
         assertEquals(60 + 100 * (3 + LENGTH), Directories.records(dir).get(4).length());
     }
 
     @Test
     void noBatchIsWrittenWhereTheMarkFails() {
         try (MmapStorage storage = open()) {
-            Directories.awaitNextSegment(dir);
+            Directories.awaitNextSegment(storage.log());
             disk.failAfter(0);
             storage.log().onLevel(Levels.BATCHES);
             final StorageException failed = assertThrows(StorageException.class,
@@ -136,6 +133,54 @@ class BatchesTest {
             Directories.appendDurably(storage.log(), 1, 3, LENGTH);
         }
         assertEquals(List.of(1, 1, 1), entriesOfRecords());
+    }
+
+    @Test
+    void everyBatchIsOnTheDiskToItsLastByteWhenItIsReported() throws IOException {
+        final PowerCut power = new PowerCut(Form.allowBatches(dir), new SplittableRandom(1));
+        try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL.withWriter(writer), power)) {
+            final Promised promised = new Promised(storage);
+            for (int batch = 0; batch < 4; batch++) {
+                promised.appendBatchDurably(1, 1);
+                final Path left = temp.resolve("left-" + batch);
+                power.lookAtForced(left, false);
+                Directories.use(left, after -> promised.assertKept(left.toString(), after));
+            }
+        }
+    }
+
+    @Test
+    void everySegmentNamesTheEntryThatFollowsTheRecordsBeforeIt() {
+        try (MmapStorage storage = openAtLevel()) {
+            while (Directories.segments(dir).size() < 3) {
+                Directories.appendBatchDurably(storage.log(), 1, 500, LENGTH);
+            }
+        }
+        long nextIndex = 1;
+        for (final Place place : Directories.records(dir)) {
+            final UnsafeBuffer record = new UnsafeBuffer(Directories.bytes(place));
+            if (RecordEntries.areIn(record, 0)) {
+                nextIndex = RecordEntries.lastIndex(record, 0) + 1;
+            } else if (Records.templateId(record, 0) == SegmentHeaderDecoder.TEMPLATE_ID) {
+                assertEquals(nextIndex,
+                    new SegmentHeaderDecoder().wrapAndApplyHeader(record, 0, new RecordHeaderDecoder()).nextIndex());
+            }
+        }
+    }
+
+    @Test
+    void everyEntryOfARecordIsFoundOnceItHasLeftTheTail() {
+        try (MmapStorage storage = openAtLevel()) {
+            final RaftLog log = storage.log();
+            while (log.lastIndex() * LENGTH < 3L * Directories.SMALL.tailBytes()) {
+                Directories.appendBatchDurably(log, 1, 500, LENGTH);
+            }
+            for (long next = log.lastIndex(); next > 0; next -= 37) {
+                final long wanted = next;
+                assertEquals(wanted, assertDoesNotThrow(() -> log.read(wanted, wanted,
+                    (index, term, kind, buffer, offset, length) -> buffer.getLong(offset) == wanted)));
+            }
+        }
     }
 
     @Test

@@ -5,11 +5,11 @@ import java.io.RandomAccessFile;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 
@@ -57,21 +57,19 @@ public final class ChildJvm {
         public static void main(String[] args) {
             final MmapStorage storage = MmapStorage.open(Path.of(args[0]), small(), new SparseDisk());
             final RaftLog log = storage.log();
-            final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
             try {
-                while (System.nanoTime() < deadline) {
-                    if (log.roomFor(10_000) == RaftLog.Room.YES) {
-                        Directories.append(log, 1, 10_000);
-                    }
-                    log.pollPersisted((index, term) -> System.out.println("durable " + index));
+                while (true) {
+                    Poll.await("the log has room or fails", () -> {
+                        log.pollPersisted((index, term) -> System.out.println("durable " + index));
+                        return log.roomFor(10_000) == RaftLog.Room.YES;
+                    });
+                    Directories.append(log, 1, 10_000);
                 }
             } catch (RaftException e) {
                 System.out.println(e.getClass().getSimpleName() + ": " + e.getMessage());
                 storage.close();
                 System.out.println("closed");
-                return;
             }
-            Runtime.getRuntime().halt(1); // the log thread is gone and nobody was told
         }
     }
 
@@ -103,24 +101,20 @@ public final class ChildJvm {
             try (MmapStorage storage = MmapStorage.open(dir, new MmapConfig(16 << 20, 1 << 20))) {
                 final RaftLog log = storage.log();
                 Directories.appendDurably(log, 1, 10, LENGTH);
-                Directories.awaitNextSegment(dir);
+                Directories.awaitNextSegment(log);
                 System.out.println("ready");
                 fill(filler);
                 System.out.println("full");
                 storage.votes().persist(2, 0);
                 System.out.println("voted");
-                while (log.roomFor(LENGTH) != RaftLog.Room.DISK_FULL) {
-                    if (log.roomFor(LENGTH) == RaftLog.Room.YES) {
-                        Directories.append(log, 2, LENGTH);
-                    }
+                while (Directories.settledRoom(log, LENGTH) == RaftLog.Room.YES) {
+                    Directories.append(log, 2, LENGTH);
                     log.pollPersisted((index, term) -> {});
                 }
                 Directories.appendDurably(log, 2, 10, LENGTH); // as leaders that are elected meanwhile
                 System.out.println("refused");
                 Files.delete(filler);
-                while (log.roomFor(LENGTH) != RaftLog.Room.YES) {
-                    Directories.pause();
-                }
+                Directories.awaitRoom(log, LENGTH);
                 Directories.appendDurably(log, 2, 10, LENGTH);
                 System.out.println("room again");
             }
@@ -141,7 +135,7 @@ public final class ChildJvm {
         }
     }
 
-    /** Appends for ever and says after each report what is durable. */
+    /** Appends for ever, singly and in batches, and says after each report what is durable. */
     static final class Appender {
         private Appender() {
         }
@@ -153,15 +147,25 @@ public final class ChildJvm {
             System.out.println("term " + term);
             final RaftLog log = storage.log();
             final long[] durable = {log.lastIndex()};
-            while (true) {
+            for (int cycle = 0;; cycle++) {
+                Poll.await("the log takes more", () -> {
+                    log.pollPersisted((index, durableTerm) -> {
+                        durable[0] = index;
+                        System.out.println("durable " + index);
+                    });
+                    return log.lastIndex() - durable[0] < 50 && log.roomFor(500) == RaftLog.Room.YES;
+                });
+                if (cycle % 3 > 0) {
+                    log.beginBatch();
+                }
                 while (log.lastIndex() - durable[0] < 50 && log.roomFor(500) == RaftLog.Room.YES) {
                     Directories.append(log, term, 500);
                 }
-                log.pollPersisted((index, durableTerm) -> {
-                    durable[0] = index;
-                    System.out.println("durable " + index);
-                });
-                Directories.pause();
+                if (cycle % 3 == 1) {
+                    log.endBatch();
+                } else if (cycle % 3 == 2) {
+                    log.forceBatch(() -> {});
+                }
             }
         }
     }

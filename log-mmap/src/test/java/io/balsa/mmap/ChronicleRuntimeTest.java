@@ -12,13 +12,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.balsa.harness.Poll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Chronicle's start leaves an embedder's JVM as it was, and an application that has closed its log can be unloaded. */
+@Tag("system")
 class ChronicleRuntimeTest {
     /** Makes a collection clear soft references, as one does when memory is short. */
     private static final String NO_SOFT_REFERENCES = "-XX:SoftRefLRUPolicyMSPerMB=0";
@@ -98,10 +100,10 @@ class ChronicleRuntimeTest {
         public static void main(String[] args) throws Exception {
             final Set<Thread> before = Thread.getAllStackTraces().keySet();
             final WeakReference<ClassLoader> loader = deploy(Path.of(args[0]));
-            final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-            while (!loader.refersTo(null) && System.nanoTime() - deadline < 0) {
+            Poll.await("the application is unloaded", () -> {
                 System.gc();
-            }
+                return loader.refersTo(null);
+            });
             System.out.println("unloaded: " + loader.refersTo(null));
             System.out.println("threads: " + Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> !before.contains(thread)).map(thread -> thread.getName().replaceAll(".*/", ""))

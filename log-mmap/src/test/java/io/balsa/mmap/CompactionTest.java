@@ -1,20 +1,21 @@
 package io.balsa.mmap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Path;
+
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.RaftLog.Room;
-import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A log whose front goes while it is in use, on disks that are slow, full, or do not let go. */
+@Tag("system")
 class CompactionTest {
     private static final int LENGTH = 1_000;
 
@@ -28,26 +29,15 @@ class CompactionTest {
         dir = Directories.formatted(temp.resolve("node"));
     }
 
-    private static void await(BooleanSupplier condition) {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.getAsBoolean()) {
-            assertFalse(System.nanoTime() > deadline, "what the test waits for does not happen");
-            Directories.pause();
-        }
-    }
-
     private static void append(RaftLog log, int count) {
         for (int i = 0; i < count; i++) {
-            await(() -> log.roomFor(LENGTH) == Room.YES);
+            Directories.awaitRoom(log, LENGTH);
             Directories.append(log, 1, LENGTH);
         }
     }
 
     private static void awaitFirst(RaftLog log, long first) {
-        await(() -> {
-            log.pollPersisted((index, term) -> { });
-            return log.firstIndex() == first;
-        });
+        Directories.pollUntil(log, "the log begins at " + first, () -> log.firstIndex() == first);
     }
 
     private static void assertReadable(RaftLog log) {
@@ -76,7 +66,7 @@ class CompactionTest {
                 log.compact(index, 0);
                 append(log, 1_200);
                 awaitFirst(log, index + 1);
-                await(() -> disk.givenBack() > givenBack);
+                Poll.await("the front is given back", () -> disk.givenBack() > givenBack);
                 assertReadable(log);
             }
             Directories.awaitPersisted(log, log.lastIndex());
@@ -100,7 +90,7 @@ class CompactionTest {
             assertReadable(log);
 
             disk.keepFiles(false);
-            await(() -> Directories.segments(dir).size() <= 3);
+            Poll.await("the old segments are deleted", () -> Directories.segments(dir).size() <= 3);
             assertReadable(log);
         }
         Directories.use(dir, storage -> assertEquals(2_901, storage.log().firstIndex()));
@@ -111,21 +101,17 @@ class CompactionTest {
         try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk)) {
             final RaftLog log = storage.log();
             append(log, 2_000);
-            Directories.awaitNextSegment(dir);
+            Directories.awaitNextSegment(log);
             disk.full(true);
-            await(() -> {
-                final Room room = log.roomFor(LENGTH);
-                if (room == Room.YES) {
-                    Directories.append(log, 1, LENGTH);
-                }
-                return room == Room.DISK_FULL;
-            });
+            while (Directories.settledRoom(log, LENGTH) == Room.YES) {
+                Directories.append(log, 1, LENGTH);
+            }
             final long last = log.lastIndex();
             final int before = Directories.segments(dir).size();
             Directories.awaitPersisted(log, last);
             log.compact(last, 0);
             awaitFirst(log, last + 1);
-            await(() -> Directories.segments(dir).size() < before - 2);
+            Poll.await("the old segments are deleted", () -> Directories.segments(dir).size() < before - 2);
             log.append(2, RaftLog.NO_OP, new UnsafeBuffer(new byte[0]), 0, 0);
             Directories.awaitPersisted(log, last + 1);
 
@@ -143,13 +129,12 @@ class CompactionTest {
             Directories.awaitPersisted(log, 2_000);
             disk.stall();
             try {
-                final long before = System.nanoTime();
                 log.compact(1_900, 0);
                 Directories.append(log, 1, LENGTH);
                 log.pollPersisted((index, term) -> {
                     throw new AssertionError("reported while its force stalls: " + index);
                 });
-                assertTrue(System.nanoTime() - before < TimeUnit.SECONDS.toNanos(5), "the disk was waited for");
+                disk.awaitHeld(); // the calls have returned, and the force is still under way
                 assertEquals(1, log.firstIndex());
             } finally {
                 disk.goOn();

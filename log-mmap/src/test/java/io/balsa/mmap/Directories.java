@@ -1,13 +1,12 @@
 package io.balsa.mmap;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -17,7 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -25,12 +24,15 @@ import java.util.stream.Stream;
 
 import io.balsa.harness.Child;
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
+import io.balsa.mmap.internal.directory.FileWatch;
 import io.balsa.mmap.internal.directory.LogLength;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentView;
 import io.balsa.mmap.internal.tail.Tail;
+import io.balsa.mmap.internal.writer.SegmentPreparer;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -115,6 +117,13 @@ public final class Directories {
         }
     }
 
+    /** Returns the version in each slot of the vote file, which is what an older program looks at. */
+    public static List<Integer> versionsOfVoteSlots(Path dir) {
+        return Stream.of(0, VoteFile.SLOT_DISTANCE)
+            .map(slot -> bytes(new Place(VoteFile.path(dir), slot + Integer.BYTES, Integer.BYTES)))
+            .map(version -> ByteBuffer.wrap(version).order(ByteOrder.LITTLE_ENDIAN).getInt()).toList();
+    }
+
     /** Opens the directory, lets {@code use} work with it, and stops cleanly. */
     public static void use(Path dir, Consumer<MmapStorage> use) {
         try (MmapStorage storage = MmapStorage.open(dir, SMALL)) {
@@ -132,7 +141,7 @@ public final class Directories {
 
     /** Appends such commands as one batch, and waits until it is durable. */
     public static void appendBatchDurably(RaftLog log, long term, int count, int length) {
-        await("room", () -> log.roomFor(count * Tail.itemLength(Records.ENTRY_OVERHEAD + length)) == RaftLog.Room.YES);
+        awaitRoom(log, count * Tail.itemLength(Records.ENTRY_OVERHEAD + length));
         log.beginBatch();
         for (int i = 0; i < count; i++) {
             append(log, term, length);
@@ -149,19 +158,33 @@ public final class Directories {
 
     /** Lets the tail grow for the longest command. A pooled log is busy meanwhile, although its memory is not full. */
     public static void awaitGrownTail(RaftLog log) {
-        await("a grown tail", () -> log.roomFor(log.maxCommandLength()) == RaftLog.Room.YES);
+        awaitRoom(log, log.maxCommandLength());
+    }
+
+    public static void awaitRoom(RaftLog log, int bytes) {
+        Poll.await("the log has room", () -> log.roomFor(bytes) == RaftLog.Room.YES);
+    }
+
+    /** Returns the log's first answer other than {@code BUSY}. */
+    public static RaftLog.Room settledRoom(RaftLog log, int bytes) {
+        return Poll.awaitValue("the log catches up",
+            () -> Optional.of(log.roomFor(bytes)).filter(room -> room != RaftLog.Room.BUSY));
     }
 
     public static void awaitPersisted(RaftLog log, long atLeast) {
         final long[] persisted = {0};
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (persisted[0] < atLeast) {
+        Poll.await("entry " + atLeast + " is reported durable", () -> {
             log.pollPersisted((index, term) -> persisted[0] = index);
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("entry " + atLeast + " is not reported durable");
-            }
-            pause();
-        }
+            return persisted[0] >= atLeast;
+        });
+    }
+
+    /** Polls the log, as its node does, until the condition holds. The log's reports are dropped. */
+    public static void pollUntil(RaftLog log, String event, BooleanSupplier condition) {
+        Poll.await(event, () -> {
+            log.pollPersisted((index, term) -> {});
+            return condition.getAsBoolean();
+        });
     }
 
     /** Returns the log's part of this type, for a test of what the log does not show. */
@@ -174,20 +197,6 @@ public final class Directories {
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }
-    }
-
-    /** Waits for what the log's threads bring about, and fails if they never do. */
-    public static void await(String what, BooleanSupplier condition) {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            assertFalse(System.nanoTime() > deadline, () -> "waited in vain for " + what);
-            pause();
-        }
-    }
-
-    /** Leaves the processor to the log's threads before a condition is looked at again. */
-    public static void pause() {
-        LockSupport.parkNanos(5_000);
     }
 
     /** The term of every entry, having checked that each command tells its index. */
@@ -306,14 +315,15 @@ public final class Directories {
     }
 
     /** Waits until the segment after the active one stands ready, so that faults from now on meet only the log. */
-    public static void awaitNextSegment(Path dir) {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        final Path active = segments(dir).getLast();
-        final Path next = SegmentFiles.preparedFile(active.getParent(),
-            SegmentFiles.segmentOf(active).orElseThrow() + 1);
-        while (!Files.exists(next)) {
-            assertFalse(System.nanoTime() > deadline, "the next segment is not prepared");
-            pause();
-        }
+    public static void awaitNextSegment(RaftLog log) {
+        Poll.await("the next segment stands ready", partOf(log, SegmentPreparer.class)::isNextReady);
+    }
+
+    /** Waits until the preparer's thread has made the next segment, and has only its timers left. */
+    public static void awaitIdlePreparer(RaftLog log) {
+        awaitNextSegment(log);
+        final Thread thread = partOf(partOf(log, SegmentPreparer.class), Thread.class);
+        Poll.await("the preparer is idle", () -> LockSupport.getBlocker(thread) instanceof LogLength
+            || LockSupport.getBlocker(thread) instanceof FileWatch);
     }
 }

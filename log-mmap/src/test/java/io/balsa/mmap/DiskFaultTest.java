@@ -1,7 +1,6 @@
 package io.balsa.mmap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,9 +16,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import io.balsa.mmap.internal.directory.LogLength;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What the log does when the disk fails, stalls, or is full. */
 @ParameterizedClass
 @MethodSource("io.balsa.mmap.Form#withAndWithoutPools")
+@Tag("system")
 class DiskFaultTest {
     private static final Set<Integer> MEMBERS = Set.of(0, 1, 2);
 
@@ -60,10 +62,10 @@ class DiskFaultTest {
     @Test
     void afterAFailedForceNothingCountsAndNothingIsTriedAgain() {
         final Path dir = form.formatted(temp.resolve("node"));
-        final MmapStorage storage = Seams.open(dir, small(), disk, isPooled);
+        final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), disk, isPooled);
         final RaftLog log = storage.log();
         Directories.appendDurably(log, 1, 5, 100);
-        Directories.awaitNextSegment(dir);
+        Directories.awaitNextSegment(log);
         disk.failAfter(0);
         Directories.append(log, 1, 100);
 
@@ -86,9 +88,9 @@ class DiskFaultTest {
     private PowerCut withAFailedForce(Path dir) throws IOException {
         form.formatted(dir);
         final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
-        final MmapStorage storage = Seams.open(dir, small(), power, isPooled);
+        final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), power, isPooled);
         Directories.appendDurably(storage.log(), 1, 5, 100);
-        Directories.awaitNextSegment(dir);
+        Directories.awaitNextSegment(storage.log());
         power.failForce();
         Directories.append(storage.log(), 1, 100);
         awaitFailure(storage.log());
@@ -99,7 +101,7 @@ class DiskFaultTest {
     /** Starts once more, acknowledges an entry, and loses the power. */
     private void assertKeptByTheNextStart(Path dir, PowerCut power, Disk start, List<Long> found) throws IOException {
         final Path left = dir.resolveSibling("left-of-" + dir.getFileName());
-        final MmapStorage storage = Seams.open(dir, small(), start, isPooled);
+        final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), start, isPooled);
         final List<Long> terms = new ArrayList<>(Directories.terms(storage.log()));
         assertTrue(found.equals(terms) || found.subList(0, 5).equals(terms), terms::toString);
         Directories.appendDurably(storage.log(), 2, 1, 100);
@@ -119,9 +121,9 @@ class DiskFaultTest {
 
     /** Five entries, a snapshot and the members, of which the disk lacks what it called done last. */
     private MmapStorage lyingTo(Path dir, PowerCut power) {
-        final MmapStorage storage = Seams.open(dir, small(), power, isPooled);
+        final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), power, isPooled);
         Directories.appendDurably(storage.log(), 1, 3, 10_000);
-        Directories.awaitNextSegment(dir);
+        Directories.awaitNextSegment(storage.log());
         power.lie(true);
         Directories.appendDurably(storage.log(), 1, 2, 10_000);
         Snapshots.save(storage.snapshots(), 4);
@@ -132,7 +134,7 @@ class DiskFaultTest {
     /** Starts once more, acknowledges an entry, and loses the power. */
     private void assertAllIsWrittenAnew(Path dir, PowerCut power) throws IOException {
         final Path left = temp.resolve("left");
-        final MmapStorage storage = Seams.open(dir, small(), power, isPooled);
+        final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), power, isPooled);
         Directories.appendDurably(storage.log(), 2, 1, 100);
         final List<Long> terms = Directories.terms(storage.log());
         assertTrue(terms.size() > 5, terms::toString);
@@ -182,7 +184,7 @@ class DiskFaultTest {
                 case SNAPSHOT -> Snapshots.save(storage.snapshots(), 5);
             }
         } catch (StorageException told) {
-            // unless the thread that notes the length was faster, and its force was the one that failed
+            // A vote and a snapshot fail at once.
         }
         closeDead(storage);
         assertAllIsWrittenAnew(dir, power);
@@ -193,6 +195,22 @@ class DiskFaultTest {
         final Path dir = temp.resolve("node");
         final PowerCut power = withAFailedForce(dir);
         assertKeptByTheNextStart(dir, power, power, Collections.nCopies(6, 1L));
+    }
+
+    @Test
+    void aBatchThatAFailedForceLeftInTheCacheIsWrittenAnewBeforeItCounts() throws IOException {
+        final Path dir = form.formatted(temp.resolve("node"));
+        final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
+        try (MmapStorage storage = Seams.openOnStoppedClock(dir, small(), power, isPooled)) {
+            final RaftLog log = storage.log();
+            Directories.appendBatchDurably(log, 1, 2, 100);
+            Directories.appendBatchDurably(log, 1, 3, 100);
+            Directories.awaitNextSegment(log);
+            power.failForce();
+            assertThrows(StorageException.class, () -> Directories.appendBatchDurably(log, 1, 100, 100));
+            assertEquals(5, log.forcedIndex());
+        }
+        assertKeptByTheNextStart(dir, power, power, Collections.nCopies(105, 1L));
     }
 
     @Test
@@ -215,26 +233,18 @@ class DiskFaultTest {
     }
 
     private static StorageException awaitFailure(RaftLog log) {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (System.nanoTime() < deadline) {
-            try {
-                log.pollPersisted((index, term) -> {
-                    throw new AssertionError("reported although its force failed: " + index);
-                });
-            } catch (StorageException e) {
-                return e;
-            }
-            Directories.pause();
-        }
-        throw new AssertionError("the failed force is not reported");
+        return assertThrows(StorageException.class, () -> Poll.await("the failed force is reported",
+            () -> log.pollPersisted((index, term) -> {
+                throw new AssertionError("reported although its force failed: " + index);
+            }) > 0));
     }
 
     @Test
     void aFailedVoteIsNotTriedAgainAndTheOldOneStays() throws IOException {
         final Path dir = form.formatted(temp.resolve("node"));
-        final MmapStorage storage = Seams.open(dir, small(), disk, isPooled);
+        final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), disk, isPooled);
         storage.votes().persist(4, 1);
-        Directories.awaitNextSegment(dir);
+        Directories.awaitNextSegment(storage.log());
         disk.failAfter(0);
         assertThrows(StorageException.class, () -> storage.votes().persist(5, 2));
         disk.failAfter(Integer.MAX_VALUE);
@@ -288,7 +298,7 @@ class DiskFaultTest {
         disk.full(false);
         try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
-            Directories.awaitNextSegment(dir);
+            Directories.awaitNextSegment(log);
             disk.full(true);
             final long full = appendUntilFull(log);
             for (int term = 2; term <= 20; term++) {
@@ -300,7 +310,7 @@ class DiskFaultTest {
             assertEquals(Room.DISK_FULL, settledRoom(log));
 
             disk.full(false);
-            awaitRoom(log);
+            Directories.awaitRoom(log, 1_000);
             Directories.appendDurably(log, 21, 100, 5_000);
         }
         Directories.use(dir, after -> assertTrue(after.log().lastIndex() > 100, "all is there"));
@@ -312,11 +322,11 @@ class DiskFaultTest {
         final Path dir = form.formatted(temp.resolve("node"));
         try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
-            Directories.awaitNextSegment(dir);
+            Directories.awaitNextSegment(log);
             disk.broken(true);
             appendUntilFull(log);
             disk.broken(false);
-            awaitRoom(log);
+            Directories.awaitRoom(log, 1_000);
             Directories.appendDurably(log, 1, 100, 5_000);
         }
     }
@@ -326,7 +336,7 @@ class DiskFaultTest {
         final Path dir = form.formatted(temp.resolve("node"));
         try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
             final RaftLog log = storage.log();
-            Directories.awaitNextSegment(dir);
+            Directories.awaitNextSegment(log);
             disk.full(true);
             final long full = appendUntilFull(log);
             final int fit = appendMoreNoOpsThanFit(log);
@@ -341,9 +351,9 @@ class DiskFaultTest {
     @Test
     void aCloseWaitsForASegmentThatIsBeingAllocated() throws InterruptedException {
         final Path dir = form.formatted(temp.resolve("node"));
-        final MmapStorage storage = Seams.open(dir, small(), disk, isPooled);
+        final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), disk, isPooled);
         final RaftLog log = storage.log();
-        Directories.awaitNextSegment(dir);
+        Directories.awaitNextSegment(log);
         disk.holdAllocations(true);
         do {
             while (log.roomFor(1_000) == Room.YES) {
@@ -358,10 +368,8 @@ class DiskFaultTest {
         final Thread closer = Thread.ofPlatform().unstarted(storage::close);
         closer.setUncaughtExceptionHandler((thread, e) -> failure.set(e));
         closer.start();
-        while (closer.isAlive() && !Set.of(Thread.State.WAITING, Thread.State.TIMED_WAITING).contains(
-            closer.getState())) {
-            Directories.pause();
-        }
+        Poll.await("the close waits", () -> !closer.isAlive()
+            || Set.of(Thread.State.WAITING, Thread.State.TIMED_WAITING).contains(closer.getState()));
         disk.holdAllocations(false);
         closer.join();
         assertNull(failure.get(), () -> "not closed: " + failure.get());
@@ -409,7 +417,7 @@ class DiskFaultTest {
                 storage.votes().persist(9, 1);
 
                 Files.delete(ballast);
-                awaitRoom(log);
+                Directories.awaitRoom(log, 1_000);
                 Directories.appendDurably(log, 9, 100, 5_000);
             }
             Directories.use(dir, after -> {
@@ -455,24 +463,24 @@ class DiskFaultTest {
     @Tag("slow")
     void aForceThatTakesTwoSecondsHoldsBackNothingButTheReport() {
         final Path dir = form.formatted(temp.resolve("node"));
-        try (MmapStorage storage = Seams.open(dir, small(), disk, isPooled)) {
+        final AtomicLong nowNs = new AtomicLong();
+        try (MmapStorage storage = Seams.openOnClock(dir, small(), disk, isPooled, nowNs::get)) {
             final RaftLog log = storage.log();
             Directories.appendDurably(log, 1, 1, 100);
-            Directories.awaitNextSegment(dir);
-            final long start = System.nanoTime();
+            Directories.awaitNextSegment(log);
             disk.stall();
             try {
                 Directories.append(log, 1, 100);
                 disk.awaitHeld();
-                while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(2)) {
-                    if (log.lastIndex() < 1_000 && log.roomFor(100) == Room.YES) {
+                while (nowNs.addAndGet(1_000_000) < TimeUnit.SECONDS.toNanos(2)) {
+                    if (log.lastIndex() < 1_000) {
+                        Directories.awaitRoom(log, 100);
                         Directories.append(log, 1, 100);
                     }
                     log.read(log.lastIndex(), log.lastIndex(), (index, term, kind, buffer, offset, length) -> true);
                     assertEquals(0, log.pollPersisted((index, term) -> {
                         throw new AssertionError("reported while its force takes its time: " + index);
                     }));
-                    Directories.pause();
                 }
             } finally {
                 disk.goOn();
@@ -487,18 +495,16 @@ class DiskFaultTest {
     void aDirectoryThatCouldNotBeForcedIsNotForcedAgainAndTheLogIsOver() {
         final Path dir = form.formatted(temp.resolve("node"));
         final StepDisk steps = new StepDisk();
-        final MmapStorage storage = Seams.open(dir, small(), steps, isPooled);
+        final MmapStorage storage = Seams.openOnStoppedClock(dir, small(), steps, isPooled);
         final RaftLog log = storage.log();
-        Directories.awaitNextSegment(dir);
+        Directories.awaitNextSegment(log);
         final String names = "force directory " + Directories.segments(dir).getLast().getParent().getFileName();
         final int before = Collections.frequency(steps.calls(), names);
         steps.failNext(names);
         final StorageException failed = assertThrows(StorageException.class, () -> {
             while (log.lastIndex() < 500) { // several segments
-                if (log.roomFor(10_000) == Room.YES) {
-                    Directories.append(log, 1, 10_000);
-                }
-                log.pollPersisted((index, term) -> {});
+                Directories.pollUntil(log, "the log has room", () -> log.roomFor(10_000) == Room.YES);
+                Directories.append(log, 1, 10_000);
             }
         });
         assertTrue(failed.getMessage().contains("planted"), failed.getMessage());
@@ -522,14 +528,14 @@ class DiskFaultTest {
 
     /** @return the last index, durable */
     private static long appendUntilFull(RaftLog log) {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        Room room = log.roomFor(1_000);
-        while (room != Room.DISK_FULL) {
-            assertFalse(System.nanoTime() > deadline, "the full disk is not noticed");
-            if (room == Room.YES) {
+        for (int round = 0; settledRoom(log) == Room.YES; round++) {
+            assertTrue(round < 10_000, "the full disk is not noticed");
+            Directories.append(log, 1, 1_000);
+            log.beginBatch();
+            for (int i = 0; i < round % 8 && log.roomFor(1_000) == Room.YES; i++) {
                 Directories.append(log, 1, 1_000);
             }
-            room = log.roomFor(1_000);
+            log.endBatch();
         }
         Directories.awaitPersisted(log, log.lastIndex());
         assertEquals(Room.DISK_FULL, settledRoom(log));
@@ -538,21 +544,6 @@ class DiskFaultTest {
 
     /** The answer once all that was appended is written: before, it may be BUSY. */
     private static Room settledRoom(RaftLog log) {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        Room room = log.roomFor(1_000);
-        while (room == Room.BUSY) {
-            assertFalse(System.nanoTime() > deadline, "busy for ever");
-            Directories.pause();
-            room = log.roomFor(1_000);
-        }
-        return room;
-    }
-
-    private static void awaitRoom(RaftLog log) {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (log.roomFor(1_000) != Room.YES) {
-            assertFalse(System.nanoTime() > deadline, "does not recover although there is space");
-            Directories.pause();
-        }
+        return Directories.settledRoom(log, 1_000);
     }
 }

@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.snapshot.SnapshotFiles;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.RaftLog.Room;
 import io.balsa.raft.spi.StorageException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,11 +46,12 @@ class DiskRoomTest {
 
     @ParameterizedTest
     @EnumSource(names = {"MAPPED", "MAPPED_BATCHES"})
+    @Tag("system")
     void aSegmentThatDoesNotFitTakesNothingAndIsMadeWhenThereIsRoom(Form form) {
         final Path dir = form.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk)) {
             final RaftLog log = storage.log();
-            Directories.awaitNextSegment(dir);
+            Directories.awaitNextSegment(log);
             usable = Directories.SMALL.segmentBytes() - 1L;
             final int before = allocations.get();
             fill(log);
@@ -56,36 +59,26 @@ class DiskRoomTest {
             assertEquals(before, allocations.get(), "nothing was tried that cannot succeed");
 
             usable = Directories.SMALL.segmentBytes();
-            while (log.roomFor(SMALL_ENTRY) != Room.YES) {
-                Directories.pause();
-            }
+            Directories.awaitRoom(log, SMALL_ENTRY);
             Directories.appendDurably(log, 1, 10, SMALL_ENTRY);
             assertTrue(allocations.get() > before);
         }
     }
 
     private static void fill(RaftLog log) {
-        Room room = log.roomFor(SMALL_ENTRY);
-        while (room != Room.DISK_FULL) {
-            if (room == Room.YES) {
-                log.beginBatch();
-                for (int i = 0; i < 10 && log.roomFor(SMALL_ENTRY) == Room.YES; i++) {
-                    Directories.append(log, 1, SMALL_ENTRY);
-                }
-                log.endBatch();
-            } else {
-                Directories.pause();
+        while (Directories.settledRoom(log, SMALL_ENTRY) == Room.YES) {
+            log.beginBatch();
+            for (int i = 0; i < 10 && log.roomFor(SMALL_ENTRY) == Room.YES; i++) {
+                Directories.append(log, 1, SMALL_ENTRY);
             }
+            log.endBatch();
             log.pollPersisted((index, term) -> {});
-            room = log.roomFor(SMALL_ENTRY);
         }
     }
 
     private void awaitLooks(int more) {
         final int enough = looks.get() + more;
-        while (looks.get() < enough) {
-            Directories.pause();
-        }
+        Poll.await("the log looks for space again", () -> looks.get() >= enough);
     }
 
     @Test

@@ -55,6 +55,7 @@ class FilesFuzzTest {
     private Path dir;
 
     @Test
+    @Tag("system")
     void segments() {
         final List<byte[]> records = recordsOfEveryKind();
         final List<byte[]> samples =
@@ -64,6 +65,7 @@ class FilesFuzzTest {
     }
 
     @Test
+    @Tag("system")
     void recordsOfSeveralEntries() {
         Directories.use(Form.MAPPED_BATCHES.formatted(dir), storage -> {
             final RaftLog log = storage.log();
@@ -173,6 +175,7 @@ class FilesFuzzTest {
     }
 
     @Test
+    @Tag("system")
     void aSegmentThatSomethingMadeHugeIsRead() {
         recordsOfEveryKind();
         Directories.overwrite(Directories.segments(dir).getFirst(), 3L << 30, new byte[1]);

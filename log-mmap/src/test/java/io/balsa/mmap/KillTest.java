@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Random;
 
 import io.balsa.harness.Child;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that appends is killed (kill -9), again and again, on the same directory; the writers take turns. */
+@Tag("system")
 class KillTest {
     private static final int ROUNDS = 5;
     private static final int FIRST_ROUND_OF_BATCHES = 3;

@@ -31,6 +31,7 @@ import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,6 +84,7 @@ class LevelTwoTest {
 
     /** The dump names each record's checksum, so equal lines are equal bytes. */
     @Test
+    @Tag("system")
     void theSameBytesAreWrittenAsEver() throws IOException {
         final Path today = temp.resolve("today");
         LevelTwoDirectory.write(today);
@@ -116,6 +118,7 @@ class LevelTwoTest {
      * log without configurations, whoever wrote it, and none with any.
      */
     @Test
+    @Tag("system")
     void onlyConfigurationsAreOfAVersionThatOlderProgramsRefuse() throws IOException {
         final Path today = temp.resolve("today");
         LevelTwoDirectory.write(today);

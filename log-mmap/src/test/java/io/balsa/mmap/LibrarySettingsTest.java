@@ -10,10 +10,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import net.openhft.chronicle.queue.QueueSystemProperties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Chronicle Queue's system properties belong to the embedder, who may have queues in the same JVM. */
+@Tag("system")
 class LibrarySettingsTest {
     @TempDir
     private Path temp;

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,12 +19,14 @@ import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No locale changes a name or a line, and names that earlier versions wrote under one are read. */
+@Tag("system")
 class LocaleTest {
     private static final int COUNT = 9;
 
@@ -98,7 +103,9 @@ class LocaleTest {
                 name.setCharAt(i, (char) (name.charAt(i) - '0' + zero));
             }
         }
-        Files.move(file, file.resolveSibling(name.toString()));
+        // A URI names the bytes, which a JVM without a locale cannot make from a string.
+        final String encoded = URLEncoder.encode(name.toString(), StandardCharsets.UTF_8);
+        Files.move(file, Path.of(URI.create(file.getParent().toUri() + encoded)));
     }
 
     @Test

@@ -7,13 +7,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.segment.SegmentFiles;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a log that is compacted takes on the disk: the bytes that are to be kept, what came since, two segments. */
+@Tag("system")
 class LogBoundTest {
     private static final int LENGTH = 64;
     private static final MmapConfig CONFIG = new MmapConfig(1 << 20, 256 << 10);
@@ -122,17 +125,11 @@ class LogBoundTest {
 
     private void append(int count) {
         for (int i = 0; i < count; i++) {
-            while (log.roomFor(LENGTH) != RaftLog.Room.YES) {
-                poll();
-                Directories.pause();
-            }
+            await(() -> log.roomFor(LENGTH) == RaftLog.Room.YES);
             log.append(1, RaftLog.COMMAND, command, 0, LENGTH);
             poll();
         }
-        await(() -> {
-            poll();
-            return persisted == log.lastIndex();
-        });
+        await(() -> persisted == log.lastIndex());
     }
 
     private void poll() {
@@ -143,7 +140,7 @@ class LogBoundTest {
         final long index = Math.max(1, persisted - behind);
         log.compact(index, keep);
         append(1); // behind the record of the compaction: when this is durable, that is
-        Directories.awaitNextSegment(dir); // from here on the log only gives space back
+        Directories.awaitNextSegment(log); // from here on the log only gives space back
         final long asked = keep + since(index);
         await(() -> Directories.diskBytes(dir) <= asked + 2L * CONFIG.segmentBytes());
         most = Math.max(most, Directories.diskBytes(dir) - asked);
@@ -156,18 +153,16 @@ class LogBoundTest {
         return entries + entries / perSegment * SegmentSpace.BEGIN;
     }
 
-    private interface Condition {
-        boolean holds();
+    private void await(BooleanSupplier condition) {
+        new Poll(Duration.ofMillis(1), this::describeLog).until(() -> {
+            poll();
+            return condition.getAsBoolean();
+        }, Poll.PATIENCE, "the log did not settle");
     }
 
-    private void await(Condition condition) {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!condition.holds()) {
-            assertTrue(System.nanoTime() < deadline, () -> "does not come to be: " + Directories.diskBytes(dir)
-                + " bytes on disk, the log holds " + log.firstIndex() + ".." + log.lastIndex());
-            poll();
-            Directories.pause();
-        }
+    private String describeLog() {
+        return Directories.diskBytes(dir) + " bytes on disk, the log holds " + log.firstIndex() + ".."
+            + log.lastIndex();
     }
 
     /** A file that is deleted and still mapped goes on taking space. */

@@ -9,10 +9,12 @@ import java.util.List;
 
 import io.balsa.raft.spi.RaftLog;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A log that was compacted misses its front, and that is no damage. */
+@Tag("system")
 class LogDumpTest {
     private static final int COMPACTED = 70;
     private static final int COUNT = 120;
@@ -28,12 +30,10 @@ class LogDumpTest {
         try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk)) {
             final RaftLog log = storage.log();
             Directories.appendDurably(log, 1, COUNT, 20_000);
-            Directories.awaitNextSegment(dir);
+            Directories.awaitNextSegment(log);
             log.compact(COMPACTED, 0);
-            while (disk.calls().stream().noneMatch(call -> call.startsWith("give back"))) {
-                log.pollPersisted((index, term) -> {});
-                Directories.pause();
-            }
+            Directories.pollUntil(log, "the front is given back",
+                () -> disk.calls().stream().anyMatch(call -> call.startsWith("give back")));
         }
     }
 

@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * files. Below lies a disk that forgets what was not forced: after the failure the power goes as well, at once or when
  * the server was started again and has acknowledged more. Each time what was acknowledged must be there.
  */
+@Tag("system")
 class LogFaultTest {
     private static final MmapConfig TINY = new MmapConfig(256 << 10, 256 << 10);
     private static final String LOG_THREAD = "balsa-" + Directories.IDENTITY.nodeId() + "-log";

@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.balsa.raft.spi.LogCorruptException;
-import io.balsa.raft.spi.RaftException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+
+import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.RaftException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +20,7 @@ class LogStatsTest {
     private Path temp;
 
     @Test
+    @Tag("system")
     void theFiguresAreThoseOfWhatWasDone() throws IOException {
         final Path dir = Directories.formatted(temp.resolve("node"));
         Directories.use(dir, storage -> {
@@ -43,6 +46,7 @@ class LogStatsTest {
     }
 
     @Test
+    @Tag("system")
     void whatWasCompactedOrResetIsNotCounted() {
         final Path dir = Directories.formatted(temp.resolve("node"));
         Directories.use(dir, storage -> {
@@ -69,6 +73,7 @@ class LogStatsTest {
     }
 
     @Test
+    @Tag("system")
     void aDamagedLogAndNoLogAreRefused() {
         final Path dir = Directories.formatted(temp.resolve("node"));
         Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 10, 100));

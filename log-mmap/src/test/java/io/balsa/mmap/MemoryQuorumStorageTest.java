@@ -19,6 +19,7 @@ import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.VoteStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class MemoryQuorumStorageTest {
 
     @Test
     @DisplayName("after a kill it is no voter, keeps term, vote and what the disk has, and stays so until promoted")
+    @Tag("system")
     void afterAKillItIsNoVoterUntilItIsPromoted() {
         final Path killed = killedWhile(dir, storage -> {
             storage.votes().persist(5, 2);
@@ -93,6 +95,7 @@ class MemoryQuorumStorageTest {
 
     @Test
     @DisplayName("a run that was killed before it wrote anything may have held entries in memory, too")
+    @Tag("system")
     void aRunThatWroteNothingCountsAsWell() {
         Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 3, 100));
         final Path killed = killedWhile(dir, storage -> assertEquals(3, storage.log().lastIndex()));
@@ -103,6 +106,7 @@ class MemoryQuorumStorageTest {
 
     @Test
     @DisplayName("so does one of which not even the first record can be read any more")
+    @Tag("system")
     void aRunWhoseFirstRecordIsDamagedCountsAsWell() {
         Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 3, 100));
         final Path killed = killedWhile(dir, storage -> {});
@@ -114,6 +118,7 @@ class MemoryQuorumStorageTest {
 
     @Test
     @DisplayName("damage to one slot of the vote file does not bring the voter back")
+    @Tag("system")
     void bothSlotsSayIt() {
         final Path killed = killedWhile(dir, storage -> Directories.appendDurably(storage.log(), 1, 3, 100));
         assertEquals(Standing.REBUILDING, standing(killed));
@@ -134,24 +139,21 @@ class MemoryQuorumStorageTest {
 
     @Test
     @DisplayName("a log that could not be forced was not stopped cleanly")
+    @Tag("system")
     void aLogThatFailedWasNotStoppedCleanly() {
         final StalledDisk disk = new StalledDisk();
-        final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, disk);
-        Directories.awaitNextSegment(dir);
+        final MmapStorage storage = Seams.openOnStoppedClock(dir, Directories.SMALL, disk, false);
+        Directories.awaitNextSegment(storage.log());
         disk.failAfter(0);
         Directories.append(storage.log(), 1, 100);
-        assertThrows(StorageException.class, () -> {
-            while (true) {
-                storage.log().pollPersisted((index, term) -> {});
-                Directories.pause();
-            }
-        });
+        assertThrows(StorageException.class, () -> Directories.pollUntil(storage.log(), "the log fails", () -> false));
         storage.close();
         assertEquals(Standing.REBUILDING, standing(dir));
     }
 
     @Test
     @DisplayName("where entries count once they are forced, a kill costs nobody its vote")
+    @Tag("system")
     void aForcedLogLosesNothing() {
         final Path forced = Directories.formatted(temp.resolve("forced"));
         final Path killed =

@@ -25,6 +25,7 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.Storage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
@@ -124,6 +125,7 @@ class MmapStorageTest {
     }
 
     @Test
+    @Tag("system")
     void aMissingVoteFileIsNoNewServer() throws IOException {
         final Path dir = Directories.formatted(temp.resolve("node"));
         Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 1, 100));
@@ -179,6 +181,7 @@ class MmapStorageTest {
     }
 
     @Test
+    @Tag("system")
     void snapshotsLieBesideTheLogAndOutliveTheProcess() throws IOException {
         final Path dir = Directories.formatted(temp.resolve("node"));
         final byte[] state = {1, 2, 3};
@@ -198,6 +201,7 @@ class MmapStorageTest {
     }
 
     @Test
+    @Tag("system")
     void aSecondOpenInThisProcessIsRefusedAndDoesNotLoosenTheLock() throws Exception {
         final Path dir = Directories.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL)) {
@@ -210,6 +214,7 @@ class MmapStorageTest {
     }
 
     @Test
+    @Tag("system")
     void closingAgainDoesNotLoosenTheLockOfWhoeverOpenedItSince() {
         final Path dir = Directories.formatted(temp.resolve("node"));
         final MmapStorage first = MmapStorage.open(dir, Directories.SMALL);
@@ -222,6 +227,7 @@ class MmapStorageTest {
     }
 
     @Test
+    @Tag("system")
     void withoutTheJvmFlagsNothingIsOpenedAndTheFlagsAreNamed() throws Exception {
         final Path dir = Directories.formatted(temp.resolve("node"));
         final String said = openInAnotherProcess(false, dir);
@@ -233,6 +239,7 @@ class MmapStorageTest {
 
     @Test
     @EnabledForJreRange(min = JRE.JAVA_23)
+    @Tag("system")
     void aJvmThatRefusesUnsafeIsToldInOneLineHowToAllowIt() throws Exception {
         final Path dir = Directories.formatted(temp.resolve("node"));
         final String said =
@@ -242,6 +249,7 @@ class MmapStorageTest {
     }
 
     @Test
+    @Tag("system")
     void theDumpSaysEveryRecordAndDoesNotDisturbARunningNode() throws IOException {
         final Path dir = Directories.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL)) {
@@ -272,6 +280,7 @@ class MmapStorageTest {
     }
 
     @Test
+    @Tag("system")
     void theDumpShowsWhatIsDamagedAndWhatComesAfter() {
         final Path dir = Directories.formatted(temp.resolve("node"));
         Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 5, 100));

@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.testkit.Faults;
@@ -25,10 +27,12 @@ import io.balsa.raft.testkit.Schedule;
 import io.balsa.raft.testkit.SimNetwork;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Somebody puts files of an older time back: what was promised since is forgotten. */
+@Tag("system")
 class OlderDirectoryTest {
     private static final Identity WITNESS = new Identity(Directories.IDENTITY.clusterId(), 0, 0xCAFE, true);
     private static final Identity MEMBER = new Identity(Directories.IDENTITY.clusterId(), 1, 0x5704E, true);
@@ -42,6 +46,7 @@ class OlderDirectoryTest {
         new int[] {64 << 10, 1 << 20, 1 << 20}, schedule, new SplittableRandom(2), Faults.none().network(),
         SimNetwork.Observer.NONE);
     private final List<RaftAgent<Long>> agents = new ArrayList<>();
+    private final List<RaftLog> logs = new ArrayList<>();
     private long nowNs;
 
     @BeforeEach
@@ -131,10 +136,11 @@ class OlderDirectoryTest {
             network.connect(node),
             (index, term, command, offset, length) -> index, Runnable::run, new SplittableRandom(node), nowNs);
         agents.add(agent);
+        logs.add(storage.log());
         return agent;
     }
 
-    /** Time goes by, much of it: the forces of real files take theirs. */
+    /** Lets three seconds pass for the nodes. Their clock stands still while a log forces. */
     private void turns(RaftAgent<Long> witness, RaftAgent<Long> other) {
         for (int i = 0; i < 3_000; i++) {
             nowNs += 1_000_000;
@@ -143,6 +149,8 @@ class OlderDirectoryTest {
             }
             witness.doWork(nowNs);
             other.doWork(nowNs);
+            Poll.await("the logs are forced",
+                () -> logs.stream().allMatch(log -> log.forcedIndex() == log.lastIndex()));
         }
     }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.internal.directory.LogLevel;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.tail.Progress;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What sets a log without threads of its own apart. The contracts and {@link DiskFaultTest} run on it as well. */
+@Tag("system")
 class PooledLogTest {
     private static final MmapConfig HOSTED = new MmapConfig(2 << 20, 2 << 20);
     private static final String GROUP = "orders";
@@ -69,7 +71,7 @@ class PooledLogTest {
         try (MmapStorage storage = open(Directories.formatted(temp), HOSTED)) {
             awaitIdle();
             storage.log().onLevel(Levels.BATCHES);
-            Directories.await("the level", Directories.partOf(storage.log(), LogLevel.class)::isReached);
+            Poll.await("the level", Directories.partOf(storage.log(), LogLevel.class)::isReached);
         }
     }
 
@@ -101,19 +103,17 @@ class PooledLogTest {
     @Test
     void anUrgentEntryEndsThePauseBetweenForces() {
         MmapStorage.format(temp, Directories.IDENTITY.with(Durability.MEMORY_QUORUM));
-        final Duration pause = Duration.ofSeconds(1);
-        final int rounds = 20;
-        try (MmapStorage storage = open(temp, HOSTED.withForcePause(pause))) {
+        final MmapConfig config = HOSTED.withForcePause(Duration.ofSeconds(1));
+        try (MmapStorage storage = Seams.openOnStoppedClock(temp, config, RealDisk.REAL, true)) {
             final RaftLog log = storage.log();
-            final long startNs = System.nanoTime();
-            for (int i = 0; i < rounds; i++) {
+            for (int i = 0; i < 20; i++) {
                 Directories.append(log, 1, 100);
-                Directories.await("the pause", () -> log.forcedIndex() == log.lastIndex() || Thread.getAllStackTraces()
+                Poll.await("the pause", () -> log.forcedIndex() == log.lastIndex() || Thread.getAllStackTraces()
                     .keySet().stream().anyMatch(thread -> LockSupport.getBlocker(thread) instanceof ForcePause));
                 log.forceSoon();
-                Directories.await("the force", () -> log.forcedIndex() == log.lastIndex());
+                Poll.await("the force", () -> log.forcedIndex() == log.lastIndex());
             }
-            assertTrue(System.nanoTime() - startNs < pause.toNanos() * rounds / 2);
+            assertEquals(20, log.forces().count());
         }
     }
 
@@ -127,8 +127,8 @@ class PooledLogTest {
         Directories.append(storage.log(), 1, 100);
         final Thread closer = Thread.ofPlatform().start(storage::close);
         try {
-            Directories.await("the close", Directories.partOf(storage.log(), Progress.class)::closing);
-            Directories.await("its wait", () -> closer.getState() == Thread.State.WAITING);
+            Poll.await("the close", Directories.partOf(storage.log(), Progress.class)::closing);
+            Poll.await("its wait", () -> closer.getState() == Thread.State.WAITING);
         } finally {
             disk.goOn();
         }
@@ -183,7 +183,7 @@ class PooledLogTest {
             final MmapConfig config = HOSTED.withWriter(MmapConfig.Writer.valueOf(dir.getFileName().toString()));
             try (MmapStorage storage = Seams.openPooled(dir, config, RealDisk.REAL)) {
                 final RaftLog log = storage.log();
-                Directories.await("room", () -> log.roomFor(100_000) == RaftLog.Room.YES);
+                Directories.awaitRoom(log, 100_000);
                 final List<ByteBuffer> taken = new ArrayList<>();
                 try {
                     while (true) {
@@ -218,7 +218,7 @@ class PooledLogTest {
         final List<MmapStorage> all = dirs.stream().map(dir -> open(dir, HOSTED)).toList();
         try {
             all.forEach(storage -> assertEquals(8, Directories.terms(storage.log()).size()));
-            Directories.await("400 KiB a log", () -> {
+            Poll.await("400 KiB a log", () -> {
                 all.forEach(storage -> storage.log().pollPersisted((index, term) -> {}));
                 return memoryBytes() - before < count * (400L << 10);
             });
@@ -250,6 +250,6 @@ class PooledLogTest {
     }
 
     private void awaitIdle() {
-        Directories.await("the end of all tasks", () -> tasks.get() == 0);
+        Poll.await("the end of all tasks", () -> tasks.get() == 0);
     }
 }

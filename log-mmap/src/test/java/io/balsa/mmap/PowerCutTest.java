@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftAgent;
@@ -46,12 +48,15 @@ import org.junit.jupiter.api.io.TempDir;
  * cuts a force fails, and what it should have written stays in the page cache alone. Snapshots are taken and the log is
  * compacted all the time. Each start draws its writer, and whether its log is pooled.
  */
+@Tag("system")
 class PowerCutTest {
     private static final int NODES = 3;
     private static final long CLUSTER = 0xBA15A;
     private static final MmapConfig SMALL = new MmapConfig(256 << 10, 256 << 10, SnapshotPace.unpaced());
     private static final int NOBODY = -1;
-    private static final long PATIENCE_NS = 60_000_000_000L;
+    /** The nodes' clock moves by turns, so a slow machine causes no elections. */
+    private static final long TURN_NS = 50_000;
+    private static final int TURNS_BETWEEN_PAUSES = 10;
 
     @TempDir(factory = MemoryDir.class)
     private Path base;
@@ -61,13 +66,13 @@ class PowerCutTest {
     private final SimNetwork network = new SimNetwork(NODES, new int[] {4 << 10, 32 << 10, 32 << 10},
         new int[] {64 << 10, 1 << 20, 1 << 20}, schedule, new SplittableRandom(2), Faults.none().network(),
         SimNetwork.Observer.NONE);
-    private final long startNs = System.nanoTime();
     private final Path[] dirs = new Path[NODES];
     private final PowerCut[] disks = new PowerCut[NODES];
     private final Ids[] machines = new Ids[NODES];
     private final List<RaftAgent<Long>> agents = new ArrayList<>();
     private final Set<Long> acknowledged = new HashSet<>();
     private Durability durability = Durability.FORCED;
+    private long nowNs;
     private long nextId = 1;
     private int generation;
     private int insideRecovery;
@@ -145,10 +150,6 @@ class PowerCutTest {
         }
     }
 
-    private long nowNs() {
-        return System.nanoTime() - startNs;
-    }
-
     private void found() throws IOException {
         for (int node = 0; node < NODES; node++) {
             dirs[node] = base.resolve("0-" + node);
@@ -175,7 +176,7 @@ class PowerCutTest {
                     .electionTimeout(Duration.ofMillis(150)).heartbeatInterval(Duration.ofMillis(20))
                     .maxCommandBytes(64).windowBytes(64 << 10).proposalBytes(1 << 20).maxPending(256)
                     .snapshotEveryBytes(8 << 10).keepLogBytes(2 << 10).build(), storage.get(), network.connect(node),
-                    machines[node], Runnable::run, random.split(), nowNs()));
+                    machines[node], Runnable::run, random.split(), nowNs));
             } else {
                 storage.ifPresent(PowerCutTest::closeDead);
                 insideRecovery++;
@@ -224,7 +225,7 @@ class PowerCutTest {
     }
 
     private void turn() {
-        final long nowNs = nowNs();
+        nowNs += TURN_NS;
         while (schedule.runNext(nowNs)) {
             // frames arrive
         }
@@ -237,7 +238,7 @@ class PowerCutTest {
 
     private void work(int node) {
         try {
-            agents.get(node).doWork(nowNs());
+            agents.get(node).doWork(nowNs);
         } catch (RaftException stopped) {
             if (node != failing) {
                 throw stopped;
@@ -277,17 +278,27 @@ class PowerCutTest {
     /** Lets clients write until so many more commands were acknowledged. */
     private void acknowledge(int commands) {
         final int goal = acknowledged.size() + commands;
-        final long deadlineNs = nowNs() + PATIENCE_NS;
-        while (acknowledged.size() < goal) {
+        turnUntil(() -> acknowledged.size() >= goal, "no progress", () -> {
             for (final RaftAgent<Long> agent : agents) {
                 if (agent != null && agent.status().role() == Role.LEADER && random.nextInt(4) == 0) {
                     offer(agent);
                 }
             }
-            turn();
-            assertTrue(nowNs() < deadlineNs, () -> "no progress: " + agents.stream()
-                .map(agent -> agent == null ? "down" : agent.status().toString()).toList());
-        }
+        });
+    }
+
+    private void turnUntil(BooleanSupplier condition, String failure, Runnable beforeTurn) {
+        new Poll(Duration.ofNanos(TURN_NS), this::statuses).until(() -> {
+            for (int i = 0; i < TURNS_BETWEEN_PAUSES && !condition.getAsBoolean(); i++) {
+                beforeTurn.run();
+                turn();
+            }
+            return condition.getAsBoolean();
+        }, Poll.PATIENCE, failure);
+    }
+
+    private String statuses() {
+        return agents.stream().map(agent -> agent == null ? "down" : agent.status().toString()).toList().toString();
     }
 
     private void offer(RaftAgent<Long> agent) {
@@ -310,11 +321,7 @@ class PowerCutTest {
 
     /** Where entries count in memory, only a minority may lack some: the next cut waits for this node. */
     private void awaitVote(int node) {
-        final long deadlineNs = nowNs() + PATIENCE_NS;
-        while (!agents.get(node).status().voter()) {
-            turn();
-            assertTrue(nowNs() < deadlineNs, () -> "node " + node + " does not come to vote");
-        }
+        turnUntil(() -> agents.get(node).status().voter(), "node " + node + " does not come to vote", () -> {});
     }
 
     private void play(int cuts) throws IOException {

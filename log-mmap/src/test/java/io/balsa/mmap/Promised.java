@@ -1,7 +1,6 @@
 package io.balsa.mmap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashSet;
@@ -9,9 +8,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
+import io.balsa.harness.Poll;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -131,13 +130,10 @@ public final class Promised {
 
     /** Asks the log, as its node does all the time, until something is so. */
     void await(BooleanSupplier condition, String what) {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        poll();
-        while (!condition.getAsBoolean()) {
-            assertFalse(System.nanoTime() > deadline, "waited in vain until " + what);
-            Directories.pause();
+        Poll.await(what, () -> {
             poll();
-        }
+            return condition.getAsBoolean();
+        });
     }
 
     private void poll() {

@@ -8,6 +8,7 @@ import java.util.List;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The log is a Chronicle Queue, whichever writer made it. */
 @ParameterizedClass
 @EnumSource(MmapConfig.Writer.class)
+@Tag("system")
 class QueueUserTest {
     @Parameter
     private MmapConfig.Writer writer;

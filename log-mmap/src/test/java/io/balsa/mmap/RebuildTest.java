@@ -31,6 +31,7 @@ import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.spi.VoteStore;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +60,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void aDamagedLogGoesAndTermVoteAndIdentityStay() throws IOException {
         useAndDamage();
         assertEquals(Standing.REBUILDING, MmapStorage.prepareRebuild(dir, CLUSTER, NODE));
@@ -88,6 +90,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void itIsRememberedWhereTheMembersWereAndNobodyAsksForTheFounders() throws IOException {
         Directories.use(dir, storage -> {
             storage.requireFounders(Set.of(0, 1, 2));
@@ -128,6 +131,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void withoutAVoteFileTheServerIsANewOneThatLostItsVote() throws IOException {
         useAndDamage();
         Files.delete(VoteFile.path(dir));
@@ -135,6 +139,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void withBothSlotsBadTheServerIsANewOneThatLostItsVote() throws IOException {
         useAndDamage();
         Directories.flipBit(VoteFile.path(dir), 20);
@@ -164,6 +169,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void withOneSlotBadALaterVoteMayBeLost() {
         useAndDamage();
         Directories.flipBit(VoteFile.path(dir), 20);
@@ -184,6 +190,7 @@ class RebuildTest {
 
     /** It has promised nothing, so there is nothing that it could have lost with its log. */
     @Test
+    @Tag("system")
     void aNewcomerStaysOneUnlessItsVoteFileIsGone() throws IOException {
         final Path newcomer = temp.resolve("newcomer");
         MmapStorage.format(newcomer, new Identity(CLUSTER, NODE, 5, Standing.JOINING));
@@ -201,6 +208,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void preparingAgainChangesNothing() throws IOException {
         useAndDamage();
         MmapStorage.prepareRebuild(dir, CLUSTER, NODE);
@@ -212,6 +220,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void whatIsDamagedLaterReplacesWhatWasMovedBefore() throws IOException {
         useAndDamage();
         MmapStorage.prepareRebuild(dir, CLUSTER, NODE);
@@ -223,6 +232,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void whatIsReplacedIsNeverBehindALink() throws IOException {
         final Path foreign = Files.createFile(Files.createDirectories(temp.resolve("other/log")).resolve("file"));
         useAndDamage();
@@ -236,6 +246,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void cutShortBeforeTheLogIsMovedItIsNoVotersAnyMore() throws IOException {
         Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 7, 10, 100));
         Files.write(dir.resolve("damaged"), new byte[0]); // nothing can be moved here
@@ -247,6 +258,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void aDirectoryInUseIsRefused() {
         Directories.use(dir, storage -> {
             assertRefused("already open", dir, CLUSTER, NODE);
@@ -264,6 +276,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void aSoundDirectoryIsLeftAsItIs() throws IOException {
         Directories.use(dir, storage -> {
             Directories.appendDurably(storage.log(), 7, 10, 100);
@@ -291,6 +304,7 @@ class RebuildTest {
 
     /** A bad sector is why a node is rebuilt, so it must not keep it from being rebuilt. */
     @Test
+    @Tag("system")
     void whatTheDiskDoesNotGiveBackIsLost() throws IOException {
         Directories.use(dir, storage -> {
             Directories.appendDurably(storage.log(), 7, 10, 100);
@@ -305,6 +319,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void aSlotOfTheVoteFileThatTheDiskDoesNotGiveBackMayHaveHeldALaterVote() {
         useAndDamage();
         final Disk disk = new PlainDisk() {
@@ -321,6 +336,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void whatThisProcessMayNotReadIsNotLost() throws IOException {
         useAndDamage();
         final RaftException refused = assertThrows(RaftException.class, () -> MmapStorage.rebuildIfDamaged(dir,
@@ -353,6 +369,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("system")
     void anotherNodesDirectoryIsRefusedAndLeftAsItIs() throws IOException {
         useAndDamage();
         assertRefused("belongs to cluster", dir, CLUSTER, NODE + 1);

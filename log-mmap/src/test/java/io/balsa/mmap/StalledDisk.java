@@ -7,16 +7,13 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 
 /** A disk whose forces stall, fail, or run out of space when a test says so. */
 public final class StalledDisk extends PlainDisk {
-    private static final long DEADLINE_MILLIS = TimeUnit.SECONDS.toMillis(30);
-
     private final Set<FileChannel> segments = ConcurrentHashMap.newKeySet();
     private boolean stalled;
     private int held;
@@ -24,7 +21,7 @@ public final class StalledDisk extends PlainDisk {
     private int forcesLeft = Integer.MAX_VALUE;
     private boolean full;
     private boolean broken;
-    private boolean allocationsHeld;
+    private volatile boolean allocationsHeld;
     private boolean filesKept;
     private int givenBack;
 
@@ -39,30 +36,21 @@ public final class StalledDisk extends PlainDisk {
     }
 
     /** Waits until a force of records stalls. */
-    public synchronized void awaitHeld() {
-        await(() -> held > 0);
+    public void awaitHeld() {
+        Poll.await("a force of records stalls", this::isHolding);
     }
 
     /** Lets the one force of records that stalls return, and waits until the next one stalls. */
-    public synchronized void letOneThrough() {
-        letThrough = 1;
-        notifyAll();
-        await(() -> letThrough == 0 && held > 0);
+    public void letOneThrough() {
+        synchronized (this) {
+            letThrough = 1;
+            notifyAll();
+        }
+        awaitHeld();
     }
 
-    private void await(BooleanSupplier condition) {
-        final long deadline = System.currentTimeMillis() + DEADLINE_MILLIS;
-        while (!condition.getAsBoolean()) {
-            final long left = deadline - System.currentTimeMillis();
-            if (left <= 0) {
-                throw new AssertionError("what a test waits for does not happen");
-            }
-            try {
-                wait(left);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        }
+    private synchronized boolean isHolding() {
+        return letThrough == 0 && held > 0;
     }
 
     /** After {@code forces} more every force fails. */
@@ -81,9 +69,8 @@ public final class StalledDisk extends PlainDisk {
     }
 
     /** Whether allocating a segment takes until it is said that it does not. */
-    synchronized void holdAllocations(boolean hold) {
+    void holdAllocations(boolean hold) {
         allocationsHeld = hold;
-        notifyAll();
     }
 
     @Override
@@ -164,8 +151,8 @@ public final class StalledDisk extends PlainDisk {
 
     @Override
     public void preallocate(Path file, long bytes) throws IOException {
+        Poll.await("the test lets the allocation go on", () -> !allocationsHeld);
         synchronized (this) {
-            await(() -> !allocationsHeld);
             if (full) {
                 throw new IOException(file + ": planted: no space left on device");
             }

@@ -18,6 +18,7 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Standing;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,7 @@ class StrangersTest {
     }
 
     @Test
+    @Tag("system")
     void aLogGoesOnAmongThem() throws IOException {
         MmapStorage.format(dir, Directories.IDENTITY);
         Directories.use(dir, storage -> {
@@ -92,16 +94,14 @@ class StrangersTest {
             assertEquals(9, storage.snapshots().newest().orElseThrow().index());
             Directories.appendDurably(log, 2, 40, 20_000);
             log.compact(log.lastIndex(), 0);
-            while (Files.exists(former)) {
-                log.pollPersisted((index, term) -> {});
-                Directories.pause();
-            }
+            Directories.pollUntil(log, "the former segment is deleted", () -> !Files.exists(former));
         });
         Directories.use(dir, storage -> assertEquals(49, storage.log().lastIndex()));
         assertStrangersAreLeftAlone();
     }
 
     @Test
+    @Tag("system")
     void whatIsNewIsItsOwnersAloneAndWhatWasThereStaysAsItWas() throws IOException {
         Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-x---"));
         final Path node = dir.resolve("a/node");

@@ -19,10 +19,12 @@ import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.spi.StorageException;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A sector that the disk does not give is told in one line that names file and place, wherever it is met. */
+@Tag("system")
 class UnreadableTest {
     private static final int COUNT = 40;
     private static final int LENGTH = 20_000;

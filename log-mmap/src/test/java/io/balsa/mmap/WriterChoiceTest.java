@@ -18,6 +18,7 @@ import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentSpace;
 import org.agrona.UnsafeApi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ class WriterChoiceTest {
         "MAPPED | overlay | CALLS  | overlay is not known",
         "MAPPED | nfs4    | CALLS  | nfs4 is not known",
         "CALLS  | ext4    | CALLS  | it is configured"})
+    @Tag("system")
     void theFileSystemDecides(Writer wanted, String type, Writer taken, String reason) {
         final Path dir = Directories.formatted(temp.resolve("node"));
         final Disk disk = new PlainDisk() {
@@ -74,6 +76,7 @@ class WriterChoiceTest {
     }
 
     @Test
+    @Tag("system")
     void bothWritersPutTheSameBytesAtTheSamePlaces() throws IOException {
         final List<Path> mapped = segmentsBy(Writer.MAPPED);
         final List<Path> called = segmentsBy(Writer.CALLS);

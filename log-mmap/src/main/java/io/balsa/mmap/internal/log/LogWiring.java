@@ -40,7 +40,8 @@ public final class LogWiring {
 
     /** Returns the running log, which writes to a new run. With pools it starts small, and has no threads. */
     public static MmapRaftLog open(Path dir, String group, MmapConfig config, ThreadOptions logThread,
-                                   Optional<LogPools> pools, VoteFile votes, SnapshotFiles snapshots, SpareSpace disk)
+                                   Optional<LogPools> pools, VoteFile votes, SnapshotFiles snapshots, SpareSpace disk,
+                                   LogTiming timing)
         throws IOException {
         final Recovery.Findings findings = readAndWriteAnew(dir, votes, disk);
         final Recovered recovered = findings.recovered();
@@ -53,7 +54,7 @@ public final class LogWiring {
         final Progress progress = new Progress();
         // At once: a start that fails later, on a full disk, must not leave the next to write the whole log anew.
         final LogLength length =
-            LogLength.begin(dir, votes, recovered.lastRecordSeq(), disk, progress, System::nanoTime);
+            LogLength.begin(dir, votes, recovered.lastRecordSeq(), disk, progress, timing.clock());
         try {
             Housekeeping.tidy(dir, findings, disk);
             final Path runDirectory = SegmentFiles.runDirectory(dir, votes.bootCounter());
@@ -61,7 +62,7 @@ public final class LogWiring {
             disk.forceDirectory(SegmentFiles.logDirectory(dir));
             final FileWatch watch = new FileWatch(dir, recovered.segments(), snapshots, progress, System.nanoTime());
             return start(config, votes.identity(), group + "-" + votes.identity().nodeId(), runDirectory, recovered,
-                progress, length, new LogLevel(votes), watch, logThread, pools, disk);
+                progress, length, new LogLevel(votes), watch, logThread, pools, disk, timing);
         } catch (IOException | RuntimeException | Error e) {
             length.close();
             throw e;
@@ -92,9 +93,10 @@ public final class LogWiring {
     private static MmapRaftLog start(MmapConfig config, Identity identity, String name, Path runDirectory,
                                      Recovered recovered, Progress progress, LogLength length, LogLevel level,
                                      FileWatch watch, ThreadOptions logThread, Optional<LogPools> pools,
-                                     SpareSpace disk)
+                                     SpareSpace disk,
+                                     LogTiming timing)
         throws IOException {
-        final WriterIdle idle = new WriterIdle(progress, logThread.newIdleStrategy(name + "-log"));
+        final WriterIdle idle = new WriterIdle(progress, logThread.newIdleStrategy(name + "-log"), timing.idleNanos());
         final int firstSegment = recovered.lastSegment() + 1;
         final Tail tail = pools.isPresent() ? TailGrowth.firstPooledTail() : TailGrowth.firstTail(config);
         if (pools.isEmpty()) {
@@ -102,7 +104,7 @@ public final class LogWiring {
         }
         final DirectoryForces directories = new DirectoryForces(disk, progress);
         final ZeroedAhead zeros = new ZeroedAhead(disk, progress, config.segmentBytes(),
-            disk.writesInPlace(runDirectory), System::nanoTime);
+            disk.writesInPlace(runDirectory), timing.clock());
         final SegmentReuse reuse = new SegmentReuse(runDirectory, firstSegment, config.segmentBytes(), level, disk);
         final SegmentPreparer preparer = new SegmentPreparer(runDirectory, config.segmentBytes(), recovered, disk,
             zeros, length, directories, reuse, watch, name + "-log-preparer", pools.map(LogPools::chores));
@@ -113,7 +115,8 @@ public final class LogWiring {
             disk.keep(runDirectory);
             journal = new Journal(runDirectory, firstSegment, config.segmentBytes(), disk);
             writer = new LogWriter(identity, runDirectory, config, MmapRaftLog.maxRecordLength(config), tail, progress,
-                journal, preparer, disk, zeros, length, directories, recovered, idle, level, pools.isPresent());
+                journal, preparer, disk, zeros, length, directories, recovered, idle, level, pools.isPresent(),
+                timing.clock());
             writer.begin();
             final ColdReader coldReader =
                 new ColdReader(recovered.indexMap(), recovered.segments()::file, identity.storeId(), disk);

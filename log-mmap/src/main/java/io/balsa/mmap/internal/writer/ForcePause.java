@@ -1,6 +1,7 @@
 package io.balsa.mmap.internal.writer;
 
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 import io.balsa.mmap.internal.tail.Progress;
 
@@ -11,13 +12,16 @@ import io.balsa.mmap.internal.tail.Progress;
 public final class ForcePause {
     private final Progress progress;
     private final long pauseNs;
+    private final LongSupplier clock;
     /** The items of the tail before this position are to be forced at once. Written by the loop thread. */
     private volatile long urgent;
-    private long endNs = System.nanoTime();
+    private long endNs;
 
-    ForcePause(Progress progress, long pauseNs) {
+    ForcePause(Progress progress, long pauseNs, LongSupplier clock) {
         this.progress = progress;
         this.pauseNs = pauseNs;
+        this.clock = clock;
+        this.endNs = clock.getAsLong();
     }
 
     /** Lets no item before a position wait, and returns whether the log thread must be woken for that. */
@@ -34,10 +38,10 @@ public final class ForcePause {
         if (pauseNs == 0) {
             return;
         }
-        long nowNs = System.nanoTime();
+        long nowNs = clock.getAsLong();
         while (endNs - nowNs > 0 && urgent <= written && !progress.closing() && !progress.poisoned()) {
             LockSupport.parkNanos(this, endNs - nowNs);
-            nowNs = System.nanoTime();
+            nowNs = clock.getAsLong();
         }
         endNs = nowNs + pauseNs;
     }

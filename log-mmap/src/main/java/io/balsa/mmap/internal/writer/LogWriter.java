@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 
 import io.balsa.mmap.MmapConfig;
@@ -68,6 +69,7 @@ public final class LogWriter implements Runnable {
     private final LogLength length;
     private final DirectoryForces directories;
     private final WriterIdle idle;
+    private final LongSupplier clock;
     private final ForcePause pause;
     private final LogLevel level;
     private final Progress.Failure lateFailure;
@@ -96,7 +98,7 @@ public final class LogWriter implements Runnable {
     public LogWriter(Identity identity, Path runDirectory, MmapConfig config, int maxRecordLength, Tail tail,
                      Progress progress, Journal journal, SegmentPreparer preparer, Disk disk, ZeroedAhead zeros,
                      LogLength length, DirectoryForces directories, Recovered recovered, WriterIdle idle,
-                     LogLevel level, boolean isPooled) {
+                     LogLevel level, boolean isPooled, LongSupplier clock) {
         this.identity = identity;
         this.runDirectory = runDirectory;
         this.segmentBytes = config.segmentBytes();
@@ -119,8 +121,9 @@ public final class LogWriter implements Runnable {
         this.length = length;
         this.directories = directories;
         this.idle = idle;
+        this.clock = clock;
         this.pause = new ForcePause(progress,
-            identity.durability() == Durability.MEMORY_QUORUM ? config.forcePause().toNanos() : 0);
+            identity.durability() == Durability.MEMORY_QUORUM ? config.forcePause().toNanos() : 0, clock);
         this.level = level;
         this.lateFailure = new Progress.Failure(runDirectory + ": a write failed on a mapped page or for lack of "
             + "memory; nothing since counts as durable, stop this node and check the disk and the heap", null);
@@ -343,10 +346,10 @@ public final class LogWriter implements Runnable {
 
     /** Writes what is still to be written, makes it durable, and only then says so. */
     private void force() throws IOException {
-        final long beganNs = System.nanoTime();
+        final long beganNs = clock.getAsLong();
         meter.begin(beganNs);
         batch.force();
-        final long endedNs = System.nanoTime();
+        final long endedNs = clock.getAsLong();
         meter.end(nextIndex - 1, nextRecordSeq - 1 - durableRecordSeq, endedNs);
         quickForces = endedNs - beganNs <= QUICK_NS ? Math.min(quickForces + 1, QUICK_FORCES) : 0;
         if (isQuick != (quickForces == QUICK_FORCES)) {

@@ -1,7 +1,6 @@
 package io.balsa.mmap.internal.writer;
 
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.mmap.internal.tail.Progress;
@@ -13,15 +12,14 @@ import org.agrona.concurrent.IdleStrategy;
  * that yielded until the next record came would take the processor from whoever makes that record.
  */
 public final class WriterIdle {
-    /** After so long it looks whether the log has failed elsewhere. */
-    private static final long PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
     private final Progress progress;
     private final Optional<IdleStrategy> strategy;
+    private final long parkNanos;
 
-    public WriterIdle(Progress progress, Optional<IdleStrategy> strategy) {
+    public WriterIdle(Progress progress, Optional<IdleStrategy> strategy, long parkNanos) {
         this.progress = progress;
         this.strategy = strategy;
+        this.parkNanos = parkNanos;
     }
 
     /** A batch is durable. */
@@ -40,10 +38,10 @@ public final class WriterIdle {
         progress.park();
         // Whoever published before it could see that we park does not wake us.
         if (progress.appended() == seen && !progress.closing()) {
-            LockSupport.parkNanos(this, PARK_NANOS);
+            LockSupport.parkNanos(this, parkNanos);
         }
         while (!progress.unpark() && !progress.isWriterRunning()) { // the loop is forcing a batch itself
-            LockSupport.parkNanos(this, PARK_NANOS);
+            LockSupport.parkNanos(this, parkNanos);
         }
     }
 

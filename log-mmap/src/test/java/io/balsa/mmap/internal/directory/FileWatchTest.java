@@ -11,18 +11,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.Form;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.internal.log.MmapRaftLog;
-import io.balsa.mmap.internal.writer.SegmentPreparer;
-import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Trees;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,23 +48,17 @@ class FileWatchTest {
         return (MmapRaftLog) storage.log();
     }
 
-    private static void awaitIdlePreparer(RaftLog log) {
-        final Thread thread = Directories.partOf(Directories.partOf(log, SegmentPreparer.class), Thread.class);
-        Directories.await("an idle preparer", () -> LockSupport.getBlocker(thread) instanceof LogLength
-            || LockSupport.getBlocker(thread) instanceof FileWatch);
-    }
-
     @ParameterizedTest
     @CsvSource({"REMOVED, '', was removed", "MOVED, '', was removed", "REMOVED, log, was removed",
         "MOVED, vote, was removed", "REPLACED, vote, was replaced", "REMOVED, lock, was removed",
         "REMOVED, oldest, was removed", "REPLACED, oldest, was replaced", "EMPTIED, oldest, was cut short",
         "REMOVED, newest, was removed", "REPLACED, newest, was replaced"})
+    @Tag("system")
     void aStopAfterALossIsNotCleanAndMakesNoFile(Loss loss, String name, String words) throws IOException {
         final Path dir = Directories.formatted(temp.resolve("node"));
         Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 1, 100));
         final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL);
-        Directories.awaitNextSegment(dir);
-        awaitIdlePreparer(storage.log());
+        Directories.awaitIdlePreparer(storage.log());
         assertTrue(logOf(storage).areFilesInPlace());
         final Path lost = switch (name) {
             case "oldest" -> Directories.segments(dir).getFirst();
@@ -92,12 +84,12 @@ class FileWatchTest {
     }
 
     @Test
+    @Tag("system")
     void aNewNumberAloneIsALossOnlyOfTheSegmentInUse() throws IOException {
         final Path dir = Directories.formatted(temp.resolve("node"));
         Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 1, 100));
         final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL);
-        Directories.awaitNextSegment(dir);
-        awaitIdlePreparer(storage.log());
+        Directories.awaitIdlePreparer(storage.log());
         assertTrue(logOf(storage).areFilesInPlace());
         final Path complete = Directories.segments(dir).getFirst();
         replace(complete, Files.getLastModifiedTime(complete));
@@ -109,11 +101,11 @@ class FileWatchTest {
     }
 
     @Test
+    @Tag("system")
     void aSegmentThatBeginsAfterALossMakesNoFolder() throws IOException {
         final Path dir = Directories.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL)) {
-            Directories.awaitNextSegment(dir);
-            awaitIdlePreparer(storage.log());
+            Directories.awaitIdlePreparer(storage.log());
             Files.move(dir, temp.resolve("away"));
             final String message = assertThrows(StorageException.class,
                 () -> Directories.appendDurably(storage.log(), 1, 15, LENGTH)).getMessage();
@@ -123,12 +115,12 @@ class FileWatchTest {
     }
 
     @Test
+    @Tag("system")
     void anErrorThatLeavesTheAnswerOpenIsNoLoss() throws IOException {
         Directories.formatted(temp.resolve("real/node"));
         final Path link = Files.createSymbolicLink(temp.resolve("link"), temp.resolve("real"));
         try (MmapStorage storage = MmapStorage.open(link.resolve("node"), Directories.SMALL)) {
-            Directories.awaitNextSegment(link.resolve("node"));
-            awaitIdlePreparer(storage.log());
+            Directories.awaitIdlePreparer(storage.log());
             point(link, link); // too many levels of links
             assertTrue(logOf(storage).areFilesInPlace());
             point(link, temp.resolve("real"));
@@ -152,6 +144,7 @@ class FileWatchTest {
 
     @ParameterizedTest
     @EnumSource(Form.class)
+    @Tag("system")
     void segmentsThatTheLogBeginsFreesAndReusesAreNoLoss(Form form) {
         final Path dir = form.formatted(temp.resolve("node"));
         try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL.withWriter(form.writer()))) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the log with the behaviour of other systems injected. */
+@Tag("system")
 class PlatformTest {
     @TempDir
     private Path temp;

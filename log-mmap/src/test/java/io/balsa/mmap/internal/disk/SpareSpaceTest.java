@@ -10,6 +10,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.CopyingDisk;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.MmapConfig;
@@ -39,12 +40,11 @@ class SpareSpaceTest {
     }
 
     private static void awaitRoom(RaftLog log, Room expected) {
-        while (log.roomFor(LENGTH) != expected) {
-            Directories.pause();
-        }
+        Poll.await("the log says " + expected, () -> log.roomFor(LENGTH) == expected);
     }
 
     @Test
+    @Tag("system")
     void whatWasAcceptedIsWrittenAndNothingMoreUntilThereIsSpace() {
         try (MmapStorage storage = Seams.open(dir, Directories.SMALL, disk)) {
             final RaftLog log = storage.log();
@@ -66,6 +66,7 @@ class SpareSpaceTest {
     }
 
     @Test
+    @Tag("system")
     void aVoteMayBeTheFirstToNeedIt() {
         try (MmapStorage storage = Seams.open(dir, Directories.SMALL, disk)) {
             disk.fill();
@@ -99,6 +100,7 @@ class SpareSpaceTest {
     }
 
     @Test
+    @Tag("system")
     void manySegmentsAreWrittenAndReadAgain() throws IOException {
         try (MmapStorage storage = Seams.open(dir, Directories.SMALL, disk)) {
             Directories.appendDurably(storage.log(), 1, 100, 20_000);
@@ -117,10 +119,7 @@ class SpareSpaceTest {
         try (MmapStorage storage = Seams.open(dir, config, disk)) {
             final RaftLog log = storage.log();
             while (Directories.segments(dir).size() < 2) {
-                while (log.roomFor(0) != Room.YES) {
-                    log.pollPersisted((index, term) -> {});
-                    Directories.pause();
-                }
+                Directories.pollUntil(log, "the log has room", () -> log.roomFor(0) == Room.YES);
                 for (int i = 0; i < 1_000; i++) {
                     log.append(1, RaftLog.NO_OP, nothing, 0, 0);
                 }

@@ -3,6 +3,7 @@ package io.balsa.mmap.internal.log;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.Form;
@@ -13,6 +14,7 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.testkit.contract.MemoryQuorumLogContract;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -21,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The memory-mapped log keeps the contract of a log whose entries count in memory. */
 @ParameterizedClass
 @MethodSource("io.balsa.mmap.Form#withAndWithoutPools")
+@Tag("system")
 class MmapMemoryQuorumLogTest extends MemoryQuorumLogContract {
     @Parameter(0)
     private Form form;
@@ -49,7 +52,7 @@ class MmapMemoryQuorumLogTest extends MemoryQuorumLogContract {
 
     @Override
     protected void work() {
-        Directories.pause();
+        LockSupport.parkNanos(50_000);
     }
 
     @Override

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.Form;
 import io.balsa.mmap.MmapConfig;
@@ -16,11 +18,13 @@ import io.balsa.mmap.Seams;
 import io.balsa.mmap.StalledDisk;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Random appends, truncations, compactions, resets, reads, stops and crashes, beside a list that does the same. */
+@Tag("system")
 class RandomLogTest {
     private record Entry(long term, byte kind, UnsafeBuffer command) {
     }
@@ -104,9 +108,7 @@ class RandomLogTest {
 
     private void append(Random random) {
         final int length = random.nextInt(20) == 0 ? random.nextInt(60_000) : random.nextInt(400);
-        while (storage.log().roomFor(length) != RaftLog.Room.YES) {
-            poll();
-        }
+        pollUntil("the log has room", () -> storage.log().roomFor(length) == RaftLog.Room.YES);
         if (random.nextInt(10) == 0) {
             term++;
         }
@@ -152,9 +154,8 @@ class RandomLogTest {
             model.add(null);
         }
         append(random);
-        while (persisted != snapshot + 1 || persistedTerm != term) {
-            poll(); // until then a crash may bring back what was before
-        }
+        // Until then a crash may bring back what was before.
+        pollUntil("the reset is durable", () -> persisted == snapshot + 1 && persistedTerm == term);
         assertEquals(snapshot + 1, storage.log().firstIndex());
     }
 
@@ -183,6 +184,13 @@ class RandomLogTest {
         final long sure = Math.max(persisted, snapshot);
         storage.log().truncateFrom(sure + 1);
         model.subList((int) sure, model.size()).clear();
+    }
+
+    private void pollUntil(String event, BooleanSupplier condition) {
+        Poll.await(event, () -> {
+            poll();
+            return condition.getAsBoolean();
+        });
     }
 
     private void poll() {

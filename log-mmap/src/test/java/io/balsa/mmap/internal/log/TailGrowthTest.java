@@ -37,6 +37,7 @@ class TailGrowthTest {
     private Path temp;
 
     @Test
+    @Tag("system")
     void entriesOfAllRingsAreReadAndRecovered() {
         final Path dir = Directories.formatted(temp.resolve("node"));
         final SplittableRandom random = new SplittableRandom(1);
@@ -62,6 +63,7 @@ class TailGrowthTest {
 
     /** The caller asks for no room, so each step is forced; at last the log must refuse, and overwrite nothing. */
     @Test
+    @Tag("system")
     void oneBatchFillsAllRingsWhileTheDiskStalls() {
         final Path dir = Form.MAPPED_BATCHES.formatted(temp.resolve("node"));
         final MmapConfig config = new MmapConfig(16 << 20, 4 << 20);
@@ -151,9 +153,7 @@ class TailGrowthTest {
     }
 
     private static void append(RaftLog log, int length) {
-        while (log.roomFor(length) != RaftLog.Room.YES) {
-            Directories.pause();
-        }
+        Directories.awaitRoom(log, length);
         appendUnasked(log, length);
     }
 

@@ -18,6 +18,7 @@ import io.balsa.mmap.internal.tail.TailRun;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.testkit.MemoryDir;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +63,24 @@ class TailRunTest {
     }
 
     @Test
+    void eachRunHasItsOwnTermCountAndRoom() {
+        long position = 0;
+        for (int term = 1; term <= 3; term++) {
+            run.begin(position, position, 10L * term, term);
+            final long end = run.add(RaftLog.COMMAND, COMMAND, 0, 64);
+            assertTrue(run.endWith(term, 64) > end);
+            assertEquals(TailRun.NONE, run.endWith(term + 1L, 64));
+            run.close();
+            assertEquals(TailRun.NONE, run.endWith(term, 64), "the log thread may have the run by now");
+            assertEquals(10L * term, RecordEntries.lastIndex(tail.buffer(position), tail.record(position)));
+            position = end;
+        }
+        run.begin(CAPACITY - 320, CAPACITY - 320, 40, 4);
+        run.add(RaftLog.COMMAND, COMMAND, 0, 64);
+        assertEquals(TailRun.NONE, run.endWith(4, 320), "the ring ends before");
+    }
+
+    @Test
     void aRunEndsWithItsTermAndWhenTheTailGrows() {
         run.begin(0, 0, 1, 1);
         final long end = run.add(RaftLog.COMMAND, COMMAND, 0, 64);
@@ -74,6 +93,7 @@ class TailRunTest {
     }
 
     @Test
+    @Tag("system")
     void aCommandOutsideItsBufferLeavesTheRunAsItWas() {
         try (MmapStorage storage = open()) {
             final RaftLog log = storage.log();
@@ -108,6 +128,7 @@ class TailRunTest {
     }
 
     @Test
+    @Tag("system")
     void aRunThatWasCutShortIsReadFromTheTailAndThenFromTheDisk() {
         try (MmapStorage storage = open()) {
             final RaftLog log = storage.log();

@@ -15,9 +15,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.Directories.Place;
 import io.balsa.mmap.LogDump;
@@ -30,10 +30,12 @@ import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a start makes of a log whose front is gone, by compaction or otherwise. */
+@Tag("system")
 class CompactionRecoveryTest {
     private static final int LENGTH = 20_000;
     private static final int COUNT = 120;
@@ -59,33 +61,19 @@ class CompactionRecoveryTest {
             final RaftLog log = storage.log();
             Directories.appendDurably(log, 1, COUNT, LENGTH);
             final int before = Directories.segments(dir).size();
-            Directories.awaitNextSegment(dir);
+            Directories.awaitNextSegment(log);
             steps.begin(dir);
             log.compact(COMPACTED, 0);
             awaitFirst(log, COMPACTED + 1);
-            await(() -> Directories.segments(dir).size() < before - 2 && steps.frontGivenBack);
+            Poll.await("the old segments are freed",
+                () -> Directories.segments(dir).size() < before - 2 && steps.frontGivenBack);
             steps.end();
             return Directories.copy(dir, temp.resolve("killed"));
         }
     }
 
     private static void awaitFirst(RaftLog log, long first) {
-        await(() -> {
-            log.pollPersisted((index, term) -> {});
-            return log.firstIndex() == first;
-        });
-    }
-
-    private interface Condition {
-        boolean holds();
-    }
-
-    private static void await(Condition condition) {
-        final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.holds()) {
-            assertFalse(System.nanoTime() > deadline, "what the test waits for does not happen");
-            Directories.pause();
-        }
+        Directories.pollUntil(log, "the log begins at " + first, () -> log.firstIndex() == first);
     }
 
     private static void assertHolds(Path directory, long first, long last) {
@@ -157,7 +145,7 @@ class CompactionRecoveryTest {
             Directories.appendDurably(log, 2, 10, 100);
             log.compact(newest - 4, 0);
             awaitFirst(log, newest - 3);
-            await(() -> Directories.segments(dir).size() == 1);
+            Poll.await("the old segments are freed", () -> Directories.segments(dir).size() == 1);
         });
         assertEquals(List.of(), Seams.verifyLog(dir));
         Directories.use(dir, storage -> assertEquals(8, indexes(storage.log()).size()));
@@ -182,7 +170,7 @@ class CompactionRecoveryTest {
             first[0] = Math.max(first[0], log.lastIndex() + 1);
             Directories.appendDurably(log, 3, COUNT / 2, LENGTH);
             assertEquals(first[0], log.firstIndex());
-            await(() -> steps.frontGivenBack);
+            Poll.await("the front is given back", () -> steps.frontGivenBack);
             last[0] = log.lastIndex();
         }
         assertHolds(dir, first[0], last[0]);
@@ -317,11 +305,11 @@ class CompactionRecoveryTest {
     void aStaleLockWithOurOwnPidKeepsNobodyOut() throws IOException {
         // A killed process leaves its lock file, and its process id in the queue's table; here it is our own.
         final Path killed = compacted();
-        assertTrue(Directories.segments(killed).getFirst().resolveSibling("metadata.cq4t").toFile().exists());
+        final Path table = Directories.segments(killed).getFirst().resolveSibling("metadata.cq4t");
+        assertTrue(Files.exists(table));
         Files.writeString(killed.resolve("lock"), Long.toString(ProcessHandle.current().pid()));
-        final long before = System.nanoTime();
         assertHolds(killed, COMPACTED + 1, COUNT);
-        assertTrue(System.nanoTime() - before < TimeUnit.SECONDS.toNanos(10), "nor waits for itself");
+        assertFalse(Files.exists(table), "the start deletes the table, so the library never waits for its locks");
     }
 
     @Test

@@ -24,10 +24,12 @@ import io.balsa.mmap.internal.segment.SegmentView;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Storage.Standing;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process was killed, and the end of its log is gone when it starts again: it must not vote with what is left. */
+@Tag("system")
 class LostEndTest {
     @TempDir
     private Path temp;

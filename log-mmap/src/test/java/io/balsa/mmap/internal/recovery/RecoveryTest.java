@@ -29,10 +29,12 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a start makes of a directory after a crash, and after damage. */
+@Tag("system")
 class RecoveryTest {
     private static final int PAGE = 4096;
 

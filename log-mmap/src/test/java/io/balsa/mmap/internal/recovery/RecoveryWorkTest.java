@@ -74,10 +74,7 @@ class RecoveryWorkTest {
         try (MmapStorage storage = MmapStorage.open(dir, MmapConfig.defaults())) {
             final RaftLog log = storage.log();
             for (int i = 0; i < ENTRIES; i++) {
-                while (log.roomFor(LENGTH) != RaftLog.Room.YES) {
-                    log.pollPersisted((index, term) -> {});
-                    Directories.pause();
-                }
+                Directories.pollUntil(log, "the log has room", () -> log.roomFor(LENGTH) == RaftLog.Room.YES);
                 log.append(1 + i / 100_000, RaftLog.COMMAND, command, 0, LENGTH);
             }
         }

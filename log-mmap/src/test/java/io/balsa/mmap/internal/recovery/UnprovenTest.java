@@ -28,10 +28,12 @@ import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.segment.SegmentView;
 import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A start writes anew what the disk may lack: here the whole log, since nothing is noted of what the disk has. */
+@Tag("system")
 class UnprovenTest {
     private static final int COUNT = 30;
     /** Of a command whose record ends between two words. */

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.SnapshotPace;
 import io.balsa.mmap.internal.disk.Disk;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ class PacedFileTest {
     }
 
     @Test
+    @Tag("system")
     void itIsNoFasterThanThePaceAllows() throws IOException {
         final SnapshotPace pace = new SnapshotPace(STEP, 0, 50 * STEP);
         final long start = System.nanoTime();

@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.PowerCut;
@@ -69,11 +70,13 @@ class SnapshotFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void aSaveThatFailsAtAnyCallChangesNothingAndMayBeTriedAgain() {
         failAtEveryCall(SnapshotFaultTest::save);
     }
 
     @Test
+    @Tag("slow")
     @Tag("slow")
     void aReceptionThatFailsAtAnyCallChangesNothingAndMayBeTriedAgain() {
         failAtEveryCall(this::receive);
@@ -244,11 +247,13 @@ class SnapshotFaultTest {
     }
 
     @Test
+    @Tag("slow")
     void aPowerCutWhileItIsSavedLeavesTheFormerSnapshotOrTheNextOne() throws IOException {
         cutThePowerBeforeEveryCall(SnapshotFaultTest::save);
     }
 
     @Test
+    @Tag("slow")
     void aPowerCutWhileItIsReceivedLeavesTheFormerSnapshotOrTheNextOne() throws IOException {
         cutThePowerBeforeEveryCall(this::receive);
     }
@@ -325,12 +330,14 @@ class SnapshotFaultTest {
     }
 
     @Test
+    @Tag("system")
     void aFullFileSystemInMemoryRefusesASnapshotCleanlyAndTakesOneWhenThereIsSpace() throws Exception {
         onAFullDisk("mount", "-t", "tmpfs", "-o", "size=6m", "tmpfs");
     }
 
     /** As most disks have it: space is given to what was written when it is forced, and must be promised before. */
     @Test
+    @Tag("system")
     void aFullExt4RefusesASnapshotCleanlyAndTakesOneWhenThereIsSpace() throws Exception {
         final Path image = temp.resolve("image");
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
@@ -353,7 +360,7 @@ class SnapshotFaultTest {
             try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL)) {
                 final SnapshotStore store = storage.snapshots();
                 Snapshots.save(store, FORMER);
-                Directories.awaitNextSegment(dir);
+                Directories.awaitNextSegment(storage.log());
                 fillUpTo(ballast, 1 << 20);
                 final long free = Files.getFileStore(mount).getUsableSpace();
 
@@ -384,6 +391,7 @@ class SnapshotFaultTest {
     }
 
     @Test
+    @Tag("system")
     void closingEndsWhatIsBeingSavedAndReceivedAndLeavesNothingOfIt() {
         try (SnapshotFiles store = Snapshots.open(former, RealDisk.REAL)) {
             final SnapshotStore.Receiving begun = store.receive(sent.snapshot());
@@ -392,9 +400,7 @@ class SnapshotFaultTest {
             final StorageException ended = assertThrows(StorageException.class,
                 () -> store.save(NEXT, 2, 0, Snapshots.MEMBERS, out -> {
                     closer.start();
-                    while (closer.getState() != Thread.State.BLOCKED) {
-                        Directories.pause(); // until it has said that it closes, and waits for this thread
-                    }
+                    Poll.await("the close waits for this thread", () -> closer.getState() == Thread.State.BLOCKED);
                     out.write(Snapshots.state(NEXT));
                 }));
             assertSaysWhy(ended, former, "closed");

@@ -2,13 +2,14 @@ package io.balsa.mmap.internal.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 import io.balsa.harness.OwnThread;
+import io.balsa.harness.Poll;
 import io.balsa.mmap.PlainDisk;
 import io.balsa.mmap.Snapshots;
 import io.balsa.mmap.internal.disk.Disk;
@@ -49,7 +50,7 @@ class SnapshotWaitTest {
             assertEquals(5, newest.index());
             assertArrayEquals(Snapshots.state(5), Snapshots.stateOf(store, newest));
             goOn.countDown();
-            saver.join(TimeUnit.SECONDS.toMillis(30));
+            assertTrue(saver.join(Poll.PATIENCE));
             Snapshots.assertNewest("gone on", store, 9L);
             assertArrayEquals(Snapshots.state(5), Snapshots.stateOf(store, newest), "the one before is kept");
         }

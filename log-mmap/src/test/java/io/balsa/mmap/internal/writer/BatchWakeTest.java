@@ -8,17 +8,19 @@ import java.nio.file.Path;
 
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.mmap.Seams;
+import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.ThreadOptions;
 import io.balsa.raft.testkit.MemoryDir;
 import org.agrona.concurrent.SleepingIdleStrategy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The end of a batch wakes the log thread. */
 class BatchWakeTest {
-    /** A log thread that nobody wakes looks four times a second, and would need twice the timeout for these. */
     private static final int BATCHES = 480;
 
     @TempDir(factory = MemoryDir.class)
@@ -32,18 +34,25 @@ class BatchWakeTest {
             MmapStorage.open(Directories.formatted(temp.resolve("node")), Directories.SMALL, "batch", polling)) {
             final RaftLog log = storage.log();
             final Progress progress = Directories.partOf(log, Progress.class);
-            progress.park();
-            log.beginBatch();
-            Directories.append(log, 1, 8);
-            assertTrue(progress.parked());
-            log.endBatch();
-            assertFalse(progress.parked());
+            for (int batch = 0; batch < 3; batch++) {
+                progress.park();
+                log.beginBatch();
+                Directories.append(log, 1, 8);
+                assertTrue(progress.parked());
+                log.endBatch();
+                assertFalse(progress.parked());
+                progress.park();
+                Directories.append(log, 1, 8);
+                assertFalse(progress.parked(), "an entry behind the batch wakes it at once");
+            }
         }
     }
 
     @Test
+    @Tag("system")
     void noBatchWaitsForTheLogThreadsTimer() {
-        try (MmapStorage storage = MmapStorage.open(Directories.formatted(temp.resolve("node")), Directories.SMALL)) {
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        try (MmapStorage storage = Seams.openOnStoppedClock(dir, Directories.SMALL, RealDisk.REAL, false)) {
             final RaftLog log = storage.log();
             for (int i = 0; i < BATCHES; i++) {
                 log.beginBatch();
@@ -53,6 +62,7 @@ class BatchWakeTest {
                 Directories.awaitPersisted(log, log.lastIndex());
             }
             assertEquals(2 * BATCHES, log.forcedIndex());
+            assertEquals(BATCHES, log.forces().count());
         }
     }
 }

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.Form;
 import io.balsa.mmap.LogVerify;
@@ -22,6 +22,7 @@ import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The loop may force a batch in place of the sleeping log thread, and one thread at a time writes. */
 @ParameterizedClass
 @EnumSource(Form.class)
+@Tag("system")
 class BorrowedForceTest {
     private static final int LENGTH = 1_000;
 
@@ -42,41 +44,41 @@ class BorrowedForceTest {
     private Path dir;
     private MmapStorage storage;
     private RaftLog log;
+    private final AtomicLong clockNs = new AtomicLong();
+    /** The clock moves by this much at each look, so a force takes at least as long. */
+    private volatile long forceNs;
 
     @BeforeEach
     void open() {
         dir = form.formatted(temp.resolve("node"));
-        storage = Seams.open(dir, Directories.SMALL.withWriter(form.writer()), disk);
+        storage = Seams.openOnClock(dir, Directories.SMALL.withWriter(form.writer()), disk, false, this::nowNs);
         log = storage.log();
-        Directories.awaitNextSegment(dir);
+        Directories.awaitNextSegment(log);
     }
 
     @AfterEach
     void close() {
         disk.goOn();
+        Directories.partOf(log, Progress.class).giveBack(); // or a close after a failed test may wait for ever
         storage.close();
     }
 
-    /** Appends an entry and forces it here; tries again with another one where the log thread was awake. */
+    private long nowNs() {
+        return clockNs.addAndGet(forceNs);
+    }
+
     private void forceHere(Runnable beforeWait) {
-        final AtomicBoolean hasBegun = new AtomicBoolean();
-        while (!hasBegun.get()) {
-            Directories.await("a parked log thread", Directories.partOf(log, Progress.class)::parked);
-            log.beginBatch();
-            Directories.append(log, 1, LENGTH);
-            log.forceBatch(() -> {
-                hasBegun.set(true);
-                beforeWait.run();
-            });
-        }
+        Borrowing.force(log, LENGTH, beforeWait);
     }
 
     @Test
     void aBatchIsDurableWhenTheCallReturnsAndTheLogThreadBeginsSegments() {
-        forceHere(() -> {});
-        assertEquals(log.lastIndex(), log.forcedIndex());
+        for (int force = 0; force < 3; force++) {
+            forceHere(() -> {});
+            assertEquals(log.lastIndex(), log.forcedIndex());
+        }
         while (Directories.segments(dir).size() < 3) {
-            Directories.await("room", () -> log.roomFor(LENGTH) == RaftLog.Room.YES);
+            Directories.awaitRoom(log, LENGTH);
             forceHere(() -> {});
             Directories.awaitPersisted(log, log.lastIndex());
         }
@@ -97,15 +99,16 @@ class BorrowedForceTest {
         });
         assertTrue(log.forcedIndex() < stalledIndex);
         final Thread closing = Thread.ofPlatform().start(storage::close);
-        Directories.await("the close", Directories.partOf(log, Progress.class)::closing);
+        Poll.await("the close", Directories.partOf(log, Progress.class)::closing);
         disk.goOn();
-        assertTrue(former.join(Duration.ofMinutes(1)) && closing.join(Duration.ofMinutes(1)));
+        assertTrue(former.join(Poll.PATIENCE) && closing.join(Poll.PATIENCE));
         assertEquals(List.of(), LogVerify.verify(dir));
         Directories.use(dir, after -> assertEquals(stalledIndex + 1, Directories.terms(after.log()).size()));
     }
 
     @Test
     void aFailedForceEndsTheLogAsOnItsOwnThread() {
+        forceHere(() -> {});
         forceHere(() -> disk.failAfter(0));
         assertTrue(log.forcedIndex() < log.lastIndex());
         assertThrows(StorageException.class, () -> log.pollPersisted((index, term) -> {}));
@@ -113,18 +116,24 @@ class BorrowedForceTest {
 
     @Test
     void onlyAShortBatchBehindQuickForcesIsOffered() {
-        log.beginBatch();
-        Directories.append(log, 1, 8);
-        assertFalse(log.isBatchQuick(), "nothing is known of the disk yet");
-        Directories.await("quick forces", () -> {
-            log.endBatch();
-            Directories.awaitPersisted(log, log.lastIndex());
-            Directories.await("a parked log thread", Directories.partOf(log, Progress.class)::parked);
-            log.beginBatch();
-            Directories.append(log, 1, 8);
-            return log.isBatchQuick();
-        });
-        Directories.append(log, 1, 20 * LENGTH);
-        assertFalse(log.isBatchQuick());
+        for (int round = 0; round < 2; round++) {
+            for (int forces = 0; forces < 100; forces++) {
+                Borrowing.beginBatch(log, 8);
+                assertFalse(log.isBatchQuick(), "after " + forces + " quick forces");
+                endBatchDurably();
+            }
+            Borrowing.beginBatch(log, 8);
+            Poll.await("the batch is offered", log::isBatchQuick);
+            Directories.append(log, 1, 20 * LENGTH);
+            assertFalse(log.isBatchQuick());
+            forceNs = 1_000_001;
+            endBatchDurably();
+            forceNs = 0;
+        }
+    }
+
+    private void endBatchDurably() {
+        log.endBatch();
+        Directories.awaitPersisted(log, log.lastIndex());
     }
 }

@@ -9,15 +9,19 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.Form;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.mmap.Seams;
+import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.testkit.MemoryDir;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +29,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Forces keep their distance where entries count in memory, unless something waits for one. */
 class ForcePauseTest {
-    /** So many pauses take longer than a test may. */
     private static final int ROUNDS = 120;
     private static final MmapConfig LONGEST = Directories.SMALL.withForcePause(Duration.ofSeconds(1));
 
@@ -39,7 +42,7 @@ class ForcePauseTest {
         COMPACTION(log -> log.compact(log.forcedIndex(), 0)),
         FILLING_TAIL(log -> {
             for (int i = 0; i < 3; i++) {
-                Directories.await("room", () -> log.roomFor(50_000) == RaftLog.Room.YES);
+                Directories.awaitRoom(log, 50_000);
                 Directories.append(log, 1, 50_000);
             }
         });
@@ -52,20 +55,25 @@ class ForcePauseTest {
         }
     }
 
+    /** Opens a log whose pauses never run out. */
     private MmapStorage open(Durability durability, MmapConfig config) {
-        final Path dir = Form.MAPPED_BATCHES.formatted(temp.resolve("node"), Directories.IDENTITY.with(durability));
-        return MmapStorage.open(dir, config);
+        return Seams.openOnStoppedClock(formatted(durability), config, RealDisk.REAL, false);
+    }
+
+    private Path formatted(Durability durability) {
+        return Form.MAPPED_BATCHES.formatted(temp.resolve("node"), Directories.IDENTITY.with(durability));
     }
 
     private static void awaitForced(RaftLog log, long index) {
-        Directories.await("entry " + index, () -> log.pollPersisted((counted, term) -> {}) >= 0
-            && log.forcedIndex() >= index);
+        Directories.pollUntil(log, "entry " + index + " is forced", () -> log.forcedIndex() >= index);
     }
 
     @Test
+    @Tag("system")
     void forcesBeginAPauseApart() {
         final Duration pause = Duration.ofMillis(20);
-        try (MmapStorage storage = open(Durability.MEMORY_QUORUM, Directories.SMALL.withForcePause(pause))) {
+        final MmapConfig config = Directories.SMALL.withForcePause(pause);
+        try (MmapStorage storage = MmapStorage.open(formatted(Durability.MEMORY_QUORUM), config)) {
             final long openedNs = System.nanoTime();
             for (int i = 0; i < 11; i++) {
                 Directories.append(storage.log(), 1, 8);
@@ -77,13 +85,16 @@ class ForcePauseTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("system")
     void nothingThatWaitsForAForceWaitsForThePause(Cause cause) {
         try (MmapStorage storage = open(Durability.MEMORY_QUORUM, LONGEST)) {
             final RaftLog log = storage.log();
             Directories.append(log, 1, 8);
-            awaitForced(log, 1);
+            Directories.append(log, 1, 8); // so that the first compaction has an entry to drop
+            log.forceSoon();
+            awaitForced(log, 2);
             for (int i = 0; i < ROUNDS; i++) {
-                Directories.await("room", () -> log.roomFor(100) == RaftLog.Room.YES);
+                Directories.awaitRoom(log, 100);
                 Directories.append(log, 1, 8);
                 final long waiting = log.lastIndex();
                 cause.action.accept(log);
@@ -92,8 +103,26 @@ class ForcePauseTest {
         }
     }
 
+    @Test
+    @Tag("system")
+    void aBatchThatSomebodyWaitsForEndsThePauseEachTime() {
+        try (MmapStorage storage = open(Durability.MEMORY_QUORUM, LONGEST)) {
+            final RaftLog log = storage.log();
+            for (int i = 0; i < 4; i++) {
+                log.beginBatch();
+                Directories.append(log, 1, 8);
+                log.forceSoon();
+                Directories.append(log, 1, 8);
+                log.endBatch();
+                awaitForced(log, log.lastIndex());
+            }
+            assertEquals(4, log.forces().count());
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
+    @Tag("system")
     void noForcePausesUnderForcedDurabilityOrWithoutAPause(Durability durability) {
         final MmapConfig config = durability == Durability.FORCED ? LONGEST : LONGEST.withForcePause(Duration.ZERO);
         try (MmapStorage storage = open(durability, config)) {
@@ -106,15 +135,16 @@ class ForcePauseTest {
     }
 
     @Test
+    @Tag("system")
     void aCloseEndsThePause() throws InterruptedException {
         final Progress progress = new Progress();
-        final ForcePause pause = new ForcePause(progress, Duration.ofDays(1).toNanos());
+        final ForcePause pause = new ForcePause(progress, Poll.NEVER.toNanos(), () -> 0);
         pause.await(0);
         final Thread waiting = Thread.ofPlatform().daemon().start(() -> pause.await(0));
-        Directories.await("the pause", () -> LockSupport.getBlocker(waiting) == pause);
+        Poll.await("the pause", () -> LockSupport.getBlocker(waiting) == pause);
         progress.close();
         LockSupport.unpark(waiting);
-        assertTrue(waiting.join(Duration.ofMinutes(1)));
+        assertTrue(waiting.join(Poll.PATIENCE));
     }
 
     @Test

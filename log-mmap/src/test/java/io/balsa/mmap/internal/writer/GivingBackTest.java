@@ -14,8 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicLong;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
@@ -24,6 +25,7 @@ import io.balsa.mmap.Seams;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.raft.spi.RaftLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,13 +41,15 @@ class GivingBackTest {
 
     private final List<Long> ends = new CopyOnWriteArrayList<>();
     private final CountDownLatch deletion = new CountDownLatch(1);
+    private final AtomicLong nowNs = new AtomicLong();
     @TempDir
     private Path temp;
 
     @Test
+    @Tag("system")
     void aSegmentIsFreedInStepsBeforeItIsDeleted() {
         try (MmapStorage storage = compacted(COMPACTED, new KeepingSegments())) {
-            await(storage, "the deletion", () -> deletion.getCount() == 0);
+            Directories.pollUntil(storage.log(), "the deletion", () -> deletion.getCount() == 0);
         }
         assertEquals(List.of(STEP - 4, 2 * STEP - 4), ends);
         assertOpensWhole(COMPACTED);
@@ -53,6 +57,7 @@ class GivingBackTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("system")
     void theFrontOfANeededSegmentIsFreedInSteps(boolean stopsBetween) {
         final int compacted = 55;
         final KeepingSegments disk = new KeepingSegments() {
@@ -65,7 +70,7 @@ class GivingBackTest {
             }
         };
         try (MmapStorage storage = compacted(compacted, disk)) {
-            await(storage, "the steps", () -> ends.size() >= (stopsBetween ? 2 : 3));
+            Directories.pollUntil(storage.log(), "the steps", () -> ends.size() >= (stopsBetween ? 2 : 3));
             assertWhole(storage.log(), compacted);
         }
         assertEquals(List.of(STEP - 4, 2 * STEP - 4), ends.subList(0, 2));
@@ -73,16 +78,17 @@ class GivingBackTest {
     }
 
     @Test
+    @Tag("system")
     void theLengthIsForcedAndZerosAreWrittenBetweenTheSteps() {
         final SlowSteps disk = new SlowSteps();
         try (MmapStorage storage = compacted(COMPACTED, disk)) {
             try {
-                await(storage, "the first step", () -> !ends.isEmpty());
+                Directories.pollUntil(storage.log(), "the first step", () -> !ends.isEmpty());
                 Directories.appendDurably(storage.log(), 1, 25, LENGTH); // past the zeros
             } finally {
                 disk.hasGrown = true;
             }
-            await(storage, "the deletion", () -> deletion.getCount() == 0);
+            Directories.pollUntil(storage.log(), "the deletion", () -> deletion.getCount() == 0);
         }
         assertEquals(Set.of("length", "zeros"), disk.betweenSteps);
     }
@@ -94,19 +100,12 @@ class GivingBackTest {
     }
 
     private MmapStorage compacted(int index, PlainDisk disk) {
-        final MmapStorage storage = Seams.open(Directories.formatted(temp.resolve("node")), CONFIG, disk);
-        final SegmentPreparer preparer = Directories.partOf(storage.log(), SegmentPreparer.class);
-        Directories.await("the next segment", preparer::isNextReady);
+        final MmapStorage storage =
+            Seams.openOnClock(Directories.formatted(temp.resolve("node")), CONFIG, disk, false, nowNs::get);
+        Directories.awaitNextSegment(storage.log());
         Directories.appendDurably(storage.log(), 1, ENTRIES, LENGTH);
         assertTrue(storage.log().compact(index, 0));
         return storage;
-    }
-
-    private static void await(MmapStorage storage, String what, BooleanSupplier condition) {
-        Directories.await(what, () -> {
-            storage.log().pollPersisted((index, term) -> {});
-            return condition.getAsBoolean();
-        });
     }
 
     private void assertOpensWhole(int compacted) {
@@ -135,8 +134,8 @@ class GivingBackTest {
         @Override
         public void giveBack(Path file, long from, long to) throws IOException {
             super.giveBack(file, from, to);
-            final long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
-            Directories.await("the step's end", () -> hasGrown && System.nanoTime() - endNanos > 0);
+            Poll.await("the log has grown", () -> hasGrown);
+            nowNs.addAndGet(TimeUnit.SECONDS.toNanos(2));
         }
 
         @Override

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Entries that came in during a force, and go to the disk together. */
+@Tag("system")
 class RecordBatchTest {
     private static final MmapConfig MAPPED = new MmapConfig(8 << 20, 8 << 20);
     private static final MmapConfig CALLS = MAPPED.withWriter(MmapConfig.Writer.CALLS);
@@ -170,10 +171,7 @@ class RecordBatchTest {
             final RaftLog log = storage.log();
             final UnsafeBuffer nothing = new UnsafeBuffer(new byte[0]);
             for (int i = 0; i < count; i++) {
-                while (log.roomFor(0) != RaftLog.Room.YES) {
-                    log.pollPersisted((index, term) -> {});
-                    Directories.pause();
-                }
+                Directories.pollUntil(log, "the log has room", () -> log.roomFor(0) == RaftLog.Room.YES);
                 log.append(1, RaftLog.NO_OP, nothing, 0, 0);
             }
             Directories.awaitPersisted(log, count);

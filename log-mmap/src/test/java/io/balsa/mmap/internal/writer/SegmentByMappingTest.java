@@ -45,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The kernel writes a mapping back when it likes, and evicts pages that the disk may fail to give back. */
+@Tag("system")
 class SegmentByMappingTest {
     private static final int PAGE = SegmentSpace.PAGE;
     private static final int SECTOR = 512;
@@ -63,7 +64,7 @@ class SegmentByMappingTest {
     private MmapStorage withDurableEntries(Disk disk) {
         final MmapStorage storage = Seams.open(dir, Directories.SMALL, disk);
         Directories.appendDurably(storage.log(), 1, DURABLE, LENGTH);
-        Directories.awaitNextSegment(dir);
+        Directories.awaitNextSegment(storage.log());
         return storage;
     }
 
@@ -217,7 +218,7 @@ class SegmentByMappingTest {
         }
         final MmapStorage storage = Seams.open(dir, Directories.SMALL, disk);
         Directories.appendDurably(storage.log(), 1, DURABLE, lastLength);
-        Directories.awaitNextSegment(dir);
+        Directories.awaitNextSegment(storage.log());
         final Place last = Directories.records(dir).getLast();
         disk.at(last.file(), firstPage ? 0 : last.payload() - SegmentView.WORD);
         failureOfTheNextEntry(storage);
@@ -321,9 +322,8 @@ class SegmentByMappingTest {
             try (MmapStorage storage = Seams.open(dir, new MmapConfig(8 << 20, 1 << 20), disk)) {
                 final RaftLog log = storage.log();
                 while (log.lastIndex() < Integer.getInteger("entries")) {
-                    if (log.roomFor(Long.BYTES) == RaftLog.Room.YES) {
-                        Directories.append(log, 1, Long.BYTES);
-                    }
+                    Directories.awaitRoom(log, Long.BYTES);
+                    Directories.append(log, 1, Long.BYTES);
                 }
                 Directories.awaitPersisted(log, log.lastIndex());
                 final Place last = Directories.records(dir).getLast();

@@ -1,5 +1,7 @@
 package io.balsa.mmap.internal.writer;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,9 +22,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.Directories.Place;
 import io.balsa.mmap.Form;
@@ -36,8 +38,6 @@ import io.balsa.mmap.Promised;
 import io.balsa.mmap.Seams;
 import io.balsa.mmap.StepDisk;
 import io.balsa.mmap.StockTailerTest;
-import io.balsa.mmap.internal.directory.FileWatch;
-import io.balsa.mmap.internal.directory.LogLength;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.log.ColdReader;
@@ -47,6 +47,7 @@ import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.mmap.internal.segment.SegmentView;
+import io.balsa.mmap.record.CloseEncoder;
 import io.balsa.mmap.record.RecordHeaderEncoder;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
@@ -55,6 +56,7 @@ import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -64,10 +66,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Segments that a compaction has freed are written again, and nobody takes what they held for new records. */
 @ParameterizedClass
 @EnumSource(MmapConfig.Writer.class)
+@Tag("system")
 class SegmentReuseTest {
     private static final int SEGMENT = 256 << 10;
     private static final int LENGTH = 1_000;
     private static final long EXPECTED = 3L * SEGMENT;
+    /** ext4 charges a file of more than four extents one more block, which lists them. */
+    private static final long FILE_BYTES = SEGMENT + SegmentSpace.PAGE;
+    private static final long BUDGET_BYTES = (EXPECTED / SEGMENT + 2) * FILE_BYTES;
 
     @Parameter
     private MmapConfig.Writer writer;
@@ -115,7 +121,7 @@ class SegmentReuseTest {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[LENGTH]);
         command.setMemory(0, LENGTH, Promised.FILLER);
         while (newestSegment() < goal) {
-            Directories.await("room", () -> log.roomFor(11 * LENGTH) == RaftLog.Room.YES);
+            Directories.awaitRoom(log, 11 * LENGTH);
             log.beginBatch();
             for (int i = 0; i < 10; i++) {
                 command.putLong(0, log.lastIndex() + 1);
@@ -124,7 +130,7 @@ class SegmentReuseTest {
             log.endBatch();
             Directories.awaitPersisted(log, log.lastIndex());
         }
-        awaitPreparer();
+        Directories.awaitIdlePreparer(log);
     }
 
     private int newestSegment() {
@@ -135,16 +141,8 @@ class SegmentReuseTest {
     private void compact() {
         assertTrue(log.compact(log.lastIndex() - 3, 0));
         Directories.appendDurably(log, 1, 1, LENGTH);
-        Directories.await("one segment", () -> Directories.segments(dir).size() == 1);
-        awaitPreparer();
-    }
-
-    private void awaitPreparer() {
-        Directories.awaitNextSegment(dir);
-        final SegmentPreparer preparer = Directories.partOf(log, SegmentPreparer.class);
-        final Thread thread = Directories.partOf(preparer, Thread.class);
-        Directories.await("an idle preparer", () -> LockSupport.getBlocker(thread) instanceof LogLength
-            || LockSupport.getBlocker(thread) instanceof FileWatch);
+        Poll.await("one segment", () -> Directories.segments(dir).size() == 1);
+        Directories.awaitIdlePreparer(log);
     }
 
     /** Leaves the log at the beginning of a segment whose file is full of the first segment's records. */
@@ -160,14 +158,14 @@ class SegmentReuseTest {
         open(new CountingDisk());
         for (int round = 0; round < 6; round++) {
             fill(2);
-            assertTrue(Directories.diskBytes(dir) <= EXPECTED + 2 * SEGMENT);
+            assertTrue(Directories.diskBytes(dir) <= BUDGET_BYTES);
             compact();
         }
         assertEquals(4, allocated.get());
         assertEquals(12, reused.get());
         storage.close();
         assertEquals(List.of(), Seams.verifyLog(dir));
-        assertTrue(Directories.diskBytes(dir) <= SEGMENT, "a stop gives back the files that stood ready");
+        assertTrue(Directories.diskBytes(dir) <= FILE_BYTES, "a stop gives back the files that stood ready");
     }
 
     @Test
@@ -176,7 +174,18 @@ class SegmentReuseTest {
         fill(10);
         compact();
         assertEquals(3, reused.get());
-        assertTrue(Directories.diskBytes(dir) <= EXPECTED + 2 * SEGMENT);
+        assertTrue(Directories.diskBytes(dir) <= BUDGET_BYTES);
+    }
+
+    /** A complete segment is cut off behind its records, so it grows when it is made ready. */
+    @Test
+    void everyFileThatStandsReadyCountsInFull() {
+        open(new CountingDisk());
+        log.expectBytes(10L * SEGMENT);
+        fill(13);
+        compact();
+        assertEquals(10, reused.get());
+        assertTrue(Directories.diskBytes(dir) <= 12 * FILE_BYTES);
     }
 
     @Test
@@ -203,8 +212,8 @@ class SegmentReuseTest {
         storage.close();
         final long kept = Directories.diskBytes(dir);
         open(new CountingDisk());
-        awaitPreparer();
-        Directories.await("the front's space", () -> Directories.diskBytes(dir) < kept + 2 * SEGMENT - SEGMENT / 2);
+        Directories.awaitIdlePreparer(log);
+        Poll.await("the front's space", () -> Directories.diskBytes(dir) < kept + 2 * SEGMENT - SEGMENT / 2);
         storage.close();
         Directories.use(dir, after -> assertEquals(20, Directories.terms(after.log()).size()));
     }
@@ -219,12 +228,15 @@ class SegmentReuseTest {
             }
         });
         fill(3);
-        compact();
-        assertEquals(3, reused.get());
-        usable.set(2L * SEGMENT);
-        Directories.await("their space", () -> Directories.diskBytes(dir) <= 2 * SEGMENT + SegmentSpace.PAGE);
-        fill(3);
-        assertEquals(List.of(), Seams.verifyLog(dir));
+        for (int round = 1; round <= 2; round++) {
+            compact();
+            assertEquals(3 * round, reused.get());
+            usable.set(2L * SEGMENT);
+            Poll.await("their space", () -> Directories.diskBytes(dir) <= 2 * FILE_BYTES);
+            usable.set(Long.MAX_VALUE);
+            fill(3);
+            assertEquals(List.of(), Seams.verifyLog(dir));
+        }
     }
 
     @Test
@@ -247,6 +259,60 @@ class SegmentReuseTest {
     void nothingIsReusedBelowTheLevel() {
         dir = Directories.formatted(temp.resolve("older"));
         assertNothingIsReused(new CountingDisk());
+    }
+
+    @Test
+    void eachRunReusesOnlyItsOwnFiles() {
+        for (int run = 1; run <= 3; run++) {
+            open(new CountingDisk());
+            fill(1);
+            compact();
+            assertEquals(run, reused.get());
+            fill(2); // leaves a whole file for the next run
+            storage.close();
+        }
+    }
+
+    @Test
+    void aFileWithAHoleIsDeletedAlthoughTheBudgetHasRoom() {
+        final AtomicBoolean hasHole = new AtomicBoolean();
+        open(new CountingDisk() {
+            @Override
+            public long usableBytes(Path file) {
+                return hasHole.get() ? Long.MAX_VALUE : 2L * SEGMENT;
+            }
+
+            @Override
+            public void giveBack(Path file, long from, long to) throws IOException {
+                super.giveBack(file, from, to);
+                hasHole.set(true);
+            }
+        });
+        fill(1);
+        assertTrue(log.compact(log.lastIndex() - 20, 0));
+        Directories.pollUntil(log, "the front is given back", hasHole::get);
+        fill(1);
+        compact();
+        assertEquals(1, reused.get(), "the second file alone");
+    }
+
+    @Test
+    void aFileThatGetsALinkWhileItIsFreedIsLeftAsItIs() throws IOException {
+        final Path link = temp.resolve("link");
+        open(new CountingDisk() {
+            @Override
+            public void rename(Path from, Path to) throws IOException {
+                if (reused.get() == 1) {
+                    Files.createLink(link, from);
+                }
+                super.rename(from, to);
+            }
+        });
+        fill(2);
+        final byte[] second = Files.readAllBytes(Directories.segments(dir).get(1));
+        compact();
+        assertEquals(1, reused.get());
+        assertArrayEquals(second, Files.readAllBytes(link));
     }
 
     @Test
@@ -274,7 +340,7 @@ class SegmentReuseTest {
         fill(2);
         compact();
         assertEquals(0, reused.get());
-        assertTrue(Directories.diskBytes(dir) <= 2 * SEGMENT + SegmentSpace.PAGE);
+        assertTrue(Directories.diskBytes(dir) <= 2 * FILE_BYTES);
     }
 
     @Test
@@ -298,14 +364,64 @@ class SegmentReuseTest {
     @Test
     void aZeroWordFollowsEveryRecordAlsoAtTheEndOfAPage() {
         open(new CountingDisk());
-        beginReusedSegment();
-        for (int i = 0; i < 20; i++) {
-            final int used = end(Directories.records(dir).getLast()) + SegmentView.WORD + RecordEntries.RUN_OVERHEAD
-                + RecordEntries.ENTRY_OVERHEAD;
-            Directories.appendDurably(log, 1, 1, 2 * SegmentSpace.PAGE - used % SegmentSpace.PAGE - i % 10);
-            final Place last = Directories.records(dir).getLast();
-            assertEquals(0, new UnsafeBuffer(Directories.bytes(new Place(last.file(), end(last), 8))).getLong(0));
+        fill(2);
+        compact();
+        fill(1);
+        for (int reuse = 0; reuse < 5; reuse++) { // the fifth is the second reuse of a file
+            fill(1);
+            compact();
+            for (int i = 0; i < 20; i++) {
+                assertZeroWordAt(dir, appendUpToAPageEnd(i % 10));
+            }
         }
+        assertEquals(4, allocated.get());
+    }
+
+    /** Appends a record that ends so many bytes before the end of a page, and returns its end. */
+    private int appendUpToAPageEnd(int gap) {
+        final int used = end(assertDoesNotThrow(() -> Directories.records(dir)).getLast()) + SegmentView.WORD
+            + RecordEntries.RUN_OVERHEAD + RecordEntries.ENTRY_OVERHEAD;
+        final UnsafeBuffer command = new UnsafeBuffer(new byte[2 * SegmentSpace.PAGE - used % SegmentSpace.PAGE - gap]);
+        command.setMemory(0, command.capacity(), Promised.FILLER);
+        Directories.awaitPersisted(log, log.append(1, RaftLog.COMMAND, command, 0, command.capacity()));
+        return SegmentSpace.fileEnd(used + command.capacity());
+    }
+
+    private static void assertZeroWordAt(Path directory, int position) {
+        final Place word = new Place(Directories.segments(directory).getLast(), position, Long.BYTES);
+        assertArrayEquals(new byte[Long.BYTES], Directories.bytes(word));
+    }
+
+    @Test
+    void theZeroWordBehindACleanStopIsDurableInAPageOfItsOwn() throws IOException {
+        final PowerCut power = new PowerCut(dir, new SplittableRandom(1));
+        open(power);
+        fill(1);
+        compact();
+        fill(2);
+        final int stop = SegmentSpace.footprint(Records.HEADER + CloseEncoder.BLOCK_LENGTH);
+        appendUpToAPageEnd(0);
+        appendUpToAPageEnd(0); // beyond the blank head
+        final int end = appendUpToAPageEnd(stop) + stop;
+        storage.close();
+        power.lookAtForced(temp.resolve("left"), true);
+        assertZeroWordAt(temp.resolve("left"), end);
+    }
+
+    @Test
+    void newAndReusedFilesTakeTurnsWithoutHarmToEachOther() {
+        open(new CountingDisk());
+        fill(1);
+        for (int round = 0; round < 2; round++) {
+            compact();
+            final int before = allocated.get();
+            while (allocated.get() < before + 3) {
+                fill(1);
+            }
+            assertEquals(List.of(), Seams.verifyLog(dir));
+            assertEquals(log.lastIndex() - log.firstIndex() + 1, Directories.terms(log).size());
+        }
+        assertEquals(4, reused.get());
     }
 
     private static int end(Place record) {
@@ -318,7 +434,7 @@ class SegmentReuseTest {
         beginReusedSegment();
         assertTrue(log.compact(log.lastIndex() - 1, 0));
         Directories.appendDurably(log, 1, 1, LENGTH);
-        Directories.await("one segment", () -> Directories.segments(dir).size() == 1);
+        Poll.await("one segment", () -> Directories.segments(dir).size() == 1);
         assertEquals(List.of(), Seams.verifyLog(dir));
         assertEquals(log.lastIndex(), LogStats.read(dir).lastIndex());
         assertFalse(LogDump.dumpEntry(dir, 100, line -> {}));
@@ -382,27 +498,42 @@ class SegmentReuseTest {
     void aFreedFileHasItsNewNameAndBlankHeadDurablyBeforeItsFirstRecord() {
         final StepDisk disk = new StepDisk();
         open(disk);
-        fill(1);
-        compact();
-        final Path ready = SegmentFiles.preparedFile(SegmentFiles.runDirectory(dir, 1), 4);
-        final List<String> steps = disk.calls().stream()
-            .dropWhile(call -> !call.equals("rename " + ready.getFileName()))
-            .filter(call -> call.endsWith(SegmentFiles.PREPARED_SUFFIX) || call.startsWith("force directory"))
-            .map(call -> call.substring(0, call.lastIndexOf(' '))).toList();
-        assertEquals(List.of("rename", "force directory", "reallocate", "open", "force"), steps);
-        assertTrue(Arrays.equals(new byte[StaleBytes.BLANK_HEAD],
-            Directories.bytes(new Place(ready, 0, StaleBytes.BLANK_HEAD))));
+        for (int segment = 4; segment <= 7; segment++) { // the last one is the second reuse of a file
+            fill(1);
+            compact();
+            final Path ready = SegmentFiles.preparedFile(SegmentFiles.runDirectory(dir, 1), segment);
+            final List<String> steps = disk.calls().stream()
+                .dropWhile(call -> !call.equals("rename " + ready.getFileName()))
+                .filter(call -> call.endsWith(SegmentFiles.PREPARED_SUFFIX) || call.startsWith("force directory"))
+                .map(call -> call.substring(0, call.lastIndexOf(' '))).toList();
+            assertEquals(List.of("rename", "force directory", "reallocate", "open", "force"), steps);
+            assertArrayEquals(new byte[StaleBytes.BLANK_HEAD],
+                Directories.bytes(new Place(ready, 0, StaleBytes.BLANK_HEAD)));
+        }
     }
 
     /** The power fails before every call of the disk, from the compaction to well into the reused file. */
     @Test
     void whatWasAcknowledgedSurvivesAPowerCutAtAnyMomentOfAReuse() throws IOException {
+        cutThePowerDuringAReuse(0);
+    }
+
+    @Test
+    void whatWasAcknowledgedSurvivesAPowerCutAtAnyMomentOfAFilesSecondReuse() throws IOException {
+        cutThePowerDuringAReuse(3);
+    }
+
+    private void cutThePowerDuringAReuse(int reusesBefore) throws IOException {
         final PowerCut power = new PowerCut(dir, new SplittableRandom(48));
         final StepDisk disk = new StepDisk(power);
         open(disk);
+        for (int i = 0; i < reusesBefore; i++) {
+            fill(1);
+            compact();
+        }
         final Promised promised = new Promised(storage);
         promised.appendBatchDurably(1, 8);
-        awaitPreparer();
+        Directories.awaitIdlePreparer(log);
         final List<Map.Entry<Path, Promised>> cuts = new ArrayList<>();
         final Promised[] sure = {new Promised(promised)};
         disk.look(call -> {
@@ -415,15 +546,16 @@ class SegmentReuseTest {
         promised.compact(log.lastIndex() - 5);
         for (int batch = 0; batch < 13; batch++) {
             promised.appendBatchDurably(2, 1);
-            awaitPreparer();
+            Directories.awaitIdlePreparer(log);
             synchronized (cuts) {
                 sure[0] = new Promised(promised);
             }
         }
         disk.look(call -> {});
         storage.close();
-        assertTrue(disk.calls().contains("reallocate " + SegmentFiles.stem(4) + SegmentFiles.PREPARED_SUFFIX));
-        assertEquals(4, newestSegment());
+        final int segment = 4 + reusesBefore;
+        assertTrue(disk.calls().contains("reallocate " + SegmentFiles.stem(segment) + SegmentFiles.PREPARED_SUFFIX));
+        assertEquals(segment, newestSegment());
         for (final Map.Entry<Path, Promised> cut : cuts) {
             Directories.use(cut.getKey(),
                 after -> cut.getValue().withAllAskedOf(promised).assertKept(cut.getKey().toString(), after));

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
@@ -18,10 +19,12 @@ import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that members with the same entries begin their segments at different ones. */
+@Tag("system")
 class StaggeredSegmentsTest {
     private static final MmapConfig CONFIG = new MmapConfig(16 << 20, 4 << 20);
     private static final int LENGTH = 200_000;
@@ -55,7 +58,7 @@ class StaggeredSegmentsTest {
         try (MmapStorage storage = Seams.open(dir, CONFIG, roomForOne)) {
             final RaftLog log = storage.log();
             for (int i = 0; i <= fitting; i++) {
-                Directories.await("an answer", () -> log.roomFor(LENGTH) != RaftLog.Room.BUSY);
+                Poll.await("an answer", () -> log.roomFor(LENGTH) != RaftLog.Room.BUSY);
                 assertEquals(i < fitting ? RaftLog.Room.YES : RaftLog.Room.DISK_FULL, log.roomFor(LENGTH), "at " + i);
                 Directories.appendDurably(log, 1, i < fitting ? 1 : 0, LENGTH);
             }
@@ -71,12 +74,11 @@ class StaggeredSegmentsTest {
         final List<Long> beginnings = new ArrayList<>();
         try (MmapStorage storage = Seams.open(dir, CONFIG, new PlainDisk())) {
             final RaftLog log = storage.log();
-            final SegmentPreparer preparer = Directories.partOf(log, SegmentPreparer.class);
             while (beginnings.size() < 2) {
                 assertTrue(log.lastIndex() * LENGTH < 2L * CONFIG.segmentBytes(), "segments begin at " + beginnings);
-                Directories.await("room", () -> log.roomFor(LENGTH) == RaftLog.Room.YES);
+                Directories.awaitRoom(log, LENGTH);
                 // A segment whose successor is late goes on past its staggered end.
-                Directories.await("the next segment", preparer::isNextReady);
+                Directories.awaitNextSegment(log);
                 Directories.append(log, 1, LENGTH);
                 Directories.awaitPersisted(log, log.lastIndex());
                 if (Directories.segments(dir).size() > 1 + beginnings.size()) {

@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.balsa.harness.Poll;
 import io.balsa.mmap.Directories;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
@@ -29,6 +30,7 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -141,6 +143,7 @@ class ZeroedAheadTest {
     }
 
     @Test
+    @Tag("system")
     void aRecordWaitsForThePageThatIsBeingWritten() throws Exception {
         final CountDownLatch writing = new CountDownLatch(1);
         final CountDownLatch goOn = new CountDownLatch(1);
@@ -166,6 +169,7 @@ class ZeroedAheadTest {
     }
 
     @Test
+    @Tag("system")
     void afterALeapTheyAreWholePagesAndComeToAnEnd() throws IOException {
         zeros.begin(segment("a"), 9_000_001);
         disk.beforeZeros = () -> {
@@ -184,6 +188,7 @@ class ZeroedAheadTest {
     }
 
     @Test
+    @Tag("system")
     void recordsThatAreFasterAreNeverOverwritten() throws Exception {
         final List<Path> segments = new CopyOnWriteArrayList<>();
         final Thread log = Thread.ofPlatform().start(() -> {
@@ -236,6 +241,7 @@ class ZeroedAheadTest {
     }
 
     @Test
+    @Tag("system")
     void aSegmentThatWasLeftIsNotWrittenToAnyMore() throws Exception {
         final CountDownLatch first = new CountDownLatch(1);
         final CountDownLatch goOn = new CountDownLatch(1);
@@ -294,21 +300,18 @@ class ZeroedAheadTest {
 
     /** Until the log thread has looked so often that it sleeps in between. */
     private static void awaitItsTurn(Thread log) {
-        while (log.isAlive() && log.getState() != Thread.State.TIMED_WAITING) {
-            Thread.onSpinWait();
-        }
+        Poll.await("the log thread sleeps", () -> !log.isAlive() || log.getState() == Thread.State.TIMED_WAITING);
     }
 
     @Test
+    @Tag("system")
     void aLogOverZerosReadsAsItWasWritten() throws IOException {
         final Path dir = Directories.formatted(temp.resolve("node"));
         final MmapConfig config = new MmapConfig(SEGMENT, 8 << 20);
         final int entries = 200_000;
         try (MmapStorage storage = Seams.open(dir, config, disk)) {
             for (int i = 1; i <= entries; i++) {
-                while (storage.log().roomFor(200) != RaftLog.Room.YES) {
-                    Thread.onSpinWait();
-                }
+                Directories.awaitRoom(storage.log(), 200);
                 storage.log().append(1, RaftLog.COMMAND, command(i), 0, 200);
             }
         }
@@ -331,7 +334,7 @@ class ZeroedAheadTest {
 
     private static void await(CountDownLatch latch) {
         try {
-            assertTrue(latch.await(30, TimeUnit.SECONDS));
+            assertTrue(latch.await(Poll.PATIENCE.toSeconds(), TimeUnit.SECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
