@@ -2,7 +2,8 @@
  * Keeps the durable state of one node in one directory. Start at {@link io.balsa.mmap.MmapStorage}.
  *
  * <p>This package has the API: the storage, its settings, and the tools that read a directory beside a running member.
- * The other classes named here are below {@code io.balsa.mmap.internal}.
+ * The other classes named here are below {@code io.balsa.mmap.internal}, whose page lists the invariants of batches,
+ * reused files, the force on the loop and the guard against older versions.
  *
  * <pre>
  *  DIR/
