@@ -84,7 +84,7 @@ final class Faults {
         journal.end(incident);
     }
 
-    /** Restarts the nodes one by one in today's version, and then raises the level. */
+    /** Restarts the nodes one by one in today's version, and then asks for the newest level. */
     void upgrade(StoreProgram store) throws IOException, InterruptedException {
         for (Node node : group.members()) {
             final Journal.Incident incident =
