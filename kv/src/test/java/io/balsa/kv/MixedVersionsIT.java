@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -51,7 +51,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("processes")
 @Timeout(600)
 class MixedVersionsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String[] EAGER = {"--election-timeout", "300ms", "--heartbeat", "50ms"};
     private static final String[] PATIENT = {"--election-timeout", "3s", "--heartbeat", "50ms"};
     private static final String[] SHORT_LOG = {"--log-segment", "16MiB", "--snapshot-every", "0", "--keep-log", "0"};
@@ -160,10 +159,21 @@ class MixedVersionsIT {
     @ValueSource(booleans = {false, true})
     @DisplayName("fcb8a450 and today's version exchange large values, snapshots, leadership and directories")
     void levelFiveServesInOneGroup(boolean sealed) throws Exception {
-        buildTheFormerVersion("fcb8a450");
+        assertServesTogetherAndUpgraded("fcb8a450", 5, sealed);
+    }
+
+    @ParameterizedTest(name = "with a cluster key: {0}")
+    @ValueSource(booleans = {false, true})
+    @DisplayName("5df88623 and today's version exchange large values, snapshots, leadership and directories")
+    void levelEightServesInOneGroup(boolean sealed) throws Exception {
+        assertServesTogetherAndUpgraded("5df88623", 8, sealed);
+    }
+
+    private void assertServesTogetherAndUpgraded(String commit, int level, boolean sealed) throws Exception {
+        buildTheFormerVersion(commit);
         try (ProcessCluster started = new ProcessCluster(3, dir, options(sealed))) {
             cluster = started;
-            serveTogether(5);
+            serveTogether(level);
             upgrade();
             writeThroughAll(0);
         }
@@ -172,10 +182,20 @@ class MixedVersionsIT {
     @Test
     @DisplayName("at level 5, fcb8a450 finds all data in directories in which today's version was killed under load")
     void aKilledGroupReturnsToTheFormerVersion() throws Exception {
-        buildTheFormerVersion("fcb8a450");
+        assertKilledGroupReturns("fcb8a450", 5);
+    }
+
+    @Test
+    @DisplayName("at level 8, 5df88623 finds all data in directories in which today's version was killed under load")
+    void aKilledGroupReturnsToTheFirstRelease() throws Exception {
+        assertKilledGroupReturns("5df88623", 8);
+    }
+
+    private void assertKilledGroupReturns(String commit, int level) throws Exception {
+        buildTheFormerVersion(commit);
         try (ProcessCluster started = new ProcessCluster(3, dir, SHORT_LOG)) {
             cluster = started;
-            runTodaysAtLevelFive();
+            runTodaysAtLevel(level);
             compactAllLogs(0);
             writeThroughAll(0);
 
@@ -216,7 +236,7 @@ class MixedVersionsIT {
         }
         try (ProcessCluster started = new ProcessCluster(3, dir, SHORT_LOG)) {
             cluster = started;
-            runTodaysAtLevelFive();
+            runTodaysAtLevel(5);
             writeThroughAll(0);
             upgrade();
             writeThroughAll(0);
@@ -316,9 +336,9 @@ class MixedVersionsIT {
         open();
     }
 
-    /** Has fcb8a450 found the group. Ends with today's version on all nodes, and node 0 as the leader. */
-    private void runTodaysAtLevelFive() throws Exception {
-        foundWithTheFormerVersion(5);
+    /** Has the former version found the group. Ends with today's version on all nodes, and node 0 as the leader. */
+    private void runTodaysAtLevel(int level) throws Exception {
+        foundWithTheFormerVersion(level);
         cluster.runsTodays(0);
         restart(0, PATIENT);
         handOver(0);
