@@ -126,7 +126,7 @@ final class JobsRecorder {
     }
 
     private void awaitSnapshot() throws IOException {
-        while (true) {
+        for (int attempt = 0; attempt < 12_000; attempt++) {
             try (Stream<Path> files = Files.list(dir.resolve("c0/snapshots"))) { // a walk trips over renamed files
                 if (files.anyMatch(file -> file.toString().endsWith(".snapshot"))) {
                     return;
@@ -134,6 +134,7 @@ final class JobsRecorder {
             }
             LockSupport.parkNanos(5_000_000);
         }
+        throw new IllegalStateException("no snapshot within a minute; this version logs less of the long requests");
     }
 
     private static void pack(Path dir, Path archive) throws IOException {

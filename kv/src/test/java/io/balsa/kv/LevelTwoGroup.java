@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.balsa.aeron.ClusterKey;
+import io.balsa.harness.Poll;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.resp.KeyProof;
 import io.balsa.kv.server.RespSocket;
@@ -31,7 +32,7 @@ import io.balsa.raft.testkit.FreePorts;
  * compiles this class against commit 98f7ee6 as well, so it uses what both have.
  */
 final class LevelTwoGroup implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(40);
+    static final Duration PATIENCE = Poll.PATIENCE;
     private static final ClusterKey KEY = ClusterKey.parse("Q".repeat(43) + "=");
     private static final int PORTS_EACH = 3;
 

@@ -1,5 +1,6 @@
 package io.balsa.kv;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -11,13 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -26,7 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Opens groups and backups from level 2 on that hold all types, expiries, sessions, users and changed members. */
 @ParameterizedClass
-@CsvSource({"98f7ee6, 2", "fcb8a450, 5"})
+@CsvSource({"98f7ee6, 2", "fcb8a450, 5", "5df88623, 8"})
+@Tag("system")
 class RecordedLevelTwoTest {
     @Parameter(0)
     private String commit;
@@ -51,12 +54,10 @@ class RecordedLevelTwoTest {
                 .map(Membership.Member::id).toList());
 
             final Set<String> missing = new TreeSet<>(Files.readAllLines(recorded("names.txt")));
-            final long deadlineNs = System.nanoTime() + LevelTwoGroup.PATIENCE.toNanos();
-            while (!missing.isEmpty() && System.nanoTime() - deadlineNs < 0) { // the monitors sample at intervals
+            assertDoesNotThrow(() -> Poll.await("all names appear", () -> { // the monitors sample at intervals
                 missing.removeAll(group.names());
-                LockSupport.parkNanos(50_000_000);
-            }
-            assertEquals(Set.of(), missing);
+                return missing.isEmpty();
+            }), missing::toString);
             assertWritesMore(group);
         }
     }

@@ -7,9 +7,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.harness.Jvm;
+import io.balsa.harness.Poll;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
@@ -35,9 +35,7 @@ final class RecordedOutOfMemoryTest {
     public static void main(String[] arguments) throws IOException {
         try (LevelTwoGroup group = new LevelTwoGroup(1)) {
             group.start(Path.of(arguments[0]), false);
-            while (group.nodes.getFirst().status().appliedIndex() < LREM_INDEX) {
-                LockSupport.parkNanos(10_000_000);
-            }
+            Poll.await("the LREM is applied", () -> group.nodes.getFirst().status().appliedIndex() >= LREM_INDEX);
             try (RespSocket client = group.client(0)) {
                 assertEquals(ITEMS_LEFT, client.ask("LLEN", "queue"));
                 assertEquals(List.of(), client.ask("LPOS", "queue", "twice", "COUNT", "0"));

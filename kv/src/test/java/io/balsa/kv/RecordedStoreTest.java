@@ -18,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
+import io.balsa.harness.Poll;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.kv.server.RespSocket;
 import io.balsa.mmap.LogDump;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Groups and a backup that older commits wrote open whole, and serve on. {@code .ci/formats/record} makes them again.
  */
 @ParameterizedClass
-@ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450"})
+@ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450", "5df88623"})
 class RecordedStoreTest {
     private static final int NODES = 3;
     private static final Pattern VOTE = Pattern.compile("vote: .* term (\\d+) votedFor .*");
@@ -51,6 +52,7 @@ class RecordedStoreTest {
     @ParameterizedTest
     @ValueSource(strings = {"forced-killed", "forced-stopped", "memory-quorum-killed", "memory-quorum-stopped"})
     @DisplayName("votes and records are read as the program read them that wrote them")
+    @Tag("slow")
     void recordsAreReadAsBefore(String name) throws IOException {
         unpack(name);
         for (int node = 0; node < NODES; node++) {
@@ -91,7 +93,7 @@ class RecordedStoreTest {
             assertTrue(vote.matches(), recorded);
             term = Math.max(term, Long.parseLong(vote.group(1)));
             options.add(KvNode.Options.of(node, members, 0, dir.resolve("" + node))
-                .withTimeouts(Duration.ofMillis(300), Duration.ofMillis(50), Duration.ofSeconds(20)));
+                .withTimeouts(Duration.ofMillis(300), Duration.ofMillis(50), Poll.PATIENCE));
         }
         assertTrue(term >= 2, "there were two leaders at least");
 
@@ -115,6 +117,7 @@ class RecordedStoreTest {
 
     @Test
     @DisplayName("a backup is verified, and restored as a cluster with every value and session")
+    @Tag("system")
     void aBackupIsVerifiedAndRestored() throws IOException {
         final Path backup = dir.resolve("backup");
         try (InputStream packed = new GZIPInputStream(resource("backup.gz"))) {
@@ -127,7 +130,8 @@ class RecordedStoreTest {
         final SortedMap<Integer, String> members = members(1);
         final Path restored = dir.resolve("restored");
         Backup.restore(backup, Map.of(0, restored), members, "restored");
-        final KvNode.Options options = KvNode.Options.of(0, members, 0, restored);
+        final KvNode.Options options =
+            KvNode.Options.builder(0, members, 0, restored).requestDeadline(Poll.PATIENCE).build();
         try (KvNode node = KvNode.start(options); RespSocket client = socket(node)) {
             assertHolds(4, client);
             goOn(4, client);

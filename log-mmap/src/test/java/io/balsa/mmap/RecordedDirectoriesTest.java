@@ -21,6 +21,7 @@ import io.balsa.raft.spi.VoteStore;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories that older commits wrote open whole, and serve on. {@code .ci/formats/record} makes them again. */
 @ParameterizedClass
-@ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450"})
+@ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450", "5df88623"})
 class RecordedDirectoriesTest {
     @Parameter
     private String commit;
@@ -64,6 +65,7 @@ class RecordedDirectoriesTest {
         "memory-quorum-killed,  REBUILDING, 5, 1, 99,   80",
         "memory-quorum-stopped, VOTER,      2, 3, 95,   80"})
     @DisplayName("term, vote, entries and snapshot are there, more is written, and it opens again")
+    @Tag("system")
     void aDirectoryOpensWholeAndServesOn(String name, Standing standing, long term, int votedFor, long lastIndex,
                                          long snapshotIndex) {
         final Path dir = temp.resolve(name);

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.balsa.harness.Poll;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Timed;
@@ -16,7 +17,7 @@ import io.balsa.raft.spi.Timed;
  * against commit fcb8a450 as well, so it uses what both have.
  */
 final class Loans implements TypedMachine<Loans.Lend, Integer, Loans.State>, Timed {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration PATIENCE = Poll.PATIENCE;
     static final Duration LEASE = Duration.ofMillis(250);
     static final int PRIORITY = 3;
     /** The recorded loans are 1 to {@code ALL}. A backup and a snapshot follow this one. */

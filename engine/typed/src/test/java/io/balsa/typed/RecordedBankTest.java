@@ -1,5 +1,6 @@
 package io.balsa.typed;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +31,13 @@ import io.balsa.typed.Bank.Account;
 import io.balsa.typed.Bank.Open;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens what commit 98f7ee6 wrote of annotated records, and takes that group to the exact form. */
 class RecordedBankTest {
     private static final Path RECORDED = Path.of("src/test/resources/98f7ee6");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Logger logger = Logger.getLogger(TypedNode.class.getName());
     private final List<String> warnings = new CopyOnWriteArrayList<>();
@@ -141,12 +141,14 @@ class RecordedBankTest {
     }
 
     @Test
+    @Tag("system")
     void harmlessAnnotationsExcuseNoOtherHash() throws IOException {
         storeUnchecked();
         assertStops(() -> startOrdered(1));
     }
 
     @Test
+    @Tag("system")
     void lossyAnnotationsExcuseAnotherHashOnlyForASnapshotInTheFormerForm() throws IOException {
         storeUnchecked();
         final Logger engine = Logger.getLogger(StateMachine.class.getName());
@@ -181,6 +183,7 @@ class RecordedBankTest {
     }
 
     @Test
+    @Tag("system")
     void theUnreadableSnapshotOpensAndNothingMoreIsLost() throws IOException {
         unpack();
         final Bank bank = new Bank();

@@ -1,12 +1,12 @@
 package io.balsa.typed;
 
+import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,6 +15,7 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.testkit.DirectoryArchive;
 import io.balsa.typed.Notebook.Entry;
 import io.balsa.typed.Notebook.Note;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Opens the directory of a typed member of each older commit, and writes the same CBOR. */
 class RecordedNotebookTest {
     private static final Path RECORDED = Path.of("src/test/resources");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @Test
     void valuesAreWrittenAsBefore() throws IOException {
@@ -36,7 +36,8 @@ class RecordedNotebookTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"98f7ee6", "fcb8a450"})
+    @ValueSource(strings = {"98f7ee6", "fcb8a450", "5df88623"})
+    @Tag("system")
     void valuesTimesAndSessionsComeBackFromSnapshotAndLog(String commit, @TempDir Path dir) throws IOException {
         try (InputStream archive = Files.newInputStream(RECORDED.resolve(commit + "/member"))) {
             DirectoryArchive.unpack(archive, dir);

@@ -27,24 +27,34 @@ import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Feed;
-import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.testkit.DirectoryArchive;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.typed.Loans.Lend;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Opens what commit fcb8a450 stored of lifetimes, streams, the feed, a lease, priorities and a state on disk. */
+/** Opens what older commits stored of lifetimes, streams, the feed, a lease, priorities and a state on disk. */
+@ParameterizedClass
+@CsvSource({"fcb8a450, 5", "5df88623, 8"})
+@Tag("system")
 class RecordedServicesTest {
+    @Parameter(0)
+    private String commit;
+    @Parameter(1)
+    private int level;
     @TempDir
     private Path dir;
 
     @BeforeEach
     void unpack() throws IOException {
-        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources/fcb8a450/services"))) {
+        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources", commit, "services"))) {
             DirectoryArchive.unpack(archive, dir);
         }
     }
@@ -55,7 +65,7 @@ class RecordedServicesTest {
         try (TypedNode<Lend, Integer> node = TypedNode.start(BalsaNode.development(dir.resolve("0")), loans)) {
             assertEquals(text("state"), node.read(loans::describe, PATIENCE));
             final Membership members = node.raft().status().members().membership();
-            assertEquals(Levels.LEADER_POLICY, members.level());
+            assertEquals(level, members.level());
             assertEquals(Loans.LEASE, members.lease());
             assertEquals(Loans.PRIORITY, members.find(0).orElseThrow().priority());
 
@@ -103,18 +113,18 @@ class RecordedServicesTest {
         return Files.readString(dir.resolve(file));
     }
 
-    private static List<Lend> lends(int first, int last) {
+    static List<Lend> lends(int first, int last) {
         return IntStream.rangeClosed(first, last).mapToObj(Loans::lend).toList();
     }
 
-    private static void assertLendsMore(TypedNode<Lend, Integer> node, int next) {
+    static void assertLendsMore(TypedNode<Lend, Integer> node, int next) {
         try (CommandStream<Lend, Integer> stream = node.stream()) {
             assertEquals(List.of(next, next + 1), Loans.send(stream, next, next + 1));
         }
     }
 
     /** Gives the feed to a copy until the batch with the last command, and returns the commands. */
-    private static List<Lend> follow(TypedNode<Lend, Integer> node, Feed.Position from, Loans copy, int last) {
+    static List<Lend> follow(TypedNode<Lend, Integer> node, Feed.Position from, Loans copy, int last) {
         final List<Lend> commands = new ArrayList<>();
         Feed.Position position = from;
         while (commands.isEmpty() || commands.getLast().number() < last) {

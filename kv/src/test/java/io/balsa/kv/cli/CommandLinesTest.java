@@ -22,6 +22,9 @@ import picocli.CommandLine.ParameterException;
 
 /** Keeps the command lines working that scripts of users hold: add a line with each new option, and remove none. */
 final class CommandLinesTest {
+    /** Is only read, since a parse would leave its values in it. */
+    private static final CommandLine ALL_COMMANDS = Main.commandLine();
+
     @ParameterizedTest
     @ValueSource(strings = {
         "cluster --dir DIR",
@@ -105,9 +108,9 @@ final class CommandLinesTest {
     }
 
     @ParameterizedTest
-    @CsvFileSource(resources = {"/98f7ee6/options.txt", "/fcb8a450/options.txt"})
+    @CsvFileSource(resources = {"/98f7ee6/options.txt", "/fcb8a450/options.txt", "/5df88623/options.txt"})
     void keepsTheRecordedOptions(String line) {
-        CommandLine command = Main.commandLine();
+        CommandLine command = ALL_COMMANDS;
         for (final String word : line.substring("balsa ".length()).split(" ")) {
             if (word.startsWith("-")) {
                 final OptionSpec option = command.getCommandSpec().optionsMap().get(word.split("=")[0]);
@@ -120,7 +123,7 @@ final class CommandLinesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"98f7ee6", "fcb8a450"})
+    @ValueSource(strings = {"98f7ee6", "fcb8a450", "5df88623"})
     void keepsTheRecordedSettingsAndExitStatuses(String commit) throws Exception {
         final List<String> now = NodeNames.written();
         for (final String line : Files.readAllLines(Path.of("src/test/resources", commit, "settings.txt"))) {
@@ -147,7 +150,7 @@ final class CommandLinesTest {
 
     @Test
     void onlyTheCommandThatIsNamedIsDescribed() {
-        final Set<String> all = Main.commandLine().getSubcommands().keySet();
+        final Set<String> all = ALL_COMMANDS.getSubcommands().keySet();
         assertTrue(all.containsAll(Set.of("node", "get", "help")), all.toString());
         for (final String name : all) {
             assertEquals(Set.of("help", "completion").contains(name) ? all : Set.of(name),

@@ -12,14 +12,16 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Keeps the command lines working that scripts of users hold: add a line with each new option, and remove none. */
 final class CommandLinesTest {
+    /** Is only read, since a parse would leave its values in it. */
+    private static final CommandLine ALL_COMMANDS = Main.commandLine();
     private static final String JOB = " wc --input FILE --input FILE --out DIR --reduces 10 --jar JAR --memory 256m "
         + "--split 64m --work DIR --lab --skip 1 --max-attempts 4 --task-timeout 10s --backups "
         + "--encoding windows-1252 -D NAME=VALUE";
 
     @ParameterizedTest
-    @CsvFileSource(resources = {"/98f7ee6/options.txt", "/fcb8a450/options.txt"})
+    @CsvFileSource(resources = {"/98f7ee6/options.txt", "/fcb8a450/options.txt", "/5df88623/options.txt"})
     void keepsTheRecordedOptions(String line) {
-        CommandLine command = Main.commandLine();
+        CommandLine command = ALL_COMMANDS;
         for (final String word : line.substring("mr ".length()).split(" ")) {
             if (word.startsWith("-")) {
                 final OptionSpec option = command.getCommandSpec().optionsMap().get(word.split("=")[0]);

@@ -2,21 +2,20 @@ package io.balsa.mapreduce.coordinator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
+import io.balsa.aeron.AeronConfig;
+import io.balsa.harness.Poll;
 import io.balsa.mapreduce.Counters;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.Run;
@@ -32,6 +31,8 @@ import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.mmap.LogDump;
 import io.balsa.raft.testkit.DirectoryArchive;
+import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -43,16 +44,19 @@ import org.junit.jupiter.params.provider.ValueSource;
  * makes it again.
  */
 @ParameterizedClass
-@ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450"})
+@ValueSource(strings = {"f1143fa", "98f7ee6", "fcb8a450", "5df88623"})
+@Tag("system")
 class RecordedCoordinatorTest {
     private static final long DONE = 0xD0E;
     private static final long HALF = 0xB0B;
-    /** A coordinator's group is told by its addresses: the directory is only good for these. */
-    private static final String MEMBER = "127.7.1.43:17001";
-    private static final String LINK = "127.7.1.43:17003";
-    /** Where the recorded jobs put their outputs. */
+    /** The group was founded with this address, which gives it its id. The test listens elsewhere. */
+    private static final String FOUNDER = "127.7.1.43:17001";
+    /** Where the recorded jobs put their outputs, within the build's own folder. */
     private static final Path OUT = Path.of("target/recorded-jobs/out");
     private static final Sums SUMS = new Sums(10, 20, 1, List.of("line 3"), Counters.of(Map.of("seen", 5L)));
+
+    private final int port = FreePorts.neighbours(3);
+    private final String link = "127.0.0.1:" + (port + 2);
 
     @Parameter
     private String commit;
@@ -60,18 +64,8 @@ class RecordedCoordinatorTest {
     private Path dir;
     private RemoteCoordination remote;
 
-    /** Builds side by side on one machine take turns, since the addresses are fixed. */
     @Test
     void aJobInItsMidstIsBroughtToItsEnd() throws IOException {
-        final Path turns = Path.of(System.getProperty("java.io.tmpdir"), "balsa-recorded-coordinator.lock");
-        try (FileChannel file = FileChannel.open(turns, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-             FileLock turn = file.lock()) {
-            assertTrue(turn.isValid());
-            bringToItsEnd();
-        }
-    }
-
-    private void bringToItsEnd() throws IOException {
         try (InputStream archive = RecordedCoordinatorTest.class.getResourceAsStream("/" + commit + "/coordinator")) {
             DirectoryArchive.unpack(archive, dir);
         }
@@ -82,21 +76,19 @@ class RecordedCoordinatorTest {
         Files.createDirectories(OUT);
         try (CoordinatorNode node = start(); RemoteCoordination connected = connect()) {
             remote = connected;
-            assertEquals(node.address(), LINK);
+            assertEquals(node.address(), link);
             assertJobs(Ended.RUNNING, 1, 1, 0);
             mapsGoOn();
             reduce(0);
             reduce(1);
-            while (seen().getLast().ended() == Ended.RUNNING) {
-                Thread.onSpinWait();
-            }
+            Poll.await("the job ends", () -> seen().getLast().ended() != Ended.RUNNING);
             assertJobs(Ended.DONE, 3, 0, 2);
             assertEquals("of 0", Files.readString(OUT.resolve("mr-out-0")));
             assertEquals("of 1", Files.readString(OUT.resolve("mr-out-1")));
         }
         try (CoordinatorNode node = start(); RemoteCoordination connected = connect()) {
             remote = connected;
-            assertEquals(node.address(), LINK);
+            assertEquals(node.address(), link);
             assertJobs(Ended.DONE, 3, 0, 2);
         }
     }
@@ -166,11 +158,13 @@ class RecordedCoordinatorTest {
     }
 
     private CoordinatorNode start() {
-        return CoordinatorNode.start(new CoordinatorNode.Options(0, new TreeMap<>(Map.of(0, MEMBER)), LINK,
-            dir.resolve("c0"), false, false, Coordinator.LEASE));
+        final CoordinatorNode.Start elsewhere = new CoordinatorNode.Start(Optional.of("127.0.0.1:" + port), false,
+            false, OptionalLong.empty(), Optional.empty(), AeronConfig.DEFAULT_MTU, Optional.empty());
+        return CoordinatorNode.start(new CoordinatorNode.Options(0, new TreeMap<>(Map.of(0, FOUNDER)), link,
+            dir.resolve("c0"), false, false, Poll.NEVER, Optional.empty(), elsewhere));
     }
 
-    private static RemoteCoordination connect() {
-        return RemoteCoordination.open(List.of(LINK), Duration.ofSeconds(30));
+    private RemoteCoordination connect() {
+        return RemoteCoordination.open(List.of(link), Poll.PATIENCE);
     }
 }

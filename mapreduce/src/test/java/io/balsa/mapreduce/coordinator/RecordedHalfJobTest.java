@@ -27,7 +27,9 @@ import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.mapreduce.worker.CpuPermits;
 import io.balsa.mapreduce.worker.Worker;
+import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.DirectoryArchive;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,8 +65,23 @@ final class RecordedHalfJobTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"98f7ee6", "fcb8a450"})
+    @Tag("system")
     void itsOldRunsAreMergedWithNewOnes(String commit) throws Exception {
         unpack(commit);
+        assertEndsWith(Map.of("mr-out-0", "a 2\nc 2\n", "mr-out-1", "b 1\nd 2\n"));
+    }
+
+    @Test
+    @Tag("system")
+    void aJobOfLevelSevenPlacesAndSortsOldAndNewLinesByItsKeyFields() throws Exception {
+        unpack("5df88623");
+        assertEquals(Levels.HADOOP_RULES,
+            assertInstanceOf(Request.Submit.class, command(0)).spec().decode().firstLevel());
+        assertEndsWith(Map.of("mr-out-0", "b\t2\tnew\nb\t1\told\nb\t-3\tnew\n",
+            "mr-out-1", "a\t100\told\na\t10\tnew\na\t9\told\n"));
+    }
+
+    private static void assertEndsWith(Map<String, String> outputs) throws Exception {
         try (Coordinator coordinator = Coordinator.inProcess()) {
             for (int i = 0; i < 3; i++) {
                 coordinator.ask(command(i)).join();
@@ -76,7 +93,7 @@ final class RecordedHalfJobTest {
             assertEquals(Ended.DONE, end.ended(), end::message);
             assertEquals(3, end.map().attempts(), "the recorded map did not run again");
         }
-        assertEquals(Map.of("mr-out-0", "a 2\nc 2\n", "mr-out-1", "b 1\nd 2\n"), Texts.contents(DIR.resolve("out")));
+        assertEquals(outputs, Texts.contents(DIR.resolve("out")));
         assertTrue(Files.exists(DIR.resolve("out/_SUCCESS")));
     }
 }

@@ -6,24 +6,32 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
 
-/** Reads and writes the messages between clients and ports of commit fcb8a450. */
+/** Reads and writes the messages between clients and ports of the commits fcb8a450 and 5df88623. */
 class SentMessagesTest {
-    private static final Path RECORDED = Path.of("src/test/resources/fcb8a450/messages.txt");
+    private final List<String> recorded = new ArrayList<>();
+    private final List<SentMessage> samples =
+        Stream.concat(SentMessages.all().stream(), LevelEightMessages.all().stream()).toList();
 
-    @Test
-    void theyAreWrittenAsBefore() throws IOException {
-        assertEquals(Files.readAllLines(RECORDED), SentMessages.written());
+    SentMessagesTest() throws IOException {
+        for (final String commit : List.of("fcb8a450", "5df88623")) {
+            recorded.addAll(Files.readAllLines(Path.of("src/test/resources", commit, "messages.txt")));
+        }
     }
 
     @Test
-    void recordedOnesAreReadWithoutLoss() throws IOException {
-        final List<String> recorded = Files.readAllLines(RECORDED);
-        final List<SentMessage> samples = SentMessages.all();
+    void theyAreWrittenAsBefore() {
+        assertEquals(recorded, samples.stream().map(SentMessage::line).toList());
+    }
+
+    @Test
+    void recordedOnesAreReadWithoutLoss() {
         assertEquals(recorded.size(), samples.size());
         for (int i = 0; i < recorded.size(); i++) {
             final String[] words = recorded.get(i).split(" ", 2);

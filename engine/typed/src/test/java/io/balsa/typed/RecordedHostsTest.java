@@ -1,0 +1,67 @@
+package io.balsa.typed;
+
+import static io.balsa.harness.Poll.PATIENCE;
+import static io.balsa.typed.Loans.ALL;
+import static io.balsa.typed.Loans.BACKED_UP;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.balsa.raft.CommandId;
+import io.balsa.raft.Feed;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.testkit.DirectoryArchive;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Opens the directories of three killed hosts of commit 5df88623, writes more, and opens them again. */
+@Tag("system")
+final class RecordedHostsTest {
+    @TempDir
+    private Path dir;
+
+    @Test
+    void everyMemberHasItsStateSessionsAndFeed() throws IOException {
+        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources/5df88623/hosts"))) {
+            DirectoryArchive.unpack(archive, dir);
+        }
+        for (final int lent : List.of(ALL, ALL + 2)) {
+            try (LoanHosts hosts = new LoanHosts()) {
+                hosts.start(dir, false);
+                for (final String group : LoanHosts.GROUPS.keySet()) {
+                    for (final LoanHosts.Member member : hosts.membersOf(group)) {
+                        assertSessions(group, member.node());
+                        assertEquals(lent, member.lent(), group);
+                        assertFeed(group, member.node(), lent);
+                    }
+                    RecordedServicesTest.assertLendsMore(hosts.membersOf(group).getFirst().node(), lent + 1);
+                }
+            }
+        }
+    }
+
+    private void assertSessions(String group, TypedNode<Loans.Lend, Integer> node) throws IOException {
+        final long[] sessions = numbers(group + ".sessions");
+        assertEquals(1, node.submit(new CommandId(sessions[0], 1), Loans.lend(1), PATIENCE).orElseThrow(),
+            "the open session of " + group);
+        assertEquals(new SubmitOutcome.Unknown<Integer>(SubmitOutcome.Cause.SESSION_EXPIRED),
+            node.submit(new CommandId(sessions[1], 2), Loans.lend(2), PATIENCE), "the closed session of " + group);
+    }
+
+    private void assertFeed(String group, TypedNode<Loans.Lend, Integer> node, int lent) throws IOException {
+        final long[] stored = numbers(group + ".position");
+        assertEquals(stored[0], node.raft().status().members().membership().founding(), group);
+        assertEquals(RecordedServicesTest.lends(BACKED_UP + 1, lent),
+            RecordedServicesTest.follow(node, new Feed.Position(stored[0], stored[1], stored[2]), new Loans(), lent));
+    }
+
+    private long[] numbers(String file) throws IOException {
+        return Stream.of(Files.readString(dir.resolve(file)).split(" ", -1)).mapToLong(Long::parseLong).toArray();
+    }
+}
