@@ -1,0 +1,123 @@
+package io.balsa.raft.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.balsa.raft.Completion;
+import io.balsa.raft.RaftAgent;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.internal.thread.LoopOwner;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.testkit.Faults;
+import io.balsa.raft.testkit.Schedule;
+import io.balsa.raft.testkit.SimDisk;
+import io.balsa.raft.testkit.SimNetwork;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** The loop does its part for the log's batches, forces and level each time. */
+class LogCallsTest {
+    private final Schedule schedule = new Schedule();
+    private final List<Integer> levels = new ArrayList<>();
+    private long nowNs;
+    private boolean isInBatch;
+    private int appendsInBatches;
+    private Runnable duringForce = () -> {};
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private RaftAgent<Long> startAlone() {
+        final SplittableRandom random = new SplittableRandom(1);
+        final Storage disk =
+            new SimDisk(0, 1, 4 << 10, 64 << 10, schedule, random, Faults.none().disk(), SimDisk.Observer.NONE).open();
+        final RaftLog log = proxy(RaftLog.class, (self, method, arguments) -> {
+            note(method.getName(), arguments);
+            return method.invoke(disk.log(), arguments);
+        });
+        final Storage storage = proxy(Storage.class,
+            (self, method, arguments) -> method.getName().equals("log") ? log : method.invoke(disk, arguments));
+        final int[] bytes = {1 << 20, 1 << 20, 1 << 20};
+        final SimNetwork network =
+            new SimNetwork(1, bytes, bytes, schedule, random, Faults.none().network(), SimNetwork.Observer.NONE);
+        final RaftConfig config = RaftConfig.builder(0, List.of(0)).maxCommandBytes(64).windowBytes(64 << 10).build();
+        return new RaftAgent<>(config, storage, network.connect(0), (index, term, command, offset, length) -> index,
+            Runnable::run, random, nowNs);
+    }
+
+    private void note(String call, Object[] arguments) {
+        switch (call) {
+            case "onLevel" -> levels.add((Integer) arguments[0]);
+            case "beginBatch" -> isInBatch = true;
+            case "endBatch" -> isInBatch = false;
+            case "append" -> appendsInBatches += isInBatch ? 1 : 0;
+            default -> {
+                // The other calls change neither batch nor level.
+            }
+        }
+    }
+
+    private void runThreeSeconds(RaftAgent<Long> agent) {
+        for (int cycle = 0; cycle < 300; cycle++) {
+            nowNs += 10_000_000;
+            while (schedule.runNext(nowNs)) {
+                // Forces end.
+            }
+            agent.doWork(nowNs);
+            assertFalse(isInBatch, "the cycle ends its batch");
+        }
+    }
+
+    @Test
+    void everyCycleIsABatchAndTheLogHearsOfEveryRaise() {
+        final RaftAgent<Long> agent = startAlone();
+        runThreeSeconds(agent);
+        assertEquals(List.of(Levels.FIRST, Levels.newest()), levels, "a new group rises by itself");
+        @SuppressWarnings("unchecked")
+        final Completion<Long> ignored = proxy(Completion.class, (self, method, arguments) -> null);
+        for (int command = 0; command < 2; command++) {
+            appendsInBatches = 0;
+            agent.offer(new UnsafeBuffer(new byte[8]), 0, 8, ignored);
+            runThreeSeconds(agent);
+            assertEquals(1, appendsInBatches);
+        }
+        agent.close();
+    }
+
+    @Test
+    void theWatcherTakesTheLoopFromEachStalledForceByItsOwnNumber() {
+        final RaftLog log = proxy(RaftLog.class, (self, method, arguments) -> {
+            if (method.getName().equals("forceBatch")) {
+                ((Runnable) arguments[0]).run();
+                duringForce.run();
+            }
+            return true;
+        });
+        final LoopForces forces = new LoopForces(log, new LoopOwner(), 1, () -> 0);
+        forces.allow();
+        for (int round = 0; round < 3; round++) {
+            final AtomicLong ended = new AtomicLong();
+            duringForce = () -> ended.set(forces.underWay());
+            assertTrue(forces.plan(true, 0) && forces.force());
+            duringForce = () -> {
+                assertFalse(forces.take(ended.get()), "that force has ended");
+                assertTrue(forces.take(forces.underWay()));
+                assertFalse(forces.plan(true, 0), "the former loop is still in its force");
+            };
+            assertTrue(forces.plan(true, 0));
+            assertFalse(forces.force(), "the loop was taken");
+        }
+        assertTrue(forces.plan(true, 0)); // which throws what a force has thrown
+    }
+}
