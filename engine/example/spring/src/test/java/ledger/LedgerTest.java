@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,7 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
@@ -26,6 +29,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.MethodParameter;
+import org.springframework.http.HttpInputMessage;
+import org.springframework.http.converter.HttpMessageConverter;
+import org.springframework.web.bind.annotation.ControllerAdvice;
+import org.springframework.web.servlet.mvc.method.annotation.RequestBodyAdviceAdapter;
 
 /** Runs three services, and uses them over HTTP. */
 class LedgerTest {
@@ -37,6 +45,8 @@ class LedgerTest {
     private final List<ConfigurableApplicationContext> services = new ArrayList<>();
     private final List<String> urls = new ArrayList<>();
     private final List<RaftNode<?>> nodes = new ArrayList<>();
+    private final Map<String, Long> bookingsTaken = new ConcurrentHashMap<>();
+    private volatile boolean closing;
 
     @AfterEach
     void closeAll() {
@@ -63,11 +73,16 @@ class LedgerTest {
         final List<CompletableFuture<Long>> clients = IntStream.range(0, 8).mapToObj(i -> CompletableFuture
             .supplyAsync(() -> bookUntilGone(leader, "client" + i, booked), Thread.ofPlatform()::start)).toList();
         await().atMost(PATIENCE).until(() -> booked.get() >= 100);
+        closing = true;
         services.get(leader).close();
         final int survivor = (leader + 1) % 3;
         for (int i = 0; i < clients.size(); i++) {
-            final String answered = clients.get(i).join().toString();
-            assertEquals(answered, get(survivor, "/accounts/client" + i).body(), "the last request had no effect");
+            final String account = "client" + i;
+            final long answered = clients.get(i).join();
+            final long taken = bookingsTaken.getOrDefault(account, 0L);
+            assertEquals(Long.toString(taken), get(survivor, "/accounts/" + account).body(), "each is booked once");
+            // Tomcat's shutdown can cut an answer after the controller has returned it.
+            assertTrue(taken == answered || taken == answered + 1, taken + " taken, " + answered + " answered");
         }
 
         final int failed = (leader + 2) % 3;
@@ -94,8 +109,9 @@ class LedgerTest {
         for (int member = 0; member < 3; member++) {
             arguments.add("--ledger.members." + member + "=127.0.0.1:" + (firstPort + 2 * member));
         }
-        final ConfigurableApplicationContext service =
-            SpringApplication.run(Ledger.class, arguments.toArray(String[]::new));
+        final SpringApplication application = new SpringApplication(Ledger.class);
+        application.addInitializers(context -> context.getBeanFactory().registerSingleton("count", new BookingCount()));
+        final ConfigurableApplicationContext service = application.run(arguments.toArray(String[]::new));
         services.add(service);
         urls.add("http://127.0.0.1:" + service.getEnvironment().getProperty("local.server.port"));
         nodes.add(service.getBean(TypedNode.class).raft());
@@ -107,6 +123,9 @@ class LedgerTest {
         try {
             while (true) {
                 final HttpResponse<String> answer = book(id, account, 1);
+                if (closing && answer.statusCode() == 400) { // Tomcat has stopped reading the request
+                    return answered;
+                }
                 assertEquals(200, answer.statusCode(), answer.body());
                 answered++;
                 assertEquals("{\"booked\":true,\"balance\":" + answered + "}", answer.body());
@@ -134,5 +153,21 @@ class LedgerTest {
     private HttpResponse<String> get(int id, String path) throws IOException, InterruptedException {
         return http.send(HttpRequest.newBuilder(URI.create(urls.get(id) + path)).build(),
             HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Counts the bookings of each account that Tomcat has read and passes to the controller. */
+    @ControllerAdvice
+    private final class BookingCount extends RequestBodyAdviceAdapter {
+        @Override
+        public boolean supports(MethodParameter parameter, Type type, Class<? extends HttpMessageConverter<?>> reader) {
+            return type == Accounts.Booking.class;
+        }
+
+        @Override
+        public Object afterBodyRead(Object body, HttpInputMessage request, MethodParameter parameter, Type type,
+                                    Class<? extends HttpMessageConverter<?>> reader) {
+            bookingsTaken.merge(((Accounts.Booking) body).account(), 1L, Long::sum);
+            return body;
+        }
     }
 }
