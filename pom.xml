@@ -74,7 +74,7 @@
     <!-- What Agrona and Chronicle need of the JDK. The manifests of the runnable jars repeat it; see JvmFlagsTest. -->
     <jvm.flags>"@${ci.folder}/../engine/node/bin/jvm.args"</jvm.flags>
 
-    <!-- Which tests run: by default all but the long ones and those that need a quiet machine. -->
+    <!-- Which tests run: by default those that need no real time, and a proof of each real part. -->
     <test.groups/>
     <!-- how many JVMs of a module run its test classes side by side -->
     <test.forks>1</test.forks>
@@ -82,6 +82,8 @@
     <test.fork.count>${test.forks}</test.fork.count>
     <!-- most tests end before the optimising compiler has done its work; a module that needs it empties this -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <!-- emptied by the profiles that play many seeds, for which the optimising compiler pays -->
+    <test.simulator.compiler>-XX:TieredStopAtLevel=1</test.simulator.compiler>
     <!-- emptied by the profiles of long runs, so no module may set it -->
     <test.jvm>-XX:+UseSerialGC ${test.compiler}</test.jvm>
     <!-- the seconds that the JVM of a module's tests may take; 0 for no limit -->
@@ -90,8 +92,6 @@
     <test.patience>60</test.patience>
     <test.long>soak,labs,real,mutants,processes,spring,rocksdb</test.long>
     <test.excluded>system,slow,${test.long}</test.excluded>
-    <!-- what the profile quick runs; a module whose tests take long narrows this -->
-    <test.quick>*Test</test.quick>
     <!-- Whether the console names only failed tests; all else that tests print is then in target/*-reports. -->
     <test.brief>true</test.brief>
     <maven.test.redirectTestOutputToFile>${test.brief}</maven.test.redirectTestOutputToFile>
@@ -408,6 +408,7 @@
           <compilerArgs>
             <!-- a compiler lives for seconds: what the second optimising compiler does comes too late -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
             <arg>-Xlint:all,-processing,-serial,-options,-classfile,-path,-this-escape</arg>
             <arg>-Xmaxwarns</arg>
             <arg>10000</arg>
@@ -468,6 +469,7 @@
               <skip>${signatures.skip}</skip>
               <target>
                 <exec executable="sh" outputproperty="signatures.report" resultproperty="signatures.status">
+                  <env key="SIGNATURES" value="${signatures.versions}"/>
                   <arg value="${ci.folder}/signatures/check"/>
                   <arg value="${jdk.java}"/>
                   <arg pathref="maven.plugin.classpath"/>
@@ -582,10 +584,11 @@
       </properties>
     </profile>
     <profile>
-      <!-- a named test runs though it is slow, and prints to the console; a name that runs nothing is an error -->
+      <!-- a named test runs though it is tagged system or slow, and prints to the console; a name that runs nothing is an error -->
       <id>named-tests</id>
       <activation><property><name>test</name></property></activation>
       <properties>
+        <test.simulator.compiler/>
         <test.excluded>${test.long}</test.excluded>
         <test.brief>false</test.brief>
       </properties>
@@ -612,7 +615,7 @@
       </build>
     </profile>
     <profile>
-      <!-- a named test runs though it is slow, and prints to the console; a name that runs nothing is an error -->
+      <!-- a named test runs though it is tagged system or slow, and prints to the console; a name that runs nothing is an error -->
       <id>named-its</id>
       <activation><property><name>it.test</name></property></activation>
       <properties>
@@ -682,10 +685,9 @@
       </build>
     </profile>
     <profile>
-      <!-- the tests for a first answer: -Pquick test -->
+      <!-- the default tests, without those that need the jars: -Pquick test -->
       <id>quick</id>
       <properties>
-        <test>${test.quick}</test>
         <skipITs>true</skipITs>
       </properties>
     </profile>
@@ -693,6 +695,7 @@
       <!-- the tests in real time and the slow ones, which "mvn verify" leaves out: -Psystem verify -->
       <id>system</id>
       <properties>
+        <test.simulator.compiler/>
         <test.groups>system,slow</test.groups>
         <test.excluded>${test.long}</test.excluded>
       </properties>
@@ -701,6 +704,7 @@
       <!-- the slow tests alone: -Pslow verify -->
       <id>slow</id>
       <properties>
+        <test.simulator.compiler/>
         <test.groups>slow</test.groups>
         <test.excluded>${test.long}</test.excluded>
       </properties>
@@ -736,6 +740,7 @@
       <!-- the planted pitfalls that are not classic: -Pmutants verify -->
       <id>mutants</id>
       <properties>
+        <test.simulator.compiler/>
         <test.groups>mutants</test.groups>
         <test.excluded/>
       </properties>

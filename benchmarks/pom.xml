@@ -12,7 +12,6 @@
   <description>Measures Balsa, alone and beside other engines. It is not published.</description>
   <properties>
     <module.name>io.balsa.benchmarks</module.name>
-    <test.quick>ArgumentsTest,ReportTest</test.quick>
     <!-- a program that runs from a checkout, with the unpublished harness -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <main.class>io.balsa.benchmarks.Main</main.class>
@@ -85,6 +84,14 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- so that a build without tests (-Dmaven.test.skip) does not build the kit either -->
+      <id>tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.balsa</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!-- lays out what benchmarks/bin/rig runs with: Balsa's own libraries, and those of the peers apart from them -->
       <id>rig</id>

@@ -14,7 +14,6 @@
     <module.name>io.balsa.kv</module.name>
     <!-- some test classes compute and some wait for elections -->
     <test.forks>2</test.forks>
-    <test.quick>**/command/**/*Test,**/data/*Test,**/resp/*Test,**/script/**/*Test,StoredTypesTest,KvNodeTest,MutantsTest#everyQuoteIsCurrent</test.quick>
     <signatures.packages>-PackageWithoutSubpackages io.balsa.kv</signatures.packages>
     <main.class>io.balsa.kv.cli.Main</main.class>
     <sbe.schema>src/main/sbe/kv.xml</sbe.schema>
@@ -76,6 +75,13 @@
     <profile>
       <!-- Only the optimising compiler uses the processor's SHA instructions; without it a password takes seconds. -->
       <id>slow</id>
+      <properties>
+        <test.compiler/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- includes the slow tests, with their passwords -->
+      <id>system</id>
       <properties>
         <test.compiler/>
       </properties>

@@ -14,7 +14,6 @@
     <module.name>io.balsa.mmap</module.name>
     <!-- most modules wait for these tests, and these for the disk -->
     <test.forks>2</test.forks>
-    <test.quick>MmapRaftLogTest,MmapStorageTest,Recorded*Test,MutantsTest#everyQuoteIsCurrent</test.quick>
     <sbe.schema>src/main/sbe/log.xml</sbe.schema>
     <!-- a tailer of the log reads it with the generated decoders -->
     <javadoc.sources>io/balsa/mmap/*.java,io/balsa/mmap/record/*.java</javadoc.sources>

@@ -12,8 +12,7 @@
   <description>MapReduce with a replicated coordinator, and the program mr.</description>
   <properties>
     <module.name>io.balsa.mapreduce</module.name>
-    <test.quick>Lab1InProcessTest,SamplesTest,*ContractTest,MutantsTest#everyQuoteIsCurrent</test.quick>
-    <signatures.packages>-PackageWithoutSubpackages io.balsa.mapreduce -Package io.balsa.mapreduce.samples -Package io.balsa.mapreduce.spark</signatures.packages>
+    <signatures.packages>-PackageWithoutSubpackages io.balsa.mapreduce -Package io.balsa.mapreduce.samples -Package io.balsa.mapreduce.spark -Package io.balsa.mapreduce.wire -Package io.balsa.mapreduce.task</signatures.packages>
     <main.class>io.balsa.mapreduce.cli.Main</main.class>
     <sbe.schema>src/main/sbe/mapreduce.xml</sbe.schema>
     <!-- some test classes compute and some wait for time-outs: beside each other, but not on the same virtual threads -->
@@ -222,6 +221,7 @@
       <!-- jobs on Spark, in one process and on executors of their own, and what the shell needs for it: -Pspark verify -->
       <id>spark</id>
       <properties>
+        <test.excluded>slow,${test.long}</test.excluded>
         <!-- Spark's, for the tests that run it in their own process -->
         <netty.version>4.2.13.Final</netty.version>
         <spark.home>${project.build.directory}/spark-home</spark.home>

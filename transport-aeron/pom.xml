@@ -12,7 +12,6 @@
   <description>The messages between Raft members over UDP, with Aeron.</description>
   <properties>
     <module.name>io.balsa.aeron</module.name>
-    <test.quick>AeronTransportTest,GatesTest,MutantsTest#everyQuoteIsCurrent</test.quick>
     <signatures.packages>-PackageWithoutSubpackages io.balsa.aeron</signatures.packages>
     <!-- the optimising compiler is what makes a round trip free of garbage -->
     <test.compiler/>

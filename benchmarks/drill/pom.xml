@@ -13,7 +13,6 @@
   <description>Puts real processes under load and faults, and judges what their clients saw.</description>
   <properties>
     <module.name>io.balsa.benchmarks.drill</module.name>
-    <test.quick>TenuresTest</test.quick>
     <!-- a program that runs from a checkout, with the unpublished harness -->
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

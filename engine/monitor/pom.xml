@@ -13,7 +13,6 @@
   <description>Metrics for Prometheus and Micrometer, health probes and a status page for a Raft node.</description>
   <properties>
     <module.name>io.balsa.monitor</module.name>
-    <test.quick>MonitorServerTest</test.quick>
     <micrometer.version>1.16.9</micrometer.version>
   </properties>
 

@@ -13,7 +13,6 @@
   <description>A member of a Raft group on disk and UDP, started from one description: what a service depends on.</description>
   <properties>
     <module.name>io.balsa.node</module.name>
-    <test.quick>LocalGroupTest</test.quick>
   </properties>
 
   <dependencies>

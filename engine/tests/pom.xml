@@ -13,9 +13,7 @@
   <description>The engine's tests that play in the test kit. No module waits for them.</description>
   <properties>
     <module.name>io.balsa.raft.tests</module.name>
-    <test.quick>Lab2ATest,Lab2BTest,MutationGateTest#theQuotes*</test.quick>
-    <!-- simulations are worth compiling well -->
-    <test.compiler/>
+    <test.compiler>${test.simulator.compiler}</test.compiler>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

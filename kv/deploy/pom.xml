@@ -106,6 +106,12 @@
           <groupId>io.balsa</groupId><artifactId>drill</artifactId><version>${project.version}</version><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
+        <!-- With this module, the tests of all others are compiled before TestKindsTest reads them. -->
+        <dependency><groupId>io.balsa</groupId><artifactId>engine-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+        <dependency>
+          <groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope>
+          <exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></exclusion></exclusions>
+        </dependency>
         <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><version>0.29.0</version><scope>test</scope></dependency>
         <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.4</version><scope>test</scope></dependency>

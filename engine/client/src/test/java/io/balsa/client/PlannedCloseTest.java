@@ -180,6 +180,7 @@ final class PlannedCloseTest {
         balsa.addHandler(collector);
         closing.run();
         GuardedLogger.flush();
-        assertEquals(List.of(), List.copyOf(warnings));
+        // Other programs can fill shared memory at any time, so that warning says nothing about the close.
+        assertEquals(List.of(), warnings.stream().filter(line -> !line.contains("network buffers go to")).toList());
     }
 }

@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @OwnThread
+@Tag("system")
 class ChildTest {
     private static final int KILLED = 128 + 9;
     private static final int TERMINATED = 128 + 15;
@@ -53,7 +55,7 @@ class ChildTest {
     void aStopKillsOnlyWhatIgnoresSigterm() throws Exception {
         try (Child willing = Launch.of("cat").start();
              Child deaf = Launch.of("sh", "-c", "trap '' TERM; echo deaf; exec cat").start()) {
-            assertEquals(TERMINATED, willing.stop(Duration.ofSeconds(50)));
+            assertEquals(TERMINATED, willing.stop(Poll.PATIENCE));
             assertEquals("deaf", deaf.output().readLine());
             assertEquals(KILLED, deaf.stop(Duration.ofMillis(10)));
         }
@@ -78,7 +80,7 @@ class ChildTest {
         try (children) {
             children.start("a", Launch.of("echo", "first")).awaitExit();
             children.start("a", Launch.of("sh", "-c", "echo second >&2; exec cat"));
-            poll.until(() -> children.log("a").endsWith("second\n"), Duration.ofSeconds(50), "no second line");
+            poll.until(() -> children.log("a").endsWith("second\n"), Poll.PATIENCE, "no second line");
         }
         assertEquals(KILLED, children.get("a").status());
         assertEquals("no leader within 1 ms:\n--- a\nfirst\nsecond\n", assertThrows(AssertionError.class,

@@ -93,7 +93,9 @@ class HostedMembersTest {
         for (final String name : List.of("", ".", "..", "../x", "/x", "a/b", "a b", ".host", "a\n", "x".repeat(65))) {
             assertRefused(IllegalArgumentException.class, "cannot name a directory", () -> hosts.host(0).group(name));
         }
-        assertFalse(Files.exists(hosts.dirOf(0)));
+        // The host keeps its network buffers in ".host" when shared memory is short.
+        final String[] made = hosts.dirOf(0).toFile().list((folder, name) -> !name.equals(".host"));
+        assertEquals(List.of(), made == null ? List.of() : List.of(made));
     }
 
     @Test
