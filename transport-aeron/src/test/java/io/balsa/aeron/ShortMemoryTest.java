@@ -75,6 +75,13 @@ final class ShortMemoryTest {
     }
 
     @Test
+    void aStartThatEveryPlaceRefusesNamesTheCause() {
+        scarce.refuse(file -> true);
+        final String said = assertThrows(TransportException.class, this::client).getMessage();
+        assertTrue(said.contains("MiB of network buffers in " + disk) && said.contains("Disk quota exceeded"), said);
+    }
+
+    @Test
     void aStartWithoutRoomAnywhereSaysHowMuchIsNeeded() {
         scarce.leave(memory, 7 << 20).leave(disk, 1 << 20);
         assertEquals("no room for network buffers: 12.0 MiB are needed, " + memory + " has 7.0 MiB free, and " + disk

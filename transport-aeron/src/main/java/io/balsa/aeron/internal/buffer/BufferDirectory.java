@@ -84,6 +84,11 @@ public record BufferDirectory(Path path, BufferPlan plan, long growthLimit, Opti
             Optional.empty());
     }
 
+    /** Returns whether a failure here is final, and has another cause than a lack of free space. */
+    public boolean isLastPlaceAndHasRoom(Space space) {
+        return fallback.isEmpty() && space.freeBytes(place()) >= plan.total();
+    }
+
     private static String lack(Path place, long free, BufferPlan plan) {
         if (!Files.isWritable(place)) {
             return place + " is not writable";

@@ -52,14 +52,13 @@ public final class LogFiles {
         return early.or(() -> spare < 0 ? Optional.empty() : reserve(directory.ofDriver().resolve(name), term, isWhole))
             .or(() -> prefersDisk ? Optional.empty() : onDisk(name, term, isWhole))
             .orElseThrow(() -> new NoRoomException(BufferPlan.mebibytes(BufferPlan.log(term)) + " are needed in "
-                + directory.place() + directory.fallback().map(disk -> " or " + disk.place).orElse("")));
+                + directory.place()
+                + directory.fallback().filter(disk -> isWhole).map(disk -> " or " + disk.place).orElse("")));
     }
 
-    /** Returns the file that was created under a name. */
+    /** Returns the file of a log that has yet to be filled. Such a log is always beside the driver. */
     Path find(Path name) {
-        final Path first = directory.ofDriver().resolve(name);
-        return !hasUsedDisk || Files.exists(first) ? first
-            : directory.fallback().orElseThrow().folder().resolve(name.getFileName());
+        return directory.ofDriver().resolve(name);
     }
 
     /** Overwrites the terms of a log, and returns whether they have all their pages. Any thread. */
@@ -73,9 +72,14 @@ public final class LogFiles {
     }
 
     private Optional<Path> onDisk(Path name, int term, boolean isWhole) {
+        if (!isWhole) {
+            // Only a stream that grows asks for such a log. The stream works without it, and on disk its pages would
+            // compete with the forces of Raft's log.
+            return Optional.empty();
+        }
         final Optional<Path> file = directory.fallback().filter(disk -> disk.freeBytes(space) >= BufferPlan.log(term))
             .flatMap(LogFiles::privateFolder)
-            .flatMap(folder -> reserve(folder.resolve(name.getFileName()), term, isWhole));
+            .flatMap(folder -> reserve(folder.resolve(name.getFileName()), term, true));
         if (file.isPresent() && !hasUsedDisk) {
             hasUsedDisk = true;
             operator.accept(directory.place() + " has " + BufferPlan.mebibytes(space.freeBytes(directory.place()))

@@ -38,11 +38,12 @@ public final class StartReservation implements AutoCloseable {
 
     /** Returns the bytes that a starting driver is about to take in a place. */
     static long heldIn(Path place) {
-        return Files.exists(place.resolve(MARKER), LinkOption.NOFOLLOW_LINKS) ? BufferPlan.DRIVER_FILES : 0;
+        final Path marker = place.resolve(MARKER);
+        return Files.exists(marker, LinkOption.NOFOLLOW_LINKS) && !isStale(marker) ? BufferPlan.DRIVER_FILES : 0;
     }
 
     /** Waits for this driver's turn, and returns whether the room is there. If so, the private folder exists. */
-    public boolean acquire() {
+    public boolean acquire() throws IOException {
         if (space.freeBytes(directory.place()) < PLENTY) {
             for (int pauses = 0; pauses < MAX_PAUSES && fits() && !takeTurn(); pauses++) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MS));
@@ -52,15 +53,10 @@ public final class StartReservation implements AutoCloseable {
             return false;
         }
         directory.make();
-        try {
-            final Path standIn = Files.createFile(directory.path().resolve("reserved"));
-            space.reserve(standIn, 0, BufferPlan.DRIVER_FILES);
-            Files.delete(standIn);
-            return true;
-        } catch (IOException full) {
-            directory.remove();
-            return false;
-        }
+        final Path standIn = Files.createFile(directory.path().resolve("reserved"));
+        space.reserve(standIn, 0, BufferPlan.DRIVER_FILES);
+        Files.delete(standIn);
+        return true;
     }
 
     private boolean fits() {
@@ -70,7 +66,7 @@ public final class StartReservation implements AutoCloseable {
     /** Returns whether the wait is over. The marker is never opened, since any account may have made it. */
     private boolean takeTurn() {
         try {
-            if (isStale()) {
+            if (isStale(marker)) {
                 Files.deleteIfExists(marker);
             }
             Files.createFile(marker);
@@ -83,7 +79,7 @@ public final class StartReservation implements AutoCloseable {
         }
     }
 
-    private boolean isStale() {
+    private static boolean isStale(Path marker) {
         try {
             final long madeMs = Files.getLastModifiedTime(marker, LinkOption.NOFOLLOW_LINKS).toMillis();
             return Math.abs(System.currentTimeMillis() - madeMs) > STALE_MS;

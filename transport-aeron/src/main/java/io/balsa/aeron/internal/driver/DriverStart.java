@@ -11,8 +11,11 @@ import io.aeron.CncFileDescriptor;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.reports.LossReportUtil;
 import io.balsa.aeron.internal.buffer.BufferDirectory;
+import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.buffer.Space;
 import io.balsa.aeron.internal.buffer.StartReservation;
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.TransportException;
 import org.agrona.CloseHelper;
 
 /** Starts a media driver whose control file and loss report have their pages. */
@@ -40,6 +43,11 @@ final class DriverStart {
         } catch (IOException | InternalError full) {
             // Another program has taken the room. The JVM reports a mapped page that it cannot get as InternalError.
             abandon(driver, context, directory);
+            if (full instanceof IOException && directory.isLastPlaceAndHasRoom(space)) {
+                throw new TransportException("cannot make " + BufferPlan.mebibytes(directory.plan().total())
+                    + " of network buffers in " + directory.path() + ": " + Causes.of(full)
+                    + "; check the quota and the limit of open files", full);
+            }
             return Optional.empty();
         }
     }

@@ -59,11 +59,20 @@ final class LogFilesTest {
             assertTrue(create().startsWith(memory));
             assertTrue(files.find(name).startsWith(memory));
             space.leave(memory, BufferPlan.log(TERM) - 1);
-            assertTrue(create().startsWith(disk));
-            assertEquals(BufferPlan.log(TERM), files.find(name).toFile().length());
+            final Path onDisk = create();
+            assertTrue(onDisk.startsWith(disk));
+            assertEquals(BufferPlan.log(TERM), onDisk.toFile().length());
         }
         assertEquals(List.of(memory + " has 0.2 MiB free, so new network buffers go to " + disk.resolve("aeron")
             + ", which is slower; enlarge it (docker: --shm-size)"), told);
+    }
+
+    @Test
+    void aStreamGrowsOnlyInMemory() {
+        space.leave(memory, 0);
+        assertThrows(NoRoomException.class,
+            () -> files.create(Path.of(BufferDirectory.IMAGES, "long.logbuffer"), 4 << 20, false));
+        assertFalse(Files.exists(disk.resolve("aeron")));
     }
 
     @Test
@@ -87,6 +96,7 @@ final class LogFilesTest {
     void aStartingDriverKeepsItsRoomAlsoAfterAKilledStart() throws IOException {
         space.leave(memory, BufferPlan.DRIVER_FILES);
         Files.setLastModifiedTime(Files.createFile(memory.resolve(StartReservation.MARKER)), FileTime.fromMillis(0));
+        assertEquals(0, StartReservation.heldIn(memory), "the marker of a killed start holds no room");
         try (StartReservation reservation = new StartReservation(directory, space)) {
             assertTrue(reservation.acquire());
             assertTrue(create().startsWith(disk));
