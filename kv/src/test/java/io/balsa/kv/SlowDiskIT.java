@@ -168,8 +168,7 @@ final class SlowDiskIT {
 
                 final long stalledNs = System.nanoTime();
                 final CompletableFuture<Void> answersAgain = disk.stall(6);
-                final ProcessCluster.Leader next =
-                    Poll.awaitValue("another node leads", () -> cluster.leader().filter(found -> found.node() != SLOW));
+                Poll.awaitValue("another node leads", () -> cluster.leader().filter(found -> found.node() != SLOW));
                 final boolean whileStalled = !answersAgain.isDone();
                 final int before = writer.count();
                 answersAgain.join();

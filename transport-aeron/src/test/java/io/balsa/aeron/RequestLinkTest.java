@@ -297,7 +297,8 @@ final class RequestLinkTest {
     private static byte[] askUntilAnswered(RequestLink client, Endpoint whom) {
         final CompletableFuture<byte[]> first = new CompletableFuture<>();
         new Poll(Duration.ofMillis(200), () -> client.failure().orElse("")).until(() -> {
-            final CompletableFuture<?> unused = client.ask(whom, bytes("?"), Poll.NEVER).thenAccept(first::complete);
+            final CompletableFuture<?> unused = client.ask(whom, bytes("?"), Poll.NEVER)
+                .handle((answer, e) -> e == null ? first.complete(answer) : first.completeExceptionally(e));
             return first.isDone();
         }, PATIENCE, "no answer");
         return first.join();

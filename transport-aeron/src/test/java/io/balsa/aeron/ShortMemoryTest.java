@@ -50,9 +50,9 @@ final class ShortMemoryTest {
 
     @AfterEach
     void nothingIsLeft() throws IOException, InterruptedException {
-        try (Stream<Path> left = Stream.concat(Files.walk(memory), Files.walk(disk))) {
-            assertEquals(List.of(),
-                left.filter(path -> path.getFileName().toString().matches("\\.?balsa-.*|aeron")).toList());
+        try (Stream<Path> inMemory = Files.walk(memory); Stream<Path> onDisk = Files.walk(disk)) {
+            assertEquals(List.of(), Stream.concat(inMemory, onDisk)
+                .filter(path -> path.getFileName().toString().matches("\\.?balsa-.*|aeron")).toList());
         } finally {
             if (isMounted) {
                 Launch.of("umount", "-l", memory).run().expect(0);

@@ -25,6 +25,13 @@ public @interface OwnThread {
     /** Starts the test's thread, and waits for its end or for the interrupt of the time limit. */
     final class Interceptor implements InvocationInterceptor {
         @Override
+        public void interceptBeforeAllMethod(Invocation<Void> setUp, ReflectiveInvocationContext<Method> method,
+                                             ExtensionContext context)
+            throws Throwable {
+            run(setUp);
+        }
+
+        @Override
         public void interceptTestMethod(Invocation<Void> test, ReflectiveInvocationContext<Method> method,
                                         ExtensionContext context)
             throws Throwable {

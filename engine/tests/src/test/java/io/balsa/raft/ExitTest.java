@@ -66,7 +66,7 @@ class ExitTest {
                 .windowBytes(1 << 16).proposalBytes(1 << 16).maxPending(64).build(),
                 storage, new Loopback(2, 1 << 12).port(1), machine);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-                node.close();
+                node.close(Poll.NEVER.toNanos()); // so a wait for the exiting thread fails the test
                 System.out.println("closed " + storage.closed);
             }));
             Poll.await("the node leads", () -> where == Where.REJECTED

@@ -310,7 +310,9 @@ class UserCodeTest {
         start();
         final CompletableFuture<Outcome<Integer>> command = node.proposeAsync(new byte[1]);
         awaitUninterrupted(entered);
-        node.close(SHORT_NS);
+        final List<String> said = saidWhile(() -> node.close(SHORT_NS));
+        assertTrue(threads().isEmpty() || said.stream().anyMatch(line -> line.contains("has not come back")),
+            "a close waits for the threads, or names the one that is late");
         assertEquals(new Outcome.Indeterminate<>(Outcome.Cause.STOPPED), command.join());
         assertEquals("none", failure());
         Poll.await("all threads of the node end", () -> threads().isEmpty());

@@ -137,19 +137,19 @@ class TestKindsTest {
         @Test
         @Tag("fuzz")
         void fuzzes() {
-            waits();
+            await("a leader");
         }
 
         @Test
         @Tag("system")
         void isTagged() {
-            waits();
+            await("a leader");
         }
 
         @Test
         @RealPart("a wait")
         void proves() {
-            waits();
+            await("a leader");
         }
 
         private static void await(String event) {

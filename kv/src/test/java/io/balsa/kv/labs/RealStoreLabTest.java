@@ -61,10 +61,10 @@ class RealStoreLabTest {
     }
 
     private RaftConfig configOf(int server) {
-        return RaftConfig.of(server, members.keySet())
-            .withTimeouts(Duration.ofMillis(300), Duration.ofMillis(100))
-            .withLimits(MAX_COMMAND_BYTES, 1 << 20, 16 * MAX_COMMAND_BYTES, 1 << 12)
-            .withSnapshots(GenericLab.MAX_RAFT_STATE, 0);
+        return RaftConfig.builder(server, members.keySet())
+            .electionTimeout(Duration.ofMillis(300)).heartbeatInterval(Duration.ofMillis(100))
+            .maxCommandBytes(MAX_COMMAND_BYTES).windowBytes(1 << 20).proposalBytes(16 * MAX_COMMAND_BYTES)
+            .maxPending(1 << 12).snapshotEveryBytes(GenericLab.MAX_RAFT_STATE).keepLogBytes(0).build();
     }
 
     private Transport transportOf(int server) {

@@ -37,9 +37,8 @@ public abstract class TransportContract {
     /** Nobody's id. */
     private static final int STRANGER = 40_000;
     private static final int POLL_LIMIT = 16;
-    /** An offer that takes so long has blocked, or has met a pause of the JVM. */
+    /** The longest that a call which does not block may take on a busy machine. */
     private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final int MEASURED_STARTS = 5;
     /** More than any flow control lets out to a peer that takes nothing. */
     private static final long ENDLESS_BYTES = 256L << 20;
 
@@ -103,28 +102,18 @@ public abstract class TransportContract {
 
     @Test
     final void offerDoesNotBlockWhenThePeerWasNeverThere() {
-        // A transport that blocks does so after each start, while a pause spoils one measurement.
-        long tookNs = longestOfferToNobodyNs(start(A));
-        for (int starts = 1; starts < MEASURED_STARTS && tookNs >= BLOCKED_NS; starts++) {
-            running.remove(A).transport.close();
-            tookNs = longestOfferToNobodyNs(start(A));
-        }
-        assertTrue(tookNs < BLOCKED_NS, "offer took " + tookNs + " ns");
-    }
-
-    private long longestOfferToNobodyNs(Node a) {
-        long longestNs = 0;
+        final Node a = start(A);
         for (int stream = 0; stream < Transport.STREAMS; stream++) {
-            for (int i = 0; i < 1_000 && longestNs < BLOCKED_NS; i++) {
+            for (int i = 0; i < 1_000; i++) {
                 final long startNs = System.nanoTime();
                 final int outcome = a.offer(B, new Frame(A, stream, i, Frame.MIN_LENGTH));
-                longestNs = Math.max(longestNs, System.nanoTime() - startNs);
+                final long took = System.nanoTime() - startNs;
                 assertTrue(outcome == Transport.NOT_CONNECTED || outcome == Transport.BACK_PRESSURED,
                     "a frame to nobody: " + outcome);
+                assertTrue(took < BLOCKED_NS, "offer took " + took + " ns");
                 turn();
             }
         }
-        return longestNs;
     }
 
     @Test
