@@ -14,6 +14,8 @@
     <module.name>io.balsa.kv</module.name>
     <!-- some test classes compute and some wait for elections -->
     <test.forks>2</test.forks>
+    <!-- The longest tests are in the packages store and server. They begin first, so that no fork ends alone. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <signatures.packages>-PackageWithoutSubpackages io.balsa.kv</signatures.packages>
     <main.class>io.balsa.kv.cli.Main</main.class>
     <sbe.schema>src/main/sbe/kv.xml</sbe.schema>
