@@ -106,8 +106,8 @@ public final class Job {
     }
 
     /**
-     * Combines what a {@link #mapperCommand} writes for one file, or split of one. The command reads sorted pairs and
-     * writes pairs.
+     * Combines what a {@link #mapperCommand} writes for one file, or split of one. The command reads sorted pairs of
+     * one reduce, and writes pairs for that reduce. The job's result must be the same without it.
      */
     public Job combinerCommand(String command) {
         combiner = Optional.empty();

@@ -67,7 +67,9 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
     /** Begins the option of each command. The name of the class that a command replaces is empty. */
     private static final String COMMAND = "mr.command.";
     static final String MAPPER = COMMAND + "mapper";
-    static final String COMBINER = COMMAND + "combiner";
+    /** Marks {@link #combinesByReduce}. Versions that do not know it run the job without a combiner. */
+    static final String COMBINER = COMMAND + "combinerByReduce";
+    private static final String FORMER_COMBINER = COMMAND + "combiner";
     static final String REDUCER = COMMAND + "reducer";
 
     /** @throws InvalidJobException if a number is out of its bounds or something is missing */
@@ -88,8 +90,9 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
         require(!lab || format == InputFormat.WHOLE_FILES,
             "job " + name + " is in lab mode but reads " + format + "; lab mode reads whole files");
         below(COMMAND, options).forEach((role, command) -> require(!command.isBlank() && command.indexOf(0) < 0,
-            "the " + role + " of job " + name + " is no shell command; give one, such as cat"));
-        require(!options.containsKey(COMBINER) || options.containsKey(MAPPER),
+            "the " + (COMBINER.equals(COMMAND + role) ? "combiner" : role) + " of job " + name
+                + " is no shell command; give one, such as cat"));
+        require(!(options.containsKey(COMBINER) || options.containsKey(FORMER_COMBINER)) || options.containsKey(MAPPER),
             "job " + name + " combines with a command but maps with a class; use a command or a class for both");
         require(maxSkipped == 0 || !options.containsKey(MAPPER),
             "job " + name + " skips records, but its mapper is a command; let the command skip them");
@@ -158,7 +161,20 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
 
     /** Returns the shell command that combines what {@link #mapperCommand} writes, if there is one. */
     public Optional<String> combinerCommand() {
-        return Optional.ofNullable(options.get(COMBINER));
+        return Optional.ofNullable(options.getOrDefault(COMBINER, options.get(FORMER_COMBINER)));
+    }
+
+    /**
+     * Returns whether the lines of the {@link #combinerCommand} stay in the reduce of the pairs that it has read. In a
+     * job that an earlier version has described, their own keys place them.
+     */
+    public boolean combinesByReduce() {
+        return options.containsKey(COMBINER);
+    }
+
+    /** Returns this job without a {@link #combinerCommand}. */
+    public JobSpec withoutCombinerCommand() {
+        return withoutOption(COMBINER).withoutOption(FORMER_COMBINER);
     }
 
     /** Returns the shell command that stands for the reducer's class, if there is one. */
@@ -209,8 +225,12 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
 
     /** Returns this job under the former rules, which suit it only without a {@link #needOfHadoopRules}. */
     public JobSpec withoutHadoopRules() {
+        return withoutOption(HADOOP_RULES);
+    }
+
+    private JobSpec withoutOption(String option) {
         final TreeMap<String, String> fewer = new TreeMap<>(options);
-        fewer.remove(HADOOP_RULES);
+        fewer.remove(option);
         return new JobSpec(name, classes, jars, format, inputs, reduces, outDir, workDir, taskMemory, splitBytes, lab,
             sortValues, maxSkipped, maxAttempts, taskTimeoutMs, backups, fewer);
     }

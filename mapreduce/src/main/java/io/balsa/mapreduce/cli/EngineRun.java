@@ -1,5 +1,6 @@
 package io.balsa.mapreduce.cli;
 
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
@@ -10,8 +11,9 @@ import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Locations;
+import io.balsa.mapreduce.data.EarlierResults;
+import io.balsa.mapreduce.data.OutputFolder;
 import io.balsa.mapreduce.task.TaskFailed;
-import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.spi.RaftException;
 
@@ -34,7 +36,7 @@ final class EngineRun {
             throw new RaftException(what);
         });
         if (Locations.isLocal(spec.outDir())) {
-            JobClient.requireNoneBeyond(spec);
+            EarlierResults.refuse(OutputFolder.of(Path.of(spec.outDir())), spec);
         }
         final long start = System.nanoTime();
         try {

@@ -227,7 +227,7 @@ final class JobOptions {
         CommandOptions.warnOfFilesLeftHere(spec);
         CommandOptions.warnOfUnusedCommands(spec);
         if (!isOwnJob()) {
-            IdleSettings.in(spec.options(), spec.combinerCommand().isPresent())
+            IdleSettings.in(spec.options())
                 .forEach(warning -> Main.say("warning: " + warning));
         }
         if (asked.isPresent() && asked.get() != spec.reduces()) {

@@ -10,8 +10,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.balsa.mapreduce.InvalidJobException;
-import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.OutputFile;
 
@@ -95,24 +93,9 @@ public final class Publication {
         }
     }
 
-    /**
-     * Refuses a folder with outputs of a job that had more reduces: who reads mr-out-* would take them for this job's.
-     *
-     * @throws InvalidJobException which names one of them
-     */
-    public static void requireNoneBeyond(OutputFolder folder, int reduces) {
-        try {
-            beyond(folder, reduces).ifPresent(name -> {
-                throw new InvalidJobException(folder.locate("") + " holds " + name
-                    + " of a job with more reduces; remove all mr-out-* there, or choose another folder");
-            });
-        } catch (final IOException e) {
-            throw new InvalidJobException("output " + folder.locate("") + " cannot be used: " + Reason.of(e), e);
-        }
-    }
-
-    private static Optional<String> beyond(OutputFolder folder, int reduces) throws IOException {
-        return folder.names().stream().filter(name -> reduce(name) >= reduces).findFirst();
+    /** Returns the first of these names that belongs to a job with more than so many numbered outputs. */
+    static Optional<String> beyond(List<String> names, int outputs) {
+        return names.stream().filter(name -> reduce(name) >= outputs).findFirst();
     }
 
     /** Returns the reduce whose output has this name, -1 if none has. */
@@ -125,10 +108,10 @@ public final class Publication {
         throws IOException {
         final List<String> names = outputs.stream().map(OutputFile::name).toList();
         final Optional<String> other =
-            beyond(folder, 1 + names.stream().mapToInt(Publication::reduce).max().orElse(-1));
+            beyond(folder.names(), 1 + names.stream().mapToInt(Publication::reduce).max().orElse(-1));
         if (other.isPresent()) {
             throw new FileAlreadyExistsException(folder.locate(other.get()), null,
-                "was written meanwhile by a job with more reduces");
+                "was written meanwhile by a job with more outputs");
         }
         final NamedOutputs named = NamedOutputs.in(folder);
         named.add(names);

@@ -58,7 +58,7 @@ public final class SequentialRun {
     private long recordsOut;
 
     public SequentialRun(JobSpec spec) {
-        plan = JobFolder.plan(spec, jobId);
+        plan = JobFolder.plan(spec.withoutCombinerCommand(), jobId);
         this.spec = plan.spec();
         scope = new TaskScope("job " + spec.name(), this.spec, TaskControl.ALONE);
         for (int reduce = 0; reduce < spec.reduces(); reduce++) {
@@ -72,6 +72,15 @@ public final class SequentialRun {
      * @throws JobFailedException if the job's code throws
      */
     public JobResult run() throws JobFailedException {
+        try {
+            EarlierResults.check(OutputFolder.of(Path.of(spec.outDir())), plan);
+            return mapAndReduce();
+        } finally {
+            JobFolder.removeAtLast(spec, jobId);
+        }
+    }
+
+    private JobResult mapAndReduce() throws JobFailedException {
         try (JobCode code = JobCode.load(spec)) {
             final Partitioner partitioner = code.partitioner();
             partitioner.open(scope);
@@ -92,8 +101,6 @@ public final class SequentialRun {
             throw new JobFailedException(e.getMessage(), e);
         } catch (final Exception e) {
             throw new JobFailedException("job " + spec.name() + ": " + Reason.of(e), e);
-        } finally {
-            JobFolder.removeAtLast(spec, jobId);
         }
     }
 

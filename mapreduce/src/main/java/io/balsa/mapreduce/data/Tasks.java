@@ -41,7 +41,8 @@ public final class Tasks implements TaskRunner {
     public MapResult runMap(MapTask task, TaskControl control) throws TaskException {
         try (Commands commands =
             Commands.ofMap(task.spec(), task.jobId(), task.map(), task.attempt(), task.input().splits(), control)) {
-            return run(task.jobId(), task.spec(), with(commands, code -> new MapRun(task, files, control).run(code)));
+            return run(task.jobId(), task.spec(),
+                with(commands, code -> new MapRun(task, files, control).run(code, commands::placeBy)));
         }
     }
 

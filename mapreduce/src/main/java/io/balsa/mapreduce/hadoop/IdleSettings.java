@@ -10,12 +10,8 @@ public final class IdleSettings {
     private IdleSettings() {
     }
 
-    /**
-     * Returns a warning for each such setting among the options of a valid job.
-     *
-     * @param combines whether a combiner writes keys too, which may have more fields than the mapper's
-     */
-    public static List<String> in(Map<String, String> options, boolean combines) {
+    /** Returns a warning for each such setting among the options of a valid job. */
+    public static List<String> in(Map<String, String> options) {
         final KeyRules rules = KeyRules.of(options);
         final Stream<String> partitioning = Stream.of(Setting.PARTITIONER_OPTIONS, Setting.PARTITIONER_FIELDS)
             .filter(setting -> rules.partition().isEmpty()).flatMap(setting -> setting.namesIn(options))
@@ -25,8 +21,8 @@ public final class IdleSettings {
             .filter(name -> rules.order().isEmpty() && !options.getOrDefault(name, "").isBlank())
             .map(name -> name + " has no effect; add -D " + Setting.COMPARATOR.presentName()
                 + "=org.apache.hadoop.mapred.lib.KeyFieldBasedComparator");
-        final Stream<String> fields = combines ? Stream.empty()
-            : Stream.concat(beyondKey("partitioner", rules.partition().orElse(List.of()), rules.mapper()),
+        final Stream<String> fields =
+            Stream.concat(beyondKey("partitioner", rules.partition().orElse(List.of()), rules.mapper()),
                 beyondKey("comparator", rules.order(), rules.mapper()));
         return Stream.of(partitioning, sorting, fields, options.keySet().stream().flatMap(IdleSettings::misspelt))
             .flatMap(Function.identity()).toList();

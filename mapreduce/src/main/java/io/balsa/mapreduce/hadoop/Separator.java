@@ -20,12 +20,18 @@ public final class Separator {
         return bytes;
     }
 
+    /** Returns the index behind the separator if it stands at {@code at}, else {@code at}. */
+    public int skip(byte[] line, int at, int to) {
+        final int end = at + bytes.length;
+        return end <= to && line[at] == bytes[0] && Arrays.equals(line, at, end, bytes, 0, bytes.length) ? end : at;
+    }
+
     /** Returns where the first so many fields end: at a separator, or at {@code to} if the line has too few. */
     public int endOf(int fields, byte[] line, int from, int to) {
         int left = fields;
         int at = from;
         while (at <= to - bytes.length) {
-            if (line[at] != bytes[0] || !Arrays.equals(line, at, at + bytes.length, bytes, 0, bytes.length)) {
+            if (skip(line, at, to) == at) {
                 at++;
             } else if (--left == 0) {
                 return at;

@@ -12,8 +12,8 @@ import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.code.HeldJars;
+import io.balsa.mapreduce.data.EarlierResults;
 import io.balsa.mapreduce.data.OutputFolder;
-import io.balsa.mapreduce.data.Publication;
 import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.data.input.InputPlan;
 import io.balsa.mapreduce.data.scope.Reason;
@@ -56,7 +56,7 @@ final class SparkRun {
             final CounterLimit limit = CounterLimit.of(spec);
             final Bundle bundle = sendFiles();
             final InputPlan plan = InputPlan.of(spec, kept, storage);
-            Publication.requireNoneBeyond(out, spec.reduces() == 0 ? plan.maps().size() : spec.reduces());
+            EarlierResults.check(out, plan);
             try (Staging staging = stage()) {
                 final TaskReport all =
                     runTasks(new SentJob(jobId, plan.spec().encode(), bundle, storage), maps(plan, staging));

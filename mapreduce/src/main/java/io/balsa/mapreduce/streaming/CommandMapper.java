@@ -14,11 +14,9 @@ import io.balsa.mapreduce.task.Split;
 
 /**
  * Writes records to the mapper's command and emits its lines by the {@link LineProtocol}. With a combiner, the lines
- * of each file, or split of one, pass through a {@code sort} and a combiner's command of their own first.
+ * of each file, or split of one, pass through a {@link CommandCombiner} of their own first.
  */
 final class CommandMapper implements ByteMapper {
-    private static final String SORT = "LC_ALL=C exec sort -s -t '\t' -k 1,1 -T \"$TMPDIR\" -S ";
-
     private final Commands commands;
     private final JobSpec spec;
     private final LineProtocol protocol;
@@ -26,8 +24,7 @@ final class CommandMapper implements ByteMapper {
     private ByteOutput output;
     private Split split;
     private Command mapper;
-    private Command sort;
-    private Command combiner;
+    private CommandCombiner combiner;
 
     CommandMapper(Commands commands, JobSpec spec) {
         this.commands = commands;
@@ -60,12 +57,7 @@ final class CommandMapper implements ByteMapper {
 
     private void begin() throws IOException {
         if (combines) {
-            final String command = spec.combinerCommand().orElseThrow();
-            final String name = commands.name("combiner", command);
-            combiner = commands.start(name, command, Map.of(), output, protocol.lines(name, this::combined));
-            sort = commands.start(commands.name("the combiner's", "sort"), SORT + (spec.taskMemory() >> 11) + "K",
-                Map.of("TMPDIR", commands.spills().toString()), output,
-                protocol.fromSort(combiner));
+            combiner = new CommandCombiner(commands, spec, protocol, output);
         }
         final String file = split.file();
         final String uri = Locations.isLocal(file) ? "file:" + file : file;
@@ -77,14 +69,10 @@ final class CommandMapper implements ByteMapper {
 
     private void mapped(byte[] line, int from, int to) {
         if (combines) {
-            protocol.toSort(line, from, to, sort);
+            combiner.add(line, from, to);
         } else {
             protocol.emitMapped(line, from, to, output);
         }
-    }
-
-    private void combined(byte[] line, int from, int to) {
-        protocol.emitCombined(line, from, to, output);
     }
 
     @Override
@@ -96,9 +84,8 @@ final class CommandMapper implements ByteMapper {
         if (mapper != null) {
             commands.finish(mapper);
         }
-        if (sort != null) {
-            commands.finish(sort);
-            commands.finish(combiner);
+        if (combiner != null) {
+            combiner.finish();
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import io.balsa.mapreduce.JobCode;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskContext;
+import io.balsa.mapreduce.data.scope.Partitions;
 import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.Split;
@@ -39,6 +40,8 @@ public final class Commands implements AutoCloseable {
     private TaskFolders folders;
     private Warden warden;
     private SideFiles sideFiles;
+    /** Null until {@link #placeBy}. */
+    private Partitions partitions;
 
     private Commands(JobSpec spec, long jobId, boolean map, int task, int attempt, List<Split> splits,
                      TaskControl control) {
@@ -64,6 +67,15 @@ public final class Commands implements AutoCloseable {
     public JobCode addTo(JobCode code) {
         return code.withCommands(() -> new CommandMapper(this, spec),
             () -> new CommandReducer(this, spec));
+    }
+
+    /** Sets the partitions of the map's pairs, which a combiner needs. */
+    public void placeBy(Partitions ofMap) {
+        partitions = ofMap;
+    }
+
+    Partitions partitions() {
+        return partitions;
     }
 
     /** Names the task and a command for messages. */

@@ -1,8 +1,6 @@
 package io.balsa.mapreduce.streaming;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HexFormat;
 
 import io.balsa.mapreduce.ByteBuilder;
 import io.balsa.mapreduce.ByteGroup;
@@ -24,6 +22,8 @@ final class LineProtocol {
     private final KeyRules rules;
     private final boolean plain;
     private final boolean identityReducer;
+    /** Stands between key and value in the line that a pair holds. */
+    private final Separator inPair;
     private final ByteBuilder key = new ByteBuilder(1 << 6);
     private final ByteBuilder joined = new ByteBuilder(1 << 8);
 
@@ -32,6 +32,15 @@ final class LineProtocol {
         rules = spec.followsHadoop() ? KeyRules.of(spec.options()) : KeyRules.PLAIN;
         plain = rules.isPlain();
         identityReducer = spec.options().containsKey(KeyRules.IDENTITY_REDUCER);
+        inPair = identityReducer ? rules.toOutput() : rules.toReducer();
+    }
+
+    KeyRules rules() {
+        return rules;
+    }
+
+    boolean isPlain() {
+        return plain;
     }
 
     /** Returns whether the mapper gets a tab behind this line of the input. */
@@ -62,10 +71,36 @@ final class LineProtocol {
     }
 
     /**
-     * Emits a line of the combiner. Hadoop cuts it as a reducer's, but leaves it in the place of the mapper's pairs. So
-     * it is sorted by as many fields as those were.
+     * Emits a line of the combiner, which has read the given keys of this reduce. A line with one of them becomes the
+     * pair that the mapper would have written.
      */
-    void emitCombined(byte[] line, int from, int to, ByteOutput output) {
+    void emitCombined(int reduce, GivenKeys given, byte[] line, int from, int to, ByteOutput output) {
+        if (plain) {
+            emitMapped(line, from, to, output);
+            return;
+        }
+        final int keyEnd = given.keyEnd(line, from, to);
+        if (keyEnd == GivenKeys.OTHER) {
+            emitChangedKey(reduce, line, from, to, output);
+        } else {
+            join(inPair, line, from, keyEnd, given.value(line, keyEnd, to), to);
+            emitJoined(reduce, line, from, keyEnd, output);
+        }
+    }
+
+    /** The key ends where the mapper's would, or earlier at a separator that only the reducer writes. */
+    private void emitChangedKey(int reduce, byte[] line, int from, int to, ByteOutput output) {
+        final Cut mapper = rules.mapper();
+        final Cut reducer = rules.reducer();
+        final boolean alike = mapper.separator().equals(reducer.separator());
+        final Cut cut = alike || mapper.keyEnd(line, from, to) < reducer.keyEnd(line, from, to) ? mapper : reducer;
+        // With one separator throughout, the cuts differ only in a separator at the line's end, which follows Hadoop.
+        join(alike && inPair.equals(reducer.separator()) ? reducer : cut, inPair, line, from, to);
+        emitJoined(reduce, line, from, cut.keyEnd(line, from, to), output);
+    }
+
+    /** Emits a line of the combiner in a job without {@link JobSpec#combinesByReduce}, as all its other maps do. */
+    void emitCombinedByOwnKey(byte[] line, int from, int to, ByteOutput output) {
         final boolean alike = rules.mapper().separator().equals(rules.reducer().separator());
         emit(rules.reducer(), alike ? rules.mapper() : rules.reducer(), line, from, to, output);
     }
@@ -77,19 +112,25 @@ final class LineProtocol {
             output.emit(line, from, keyEnd - from, line, value, to - value);
             return;
         }
-        final int reduce = rules.reduceOf(line, from, keyEnd, spec.reduces());
+        join(cut, inPair, line, from, to);
+        emitJoined(rules.reduceOf(line, from, keyEnd, spec.reduces()), line, from, keyEnd, output);
+    }
+
+    private void emitJoined(int reduce, byte[] line, int from, int keyEnd, ByteOutput output) {
         key.truncate(0);
         key.append(reduce >>> Byte.SIZE);
         key.append(reduce);
         SortKeys.append(rules.order(), line, from, keyEnd, key);
-        join(cut, identityReducer ? rules.toOutput() : rules.toReducer(), line, from, to);
         // The output may keep a key's array for a while.
         output.emit(Arrays.copyOf(key.array(), key.length()), 0, key.length(), joined.array(), 0, joined.length());
     }
 
     private void join(Cut cut, Separator between, byte[] line, int from, int to) {
         final int keyEnd = cut.keyEnd(line, from, to);
-        final int value = cut.value(keyEnd, to);
+        join(between, line, from, keyEnd, cut.value(keyEnd, to), to);
+    }
+
+    private void join(Separator between, byte[] line, int from, int keyEnd, int value, int to) {
         joined.truncate(0);
         joined.append(line, from, keyEnd - from);
         joined.append(between.bytes(), 0, between.bytes().length);
@@ -102,41 +143,6 @@ final class LineProtocol {
         if (cut.keyEnd(line, from, to) == to) {
             joined.truncate(to - from);
         }
-    }
-
-    /** Writes a line of the mapper to a sort by the text before the first tab, which feeds {@link #fromSort}. */
-    void toSort(byte[] line, int from, int to, Command sort) {
-        if (!plain) {
-            key.truncate(0);
-            SortKeys.append(rules.order(), line, from, rules.mapper().keyEnd(line, from, to), key);
-            final byte[] hex =
-                HexFormat.of().formatHex(key.array(), 0, key.length()).getBytes(StandardCharsets.US_ASCII);
-            sort.write(hex, 0, hex.length);
-            sort.write('\t');
-        }
-        join(rules.mapper(), rules.toReducer(), line, from, to);
-        sort.write(joined.array(), 0, joined.length());
-        sort.write('\n');
-    }
-
-    /** Writes the sorted lines to the combiner, as a reducer would get them. */
-    Command.Output fromSort(Command combiner) {
-        return new Command.Output() {
-            private boolean inSortKey = !plain;
-
-            @Override
-            public void take(byte[] bytes) {
-                for (int from = 0; from < bytes.length;) {
-                    final int end =
-                        plain ? bytes.length : OutputLines.indexOf(inSortKey ? '\t' : '\n', bytes, from, bytes.length);
-                    if (!inSortKey) {
-                        combiner.write(bytes, from, Math.min(end + 1, bytes.length) - from);
-                    }
-                    inSortKey ^= end < bytes.length;
-                    from = end + 1;
-                }
-            }
-        };
     }
 
     /** Writes the present pair of a group to the reducer. */

@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.data.EarlierResults;
 import io.balsa.mapreduce.data.JobFolder;
 import io.balsa.mapreduce.data.OutputFolder;
-import io.balsa.mapreduce.data.Publication;
 import io.balsa.mapreduce.data.SubmittedFolder;
 import io.balsa.mapreduce.data.Warnings;
 import io.balsa.mapreduce.data.input.InputFiles;
@@ -41,11 +41,10 @@ public final class JobClient {
         boolean sent = false;
         try {
             requireFolder(spec);
-            requireNoneBeyond(spec);
+            final OutputFolder out = OutputFolder.of(Path.of(spec.outDir()));
+            EarlierResults.refuse(out, spec);
             final InputPlan plan = InputPlan.of(spec, folder.path(), InputFiles.LOCAL);
-            if (spec.reduces() == 0) {
-                Publication.requireNoneBeyond(OutputFolder.of(Path.of(spec.outDir())), plan.maps().size());
-            }
+            EarlierResults.check(out, plan);
             if (!coordination.timeout().isZero()) {
                 ask(new Request.Look(id)); // any answer will do: nothing is written for a service that is not there
             }
@@ -132,17 +131,6 @@ public final class JobClient {
             if (Thread.interrupted()) {
                 throw new InterruptedException("told to wait no longer for job " + JobId.format(job));
             }
-        }
-    }
-
-    /**
-     * Whoever reads mr-out-* would take what a job with more reduces has left for this one's.
-     *
-     * @throws InvalidJobException if there is any in the job's output directory
-     */
-    public static void requireNoneBeyond(JobSpec spec) {
-        if (spec.reduces() > 0) { // else the plan tells how many outputs there are
-            Publication.requireNoneBeyond(OutputFolder.of(Path.of(spec.outDir())), spec.reduces());
         }
     }
 

@@ -101,6 +101,22 @@ final class SparkMapReduceTest {
             Texts.contents(directory.resolve("spark-out")));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\t", ","})
+    void aCombinerChangesNoOutput(String separator) throws Exception {
+        final Path fruits = Files.createDirectory(directory.resolve("fruits"));
+        for (int times = 0; times < 4; times++) {
+            Files.writeString(fruits.resolve("in" + times), "fig,1\nlime,1\npear,1\n".repeat(times));
+        }
+        final Job job = Job.named("totals").mapperCommand("cat").reducerCommand("awk -f totals.awk").reduces(REDUCES)
+            .file("src/test/resources/streaming/totals.awk").option("stream.map.output.field.separator", separator)
+            .variable("READS", separator.equals(",") ? "\t" : ",").variable("WRITES", ",").input(fruits.toString());
+        MapReduce.run(job.output(directory.resolve("local")));
+        job.combinerCommand("awk -f totals.awk").output(directory.resolve("spark-out"));
+        assertEquals(9, runOnSpark(job).recordsOut());
+        assertSameOutputs();
+    }
+
     /** Counts lines. */
     public static final class CountLines implements Mapper<String, Long> {
         @Override
@@ -159,6 +175,13 @@ final class SparkMapReduceTest {
         Files.writeString(directory.resolve("spark-out/mr-out-" + REDUCES), "old");
         assertTrue(assertThrows(InvalidJobException.class, () -> runOnSpark(job("wc", "spark-out"))).getMessage()
             .contains("more reduces"));
+    }
+
+    @Test
+    void hadoopsOutputsDoNotStayBesideNewOnes() throws Exception {
+        Files.writeString(Files.createDirectory(directory.resolve("spark-out")).resolve("part-00000"), "old");
+        assertTrue(assertThrows(InvalidJobException.class, () -> runOnSpark(job("wc", "spark-out"))).getMessage()
+            .contains("holds part-00000"));
     }
 
     private void assertRefused(String option, UnaryOperator<Job> asking) {

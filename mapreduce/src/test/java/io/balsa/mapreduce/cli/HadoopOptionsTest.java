@@ -154,6 +154,7 @@ final class HadoopOptionsTest {
         -D mapreduce.partition.keycomparator.options=-n | has no effect; add -D mapreduce.job.output.key.comparator
         PARTS=-k1,2 | the partitioner asks for field 2, but a key ends with field 1
         ORDER=-k3n -D stream.num.map.output.key.fields=2 | give -D stream.num.map.output.key.fields=3
+        ORDER=-k2,2 -combiner cat -D stream.num.reduce.output.key.fields=2 | the comparator asks for field 2
         -reducer uniq -numReduceTasks 0 | the reducer does not run
         -combiner uniq -reducer NONE | the combiner does not run
         -D mapreduce.job.reduce=1 | mapreduce.job.reduce is no setting of Hadoop; did you mean mapreduce.job.reduces?
@@ -171,8 +172,7 @@ final class HadoopOptionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"-numReduceTasks 0", "-D mapreduce.job.maps=2 -D mapred.job.name=x -D mapred.job.id=y",
         "PARTS=-k1,1 ORDER=-k2,2n -D stream.num.map.output.key.fields=2",
-        "PARTS=-k2,2 -D map.output.key.field.separator=.",
-        "ORDER=-k2,2 -combiner cat -D stream.num.reduce.output.key.fields=2"})
+        "PARTS=-k2,2 -D map.output.key.field.separator=."})
     @Tag("system")
     void whatMayTakeEffectCausesNone(String options) {
         assertEquals(List.of(), warnings(options));

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.balsa.mapreduce.JobCode;
@@ -42,12 +43,17 @@ public final class MapRun {
         directory = JobFiles.workDir(spec, task.jobId());
     }
 
-    public MapResult run(JobCode code) throws TaskException {
+    /**
+     * Runs the attempt.
+     *
+     * @param placing gets the task's partitions before the first record, if the job has reduces
+     */
+    public MapResult run(JobCode code, Consumer<Partitions> placing) throws TaskException {
         boolean done = false;
         try {
             scope.progress();
             JobFiles.makeWorkDir(spec, task.jobId());
-            final MapResult result = spec.reduces() == 0 ? mapToOutput(code) : map(code);
+            final MapResult result = spec.reduces() == 0 ? mapToOutput(code) : map(code, placing);
             done = true;
             return result;
         } catch (final Ending e) {
@@ -63,10 +69,12 @@ public final class MapRun {
         }
     }
 
-    private MapResult map(JobCode code) throws Exception {
+    private MapResult map(JobCode code, Consumer<Partitions> placing) throws Exception {
         final Partitioner partitioner = code.partitioner();
         partitioner.open(scope);
-        try (MapStore store = new MapStore(task, code, new Partitions(partitioner, spec.reduces()),
+        final Partitions partitions = new Partitions(partitioner, spec.reduces());
+        placing.accept(partitions);
+        try (MapStore store = new MapStore(task, code, partitions,
             spec.taskMemory() - SplitReader.memoryOf(spec), directory)) {
             final MapSink sink = new MapSink(scope, store, code.hasNumbers());
             mapping.run(task.input(), code, sink);

@@ -52,7 +52,8 @@ final class MapStore implements PairStore, AutoCloseable {
         longCombiner = combiner.filter(LongCombiner.class::isInstance).map(LongCombiner.class::cast);
         valueCombiner = combiner.filter(Combiner.class::isInstance)
             .map(found -> ValueCombiner.of((Combiner<?, ?>) found, code.keyCodec(), code.valueCodec()));
-        combining = combiner.isPresent();
+        // A table keeps values in the order of emission, and a combiner may rely on sorted values as a reducer does.
+        combining = longCombiner.isPresent() || (valueCombiner.isPresent() && !task.spec().sortValues());
         pairs = newBuffer();
         spills = new Spills(directory, task, segment);
     }

@@ -1,0 +1,82 @@
+package io.balsa.mapreduce.data;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Pattern;
+
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.data.input.InputPlan;
+import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.task.JobFiles;
+
+/** Finds results in an output folder that a new job would leave in place, and that readers would take for its own. */
+public final class EarlierResults {
+    /** Matches Hadoop's and Spark's parts, Hadoop's named outputs and Hive's files, with any suffix. */
+    private static final Pattern FOREIGN = Pattern.compile("(part-\\d{5,}|.+-[mr]-\\d{5,}|000\\d{3}_\\d+)([-._].*)?");
+    private static final Pattern OWN = Pattern.compile(".+-out-\\d+");
+
+    private EarlierResults() {
+    }
+
+    /**
+     * Refuses a folder as far as that is possible before the input is read.
+     *
+     * @throws InvalidJobException which names one of the earlier results
+     */
+    public static void refuse(OutputFolder folder, JobSpec spec) {
+        refuse(folder, names(folder), spec);
+    }
+
+    private static void refuse(OutputFolder folder, List<String> names, JobSpec spec) {
+        for (final String name : names) {
+            if (isOthers(name) && FOREIGN.matcher(name).matches()) {
+                throw new InvalidJobException(folder.locate("") + " holds " + name + ", a result of another program "
+                    + "that would stay beside this job's; move all such files away, or choose another folder");
+            }
+        }
+        if (spec.reduces() > 0) {
+            refuseBeyond(folder, names, spec.reduces(), "a job with more reduces");
+        }
+    }
+
+    /**
+     * Refuses a folder for a planned job, or warns of files that only a {@code _SUCCESS} marks as results.
+     *
+     * @throws InvalidJobException which names one of the earlier results
+     */
+    public static void check(OutputFolder folder, InputPlan plan) {
+        final List<String> names = names(folder);
+        refuse(folder, names, plan.spec());
+        if (plan.spec().reduces() == 0) {
+            refuseBeyond(folder, names, plan.maps().size(),
+                "an earlier job, and this job's maps write only up to mr-out-" + (plan.maps().size() - 1));
+        }
+        if (names.contains(JobFiles.SUCCESS) && Publication.beyond(names, 0).isEmpty()) {
+            Warnings.log(names.stream().filter(EarlierResults::isOthers).limit(1)
+                .map(name -> folder.locate("") + " holds " + name + " and the " + JobFiles.SUCCESS + " of an earlier "
+                    + "run; such files stay beside this job's outputs, so remove them if they are old results")
+                .toList());
+        }
+    }
+
+    /** Tells whether a reader of the folder would read this file, which is no output of Balsa. */
+    private static boolean isOthers(String name) {
+        return !name.startsWith(".") && !name.startsWith("_") && !OWN.matcher(name).matches();
+    }
+
+    private static void refuseBeyond(OutputFolder folder, List<String> names, int outputs, String writer) {
+        Publication.beyond(names, outputs).ifPresent(name -> {
+            throw new InvalidJobException(folder.locate("") + " holds " + name + " of " + writer
+                + "; remove all mr-out-* there, or choose another folder");
+        });
+    }
+
+    private static List<String> names(OutputFolder folder) {
+        try {
+            return folder.names().stream().sorted().toList();
+        } catch (final IOException e) {
+            throw new InvalidJobException("output " + folder.locate("") + " cannot be used: " + Reason.of(e), e);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.balsa.mapreduce.data;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.Job;
+import io.balsa.mapreduce.MapReduce;
+import io.balsa.mapreduce.Texts;
+import io.balsa.mapreduce.samples.WordCount;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which files in an output folder keep a job from starting. */
+final class EarlierResultsTest {
+    @TempDir
+    private Path dir;
+
+    private Job jobBeside(String... names) throws IOException {
+        final Path out = Files.createDirectory(dir.resolve("out"));
+        for (final String name : names) {
+            Files.writeString(out.resolve(name), "old");
+        }
+        return new WordCount().define(Map.of()).input(Files.writeString(dir.resolve("in"), "a").toString())
+            .reduces(1).output(out);
+    }
+
+    private static void assertRefused(String text, Executable run) {
+        final String message = assertThrows(InvalidJobException.class, run).getMessage();
+        assertTrue(message.contains(text), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"part-00000", "part-r-00003.gz", "errors-m-00001", "part-00000-1f3a-c000.csv", "000000_0"})
+    void aResultOfAnotherProgramIsRefusedAndKept(String name) throws IOException {
+        final Job job = jobBeside(name);
+        assertRefused("holds " + name, () -> MapReduce.run(job));
+        assertRefused("holds " + name, () -> MapReduce.runSequentially(job));
+        assertRefused("holds " + name, () -> MapReduce.run(job.reduces(0)));
+        assertEquals(List.of(dir.resolve("out").resolve(name)), Texts.allFiles(dir.resolve("out")));
+    }
+
+    @Test
+    void otherFilesMayStay() throws Exception {
+        MapReduce.runSequentially(jobBeside("notes", "part-1.txt", ".part-r-00000.crc", "202401_1", "mr-out-0"));
+        assertEquals("a 1\n", Files.readString(dir.resolve("out/mr-out-0")));
+    }
+
+    @Test
+    void aMapOnlyJobIsToldOfItsMaps() throws IOException {
+        final Job job = jobBeside("mr-out-0", "mr-out-1").reduces(0);
+        assertRefused("holds mr-out-1 of an earlier job, and this job's maps write only up to mr-out-0",
+            () -> MapReduce.run(job));
+    }
+}
