@@ -3,16 +3,18 @@ package io.balsa.mmap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 import io.balsa.mmap.internal.directory.DirectoryLock;
 import io.balsa.mmap.internal.directory.StoreMark;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.recovery.DamagedFiles;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
+import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.OwnerOnly;
-import io.balsa.mmap.shared.Strangers;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
 
@@ -29,7 +31,7 @@ public final class DirectoryCopy {
      * Copies vote, log and snapshots, without forcing them.
      *
      * @param target an empty directory
-     * @throws RaftException when {@code dir} is no node's, or its node runs
+     * @throws RaftException when {@code dir} is no node's, lacks a volume, or its node runs
      */
     public static void make(Path dir, Path target) throws IOException {
         if (!MmapStorage.isFormatted(dir)) {
@@ -47,25 +49,22 @@ public final class DirectoryCopy {
         }
     }
 
+    /** Takes only what a start reads: a volume also holds what a rebuild has set aside, and the files of others. */
     private static void copyParts(Path dir, Path target) throws IOException {
-        for (final Path part : List.of(VoteFile.path(dir), SegmentFiles.logDirectory(dir), SnapshotDirectory.of(dir),
-            StoreMark.SECOND_FOUNDING.path(dir))) {
-            if (Files.exists(part)) {
-                copy(part, target.resolve(dir.relativize(part)));
-            }
+        DataFolder.requireVolumes(dir);
+        DamagedFiles.requireNoneHalfMoved(dir);
+        OwnerOnly.createDirectory(SnapshotDirectory.of(target));
+        for (final Path run : SegmentFiles.runs(dir, RealDisk.REAL)) {
+            OwnerOnly.createDirectories(target.resolve(dir.relativize(run)));
         }
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        if (!Files.isDirectory(from)) {
-            Files.copy(from, to);
-            return;
+        final List<Path> files = new ArrayList<>(List.of(VoteFile.path(dir)));
+        files.addAll(SegmentFiles.list(dir).values());
+        files.addAll(SnapshotDirectory.list(SnapshotDirectory.of(dir)));
+        if (Files.exists(StoreMark.SECOND_FOUNDING.path(dir))) {
+            files.add(StoreMark.SECOND_FOUNDING.path(dir));
         }
-        OwnerOnly.createDirectory(to);
-        for (final Path file : RealDisk.REAL.list(from, "*")) {
-            if (!Strangers.isStranger(file)) {
-                copy(file, to.resolve(from.relativize(file)));
-            }
+        for (final Path file : files) {
+            Files.copy(file, target.resolve(dir.relativize(file)));
         }
     }
 }

@@ -15,6 +15,7 @@ import io.balsa.mmap.internal.directory.DirectoryLock;
 import io.balsa.mmap.internal.directory.MembersFile;
 import io.balsa.mmap.internal.directory.NodeFolder;
 import io.balsa.mmap.internal.directory.StoreMark;
+import io.balsa.mmap.internal.directory.VolumeMarks;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.directory.WatchedDisk;
 import io.balsa.mmap.internal.disk.Disk;
@@ -30,6 +31,8 @@ import io.balsa.mmap.internal.recovery.Housekeeping;
 import io.balsa.mmap.internal.recovery.Rebuild;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotFiles;
+import io.balsa.mmap.shared.DataFolder;
+import io.balsa.mmap.shared.Mounts;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GuardedLogger;
@@ -54,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class MmapStorage implements Storage {
     private static final System.Logger LOGGER = GuardedLogger.of(MmapStorage.class);
-    /** What snapshots leave free for a state on disk, beside two segments for the log. */
+    /** What snapshots leave free for a state on disk, beside two segments for a log on their volume. */
     private static final long STATE_RESERVE_BYTES = 128 << 20;
 
     private final Path dir;
@@ -72,7 +75,7 @@ public final class MmapStorage implements Storage {
     private boolean closed;
 
     private MmapStorage(Path dir, String group, Disk disk, VoteFile votes, MmapRaftLog log, WriterChoice writerChoice,
-                        SnapshotFiles snapshots, DirectoryLock lock, MmapConfig config) {
+                        SnapshotFiles snapshots, DirectoryLock lock, long reserveBytes) {
         this.dir = dir;
         this.group = group;
         this.disk = disk;
@@ -85,7 +88,7 @@ public final class MmapStorage implements Storage {
         this.snapshots = snapshots;
         this.lock = lock;
         this.committed = CommittedFile.open(dir, identity, votes.bootCounter(), disk);
-        this.reserveBytes = STATE_RESERVE_BYTES + 2L * config.segmentBytes();
+        this.reserveBytes = reserveBytes;
     }
 
     /**
@@ -121,6 +124,7 @@ public final class MmapStorage implements Storage {
 
     static void format(Path dir, Identity identity, Disk disk) {
         Platform.CURRENT.requireSupported();
+        DataFolder.requireVolumes(dir);
         if (!isEmpty(dir)) {
             throw new RaftException("directory " + dir + " is not empty; choose another for a new server, or start "
                 + "the server it belongs to");
@@ -162,6 +166,8 @@ public final class MmapStorage implements Storage {
      * Makes a directory that is damaged or was wiped ready to be rebuilt from the peers: opened next, it is empty, and
      * its standing is {@link Standing#REBUILDING} if term and vote are known for sure, else {@link Standing#VOTE_LOST}.
      * Log and snapshots are moved to {@code damaged/} in it, where they replace what an earlier call moved there.
+     * Where their folder is a link or a mount point, they stay on its volume, in {@code log/damaged-log/} or
+     * {@code snapshots/damaged-snapshots/}.
      *
      * <p>For a node that is down. May be called again, also after a crash in the middle of it.
      *
@@ -221,7 +227,7 @@ public final class MmapStorage implements Storage {
      *
      * @throws RaftException       when a JVM flag is missing, the directory is not formatted, or it is in use
      * @throws LogCorruptException when durable data is damaged
-     * @throws StorageException    when the disk fails or has no space for a segment
+     * @throws StorageException    when the disk fails, has no space for a segment, or a volume is missing
      */
     public static MmapStorage open(Path dir, MmapConfig config) {
         return open(dir, config, DEFAULT_GROUP_NAME);
@@ -270,6 +276,7 @@ public final class MmapStorage implements Storage {
     static MmapStorage open(Path dir, MmapConfig config, String group, ThreadOptions logThread,
                             Optional<LogPools> pools, Disk real, LogTiming timing) {
         JvmFlags.check();
+        DataFolder.requireVolumes(dir);
         if (!isFormatted(dir)) {
             if (isEmpty(dir)) {
                 throw new RaftException("directory " + dir + " holds no server; format it for a new one");
@@ -287,6 +294,7 @@ public final class MmapStorage implements Storage {
             final SpareSpace spare =
                 pools.isPresent() ? new SpareSpace(disk, config.tailBytes()) : new SpareSpace(disk);
             votes = VoteFile.open(dir, spare);
+            VolumeMarks.update(dir, disk);
             Housekeeping.writeFilesAnew(dir, votes.slot(), spare);
             if (votes.identity().standing() == Standing.VOTE_LOST) {
                 StoreMark.FOUNDER.erase(dir, disk); // it may succeed another directory, which no founder does
@@ -295,9 +303,11 @@ public final class MmapStorage implements Storage {
             final Path logDirectory = SegmentFiles.logDirectory(dir);
             disk.createDirectories(logDirectory);
             final WriterChoice choice = WriterChoice.of(config.writer(), logDirectory, disk);
+            final long reserveBytes = STATE_RESERVE_BYTES
+                + (Mounts.shareSpace(logDirectory, DataFolder.SNAPSHOTS.of(dir)) ? 2L * config.segmentBytes() : 0);
             final MmapRaftLog log = LogWiring.open(dir, group, config.withWriter(choice.writer()), logThread, pools,
                 votes, snapshots, spare, timing);
-            return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock, config);
+            return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock, reserveBytes);
         } catch (IOException e) {
             release(snapshots, votes, lock);
             throw new StorageException("the log in " + dir + " cannot be opened: " + Causes.of(e)

@@ -18,7 +18,8 @@
  *    .second-founding                the store id, where that group has turned out to exist already
  *    .named                          the store id, where this directory has replaced another one for good
  *    .state-on-disk                  the store id, where the member last ran with its state on disk
- *    log/
+ *    .log-volume, .snapshots-volume  empty; here and in that folder, where it led to a mount point at the last start
+ *    log/                            may be a mount point or a link, as may snapshots/
  *      run-0000000007/               one directory per start, by boot counter: a Chronicle Queue of its own
  *        19700101-12LX.cq4           segment 12 (the queue's clock counts segments as hours)
  *        19700101-13LX.precreated    a segment to come: allocated ahead, or freed by a compaction; its head is blank
@@ -31,7 +32,8 @@
  *      0000000000000110000-4-17d2a90b3ce4f865.snapshot
  *      0000000000000130000-4.saving  being written; deleted at the next start, as is *.receiving
  *      *.snapshot.damaged            found damaged at a start, and kept for inspection
- *    damaged/                        what was moved aside when the directory was prepared to be rebuilt
+ *    damaged/                        what was moved aside when the directory was prepared to be rebuilt; a mount
+ *                                    point or a link keeps its own, in log/damaged-log/ or snapshots/damaged-snapshots/
  * </pre>
  *
  * A segment holds records in the framing of Chronicle Queue. Every record begins with the same header, little endian:

@@ -222,7 +222,9 @@ public final class PowerCut extends PlainDisk {
             final boolean takesNew = same || keepsNewName.getAsBoolean();
             final Path target = to.resolve(path.getFileName());
             if (takesNew && isNow) {
-                if (Files.isDirectory(path)) {
+                if (Files.isSymbolicLink(path)) {
+                    Files.createSymbolicLink(target, Files.readSymbolicLink(path));
+                } else if (Files.isDirectory(path)) {
                     leave(path, target, keepsNewName, bytesLeft);
                 } else {
                     Files.write(target, bytesLeft.apply(current.get(path), Files.readAllBytes(path)));
@@ -368,6 +370,7 @@ public final class PowerCut extends PlainDisk {
     public synchronized void forceDirectory(Path directory) throws IOException {
         onCall();
         RealDisk.REAL.forceDirectory(directory);
-        durableNames.put(directory, names(directory));
+        final Path withoutLinks = dir.resolve(dir.toRealPath().relativize(directory.toRealPath()));
+        durableNames.put(withoutLinks, names(withoutLinks));
     }
 }

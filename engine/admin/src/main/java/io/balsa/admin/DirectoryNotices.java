@@ -4,7 +4,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
+import io.balsa.mmap.shared.DataFolder;
 import io.balsa.node.OpenNode;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Storage;
@@ -56,8 +58,15 @@ public final class DirectoryNotices {
             });
             case EMPTIED -> lines.add("directory " + dir + " was emptied to be rebuilt: "
                 + (identity.standing() == Storage.Standing.REBUILDING ? "term and vote are kept" : "its votes are lost")
-                + (Files.exists(dir.resolve("damaged")) ? ", its other files are in " + dir.resolve("damaged") : ""));
+                + placesOfOldFiles());
         }
+    }
+
+    private String placesOfOldFiles() {
+        final List<String> places =
+            Stream.of(dir.resolve("damaged"), DataFolder.LOG.damaged(dir), DataFolder.SNAPSHOTS.damaged(dir))
+                .filter(Files::exists).map(Path::toString).toList();
+        return places.isEmpty() ? "" : ", its other files are in " + String.join(" and ", places);
     }
 
     private void addStanding() {

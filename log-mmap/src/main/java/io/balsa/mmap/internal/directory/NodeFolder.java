@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
+import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.Strangers;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
@@ -48,6 +49,7 @@ public final class NodeFolder {
 
     /** Refuses a folder without a vote, a log and a snapshot, and names a node's directory nearby. */
     public static void require(Path dir) {
+        DataFolder.requireVolumes(dir);
         try {
             if (!isEmpty(dir) && (Files.exists(VoteFile.path(dir)) || !SegmentFiles.list(dir).isEmpty()
                 || hasSnapshots(dir))) {

@@ -113,7 +113,9 @@ public final class Housekeeping {
             }
         }
         for (final Path run : SegmentFiles.runs(dir, disk)) {
-            removeLeftovers(run, disk);
+            if (!Files.isSymbolicLink(run)) {
+                removeLeftovers(run, disk);
+            }
         }
         forceDirectories(dir, disk);
     }

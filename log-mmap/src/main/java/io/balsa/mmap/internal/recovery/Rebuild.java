@@ -24,6 +24,7 @@ import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.internal.snapshot.SnapshotReader;
 import io.balsa.mmap.record.RecordHeaderDecoder;
 import io.balsa.mmap.record.SegmentHeaderDecoder;
+import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.Strangers;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
@@ -33,7 +34,6 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.Storage.Standing;
-import io.balsa.raft.spi.Trees;
 
 /**
  * Empties a node's directory that cannot be trusted any more and keeps of it what can: owner, term and vote.
@@ -43,11 +43,8 @@ import io.balsa.raft.spi.Trees;
  */
 public final class Rebuild {
     private static final System.Logger LOGGER = GuardedLogger.of(Rebuild.class);
-    private static final String DAMAGED = "damaged";
-    private static final String LOG = "log";
-    private static final List<String> MOVED = List.of(LOG, "snapshots");
     private static final Set<String> KNOWN =
-        Set.of("lock", "vote", "vote.new", LOG, "snapshots", DAMAGED, "members", "members.new");
+        Set.of("lock", "vote", "vote.new", "log", "snapshots", DamagedFiles.FOLDER, "members", "members.new");
 
     private final Path dir;
     private final long clusterId;
@@ -56,6 +53,7 @@ public final class Rebuild {
     /** Of the node's state on disk. */
     private final Optional<StateMark> mark;
     private final Disk disk;
+    private final DamagedFiles damaged;
 
     private Rebuild(Path dir, long clusterId, int nodeId, Durability durability, Optional<StateMark> mark, Disk disk) {
         this.dir = dir;
@@ -64,6 +62,7 @@ public final class Rebuild {
         this.durability = durability;
         this.mark = mark;
         this.disk = disk;
+        this.damaged = new DamagedFiles(dir, disk);
     }
 
     /** Empties it, whatever it holds. */
@@ -104,6 +103,8 @@ public final class Rebuild {
             rebuild.disk.createDirectories(dir);
             final DirectoryLock held = DirectoryLock.acquire(dir, rebuild.disk);
             try {
+                rebuild.putLinksBack();
+                DataFolder.requireVolumes(dir);
                 return step.take(rebuild);
             } finally {
                 held.close();
@@ -111,6 +112,23 @@ public final class Rebuild {
         } catch (IOException e) {
             throw new RaftException("directory " + dir + " cannot be prepared to be rebuilt: " + Causes.of(e)
                 + "; check its path, rights and space, and do it again", e);
+        }
+    }
+
+    /** Undoes the last steps of an older version's unfinished rebuild, which would cost the node its volumes. */
+    private void putLinksBack() throws IOException {
+        final List<Path> links = damaged.movedLinks();
+        if (links.isEmpty() || !Files.exists(VoteFile.path(dir))) {
+            return;
+        }
+        final Optional<Identity> emptied = VoteFile.readableSlots(dir, disk).newest()
+            .filter(slot -> !slot.identity().voter() && slot.durableRecords() == 0).map(VoteFile.Slot::identity);
+        if (emptied.isPresent()) {
+            checkOwner(VoteFile.path(dir), emptied.get().clusterId(), emptied.get().nodeId());
+            for (final Path link : links) {
+                disk.rename(link, dir.resolve(link.getFileName()));
+            }
+            disk.forceDirectory(dir);
         }
     }
 
@@ -191,19 +209,15 @@ public final class Rebuild {
             && newestRun <= newest.get().bootCounter() && !lacksVotes(newest.get());
         final VoteFile.Slot slot = newest.isPresent() ? kept(newest.get(), known, newestRun) : drawn();
         if (newest.isEmpty() && Files.exists(file)) {
-            moveAside(file);
+            damaged.move(file);
         }
         // First: what has a vote file is opened the next time, whatever became of this call.
         disk.forceDirectory(dir.toRealPath().getParent());
         VoteFile.create(dir, slot, disk);
-        members.newest().ifPresent(found -> MembersFile.keepAddresses(dir, found, disk));
-        for (final String name : MOVED) {
-            final Path moved = dir.resolve(name);
-            if (Files.isDirectory(moved) && !isEmpty(moved)) {
-                moveAside(moved);
-            }
+        if (!DamagedFiles.areHalfMoved(dir)) { // else they are kept already, and the files left may name older ones
+            members.newest().ifPresent(found -> MembersFile.keepAddresses(dir, found, disk));
         }
-        disk.forceDirectory(dir);
+        damaged.moveLogAndSnapshots();
         return slot.identity().standing();
     }
 
@@ -277,21 +291,5 @@ public final class Rebuild {
                 .wrapAndApplyHeader(view.buffer(), view.at(payload), new RecordHeaderDecoder());
             checkOwner(view.file(), owner.clusterId(), owner.nodeId());
         }
-    }
-
-    private void moveAside(Path file) throws IOException {
-        final Path damaged = dir.resolve(DAMAGED);
-        if (Files.isSymbolicLink(damaged)) {
-            disk.delete(damaged); // what is replaced below must be this directory's own
-        }
-        disk.createDirectories(damaged);
-        final Path target = damaged.resolve(file.getFileName());
-        Trees.deleteIn(damaged, file.getFileName().toString());
-        disk.rename(file, target);
-        disk.forceDirectory(damaged);
-    }
-
-    private boolean isEmpty(Path directory) throws IOException {
-        return disk.list(directory, "*").stream().allMatch(Strangers::isStranger);
     }
 }

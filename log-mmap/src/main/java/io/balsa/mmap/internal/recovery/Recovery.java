@@ -123,6 +123,7 @@ public final class Recovery {
      * @throws LogCorruptException when durable data is damaged or missing, or belongs to somebody else
      */
     public static Findings scan(Path dir, VoteFile.Slot known, Disk disk) throws IOException {
+        DamagedFiles.requireNoneHalfMoved(dir);
         final long newestRun = SegmentFiles.newestRun(dir, disk);
         if (newestRun > known.bootCounter()) {
             throw new LogCorruptException(VoteFile.path(dir) + " is older than the log: it knows of "
@@ -158,7 +159,9 @@ public final class Recovery {
         if (nextRecordSeq <= durableRecords) {
             throw new LogCorruptException("the log in " + SegmentFiles.logDirectory(dir) + " ends at record "
                 + (nextRecordSeq - 1) + " (entry " + replay.lastIndex() + "), but record " + durableRecords
-                + " is known to have been durable" + REBUILD);
+                + " is known to have been durable"
+                + (segments.isEmpty() ? "; if the log has a volume of its own, mount that before all else" : "")
+                + REBUILD);
         }
         return findings(segments);
     }

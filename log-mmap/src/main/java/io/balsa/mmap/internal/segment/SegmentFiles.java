@@ -23,6 +23,7 @@ import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.FileNames;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.disk.SpareSpace;
+import io.balsa.mmap.shared.DataFolder;
 
 /** The names of runs and segments in a node's directory. */
 public final class SegmentFiles {
@@ -41,7 +42,7 @@ public final class SegmentFiles {
     }
 
     public static Path logDirectory(Path dir) {
-        return dir.resolve("log");
+        return DataFolder.LOG.of(dir);
     }
 
     public static Path runDirectory(Path dir, long bootCounter) {

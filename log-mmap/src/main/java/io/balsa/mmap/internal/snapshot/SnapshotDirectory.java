@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.FileNames;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Summary;
+import io.balsa.mmap.shared.DataFolder;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 
@@ -27,12 +28,13 @@ public final class SnapshotDirectory {
     private static final Pattern LEFT_OVER =
         Pattern.compile(STEM + "(" + Pattern.quote(SAVING) + "|-[0-9a-f]{16}" + Pattern.quote(RECEIVING) + ")");
     private static final Pattern SET_ASIDE = Pattern.compile(FINISHED + Pattern.quote(DAMAGED));
+    private static final Pattern ANY = Pattern.compile(FINISHED + "|" + LEFT_OVER + "|" + SET_ASIDE);
 
     private SnapshotDirectory() {
     }
 
     public static Path of(Path dir) {
-        return dir.resolve("snapshots");
+        return DataFolder.SNAPSHOTS.of(dir);
     }
 
     private static String stem(Snapshot snapshot) {
@@ -83,6 +85,11 @@ public final class SnapshotDirectory {
     /** What was found damaged and kept. */
     public static List<Path> setAside(Path directory) throws IOException {
         return list(directory, SET_ASIDE);
+    }
+
+    /** Lists all that a node has made there: finished, left over or set aside. */
+    public static List<Path> allFiles(Path directory) throws IOException {
+        return list(directory, ANY);
     }
 
     private static List<Path> list(Path directory, Pattern names) throws IOException {

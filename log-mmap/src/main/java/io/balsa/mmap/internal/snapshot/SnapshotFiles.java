@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.ForwardingDisk;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Header;
+import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.snapshot.Pace;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
@@ -195,6 +196,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     private Snapshot save(Header header, StateMachine.View view) {
         synchronized (saving) {
             requireOpen();
+            requireVolume();
             final Path unfinished = SnapshotDirectory.saving(directory, header.index(), header.term());
             try {
                 final Snapshot snapshot = write(unfinished, header, view);
@@ -414,6 +416,11 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
             + "; check the disk's health", e);
     }
 
+    /** A snapshot below the mount point would let the log go, and be hidden once the volume is back. */
+    private void requireVolume() {
+        DataFolder.SNAPSHOTS.requireVolume(directory.toAbsolutePath().getParent());
+    }
+
     private void requireOpen() {
         if (closed) {
             throw new StorageException("snapshots in " + directory + " are closed; open the storage again");
@@ -425,6 +432,7 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
         synchronized (receiving) {
             requireOpen();
             if (incoming == null || !incoming.goesOnWith(snapshot)) {
+                requireVolume();
                 if (incoming != null) {
                     incoming.discard();
                 }
