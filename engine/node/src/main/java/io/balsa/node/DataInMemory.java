@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 
+import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.Mounts;
 import io.balsa.raft.spi.GuardedLogger;
 
@@ -17,16 +18,26 @@ final class DataInMemory {
 
     static void warnOf(String member, Path dir) {
         try {
-            warnOf(member, dir, Mounts.typeOf(dir));
+            final String fileSystem = Mounts.typeOf(dir);
+            warnOf(member, dir, fileSystem);
+            for (final DataFolder folder : DataFolder.values()) {
+                if (!IN_MEMORY.contains(fileSystem)) {
+                    warnOf(member, folder.of(dir), Mounts.typeOf(folder.of(dir)), "the files in it");
+                }
+            }
         } catch (IOException e) {
             LOGGER.log(System.Logger.Level.DEBUG, member + ": the file system of " + dir + " is unknown", e);
         }
     }
 
     static void warnOf(String member, Path dir, String fileSystem) {
+        warnOf(member, dir, fileSystem, "this member's log and vote");
+    }
+
+    private static void warnOf(String member, Path dir, String fileSystem, String lost) {
         if (IN_MEMORY.contains(fileSystem)) {
             LOGGER.log(System.Logger.Level.WARNING, member + ": " + dir + " is on " + fileSystem + ", which is memory: "
-                + "a restart of the machine loses this member's log and vote; keep data that matters on a disk");
+                + "a restart of the machine loses " + lost + "; keep data that matters on a disk");
         }
     }
 }

@@ -39,6 +39,7 @@ import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.testkit.MemoryDir;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,6 +103,32 @@ final class BackupsTest {
         try (Stream<Path> files = Files.list(dir)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
+    }
+
+    @Test
+    void restoreAndRescueWorkOnOtherVolumes(@TempDir(factory = MemoryDir.class) Path volumes) throws IOException {
+        final BalsaNode old = BalsaNode.development(dir.resolve("old"));
+        try (RaftNode<Long> node = old.start(counter())) {
+            node.submit(ONE, PATIENCE).orElseThrow();
+            BackupFile.save(node, old, dir.resolve("backup"), PATIENCE);
+        }
+        final Path home = Files.createDirectory(dir.resolve("new"));
+        for (final String name : List.of("log", "snapshots")) {
+            Files.createSymbolicLink(home.resolve(name), volumes.resolve(name));
+            assertSays(RaftException.class, name + " is a link to", () -> restored(dir.resolve("backup")));
+            Files.createDirectories(volumes.resolve(name).resolve("lost+found"));
+        }
+        try (RaftNode<Long> node = restored(dir.resolve("backup"))) {
+            assertEquals(2, node.submit(ONE, PATIENCE).orElseThrow());
+        }
+        assertTrue(Files.isSymbolicLink(home.resolve("log")) && Files.isSymbolicLink(home.resolve("snapshots")));
+        Files.createSymbolicLink(volumes.resolve("log/loop"), volumes);
+        final Map<Path, String> before = filesIn(volumes);
+        assertFalse(before.toString().contains(".restoring"), before::toString);
+        final Counter rescued = new Counter();
+        Rescue.of(home).oldMembersAreStopped(true).saveTo(dir.resolve("rescued"), ExactlyOnce.of(rescued, Codec.LONG));
+        assertEquals(2, rescued.count);
+        assertEquals(before, filesIn(volumes));
     }
 
     @Test

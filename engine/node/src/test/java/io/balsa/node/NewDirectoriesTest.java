@@ -70,6 +70,26 @@ class NewDirectoriesTest {
         assertEquals("else's", Files.readString(second.resolve("somebody")));
     }
 
+    @Test
+    void aFailureLeavesAVolumeLinkedAndEmpty(@TempDir Path home) throws IOException {
+        final Path link = Files.createSymbolicLink(home.resolve("log"), dir);
+        try (NewDirectories made = NewDirectories.begin(List.of(home))) {
+            Files.createFile(made.unfinished(home).resolve("log/file"));
+            Files.createFile(made.unfinished(home).resolve("vote"));
+            Files.createDirectory(home.resolve("vote"));
+            assertThrows(IOException.class, made::publish);
+            assertEquals(List.of(dir.resolve("file")), found(), "the vote comes last");
+        }
+        assertEquals(List.of(), found());
+        assertTrue(Files.isSymbolicLink(link));
+    }
+
+    @Test
+    void aVolumeThatHoldsAnythingIsRefused(@TempDir Path home) throws IOException {
+        Files.createFile(Files.createSymbolicLink(home.resolve("log"), dir).resolve("file"));
+        assertThrows(RaftException.class, () -> NewDirectories.begin(List.of(home)).close());
+    }
+
     /** A folder that a start has locked, and no more, passes for empty elsewhere; a rename does not replace it. */
     @Test
     void whatHoldsAnythingIsRefusedBeforeAnythingIsMade() throws IOException {
