@@ -138,8 +138,8 @@ record RaftSeries(RaftMetrics metrics, MetricSink sink) {
     }
 
     private void files(DiskUsage disk) {
-        sink.gauge("raft_disk_free_bytes", "Space available on the node's file system.", disk.free());
-        sink.gauge("raft_disk_size_bytes", "Size of the node's file system.", disk.size());
+        sink.gauge("raft_disk_free_bytes", "Space available on the node's fullest file system.", disk.free());
+        sink.gauge("raft_disk_size_bytes", "Size of the node's fullest file system.", disk.size());
         sink.gauge("raft_log_bytes", "Length of the log's files, with preallocated space and holes.", disk.log());
         sink.gauge("raft_log_segments", "Segment files of the log.", disk.segments());
         sink.gauge("raft_snapshot_bytes", "Length of all snapshot files.", disk.snapshots());
