@@ -92,6 +92,8 @@ class PageTest {
         nodes.removeFirst().close();
         await("#verdict", "Node [12] leads");
         await("#node-0", "Lost: does not answer the leader");
+        await("#verdict", "^Node 0 is lost");
+        await("title", "^Node 0 is lost");
         await("#events", "Gets no answer from node 0");
         await("#elections", "Node [12] leads[^]*after the loss was noticed[^]*Node 0 leads");
         assertTrue(Integer.parseInt(browser.evaluate("document.querySelectorAll('.lane:has(span)').length")) >= 2);

@@ -71,8 +71,13 @@ function showSummary(best, rows) {
   } else if (best.store?.full) {
     showVerdict('bad', 'The store is full: writes that add data are refused',
       `Reads and deletes go on. Delete keys, or give the nodes more heap. ${leads}.${losses}`);
+  } else if (leader?.lost) {
+    showVerdict('warn', `The leader, node ${best.leader}, does not answer`, describe(troubled));
   } else if (troubled.length) {
-    showVerdict('warn', leader?.lost ? `The leader, node ${best.leader}, does not answer` : leads, describe(troubled));
+    // The trouble comes first, since a tab shows only the start of its title.
+    const ids = troubled.filter(row => row.lost || !lost.length).map(row => row.member.id);
+    const who = ids.length > 1 ? `Nodes ${ids.join(', ')} are` : `Node ${ids[0]} is`;
+    showVerdict('warn', `${who} ${lost.length ? 'lost' : 'in trouble'}. ${leads}`, describe(troubled));
   } else if (best.role !== 'LEADER') {
     showVerdict('', leads, `As node ${best.id} sees it. The leader’s own page shows all members.`);
   } else {
