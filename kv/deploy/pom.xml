@@ -30,6 +30,45 @@
         <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
       </plugin>
       <plugin>
+        <!-- Adapts the pages to the archive, which has its own layout and no sources. -->
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>manual</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <property name="manual" location="${project.build.directory}/manual"/>
+                <delete dir="${manual}"/>
+                <copy todir="${manual}"><fileset dir="${project.basedir}/../.." includes="LICENSE *.md docs/**"/></copy>
+                <replace dir="${manual}" includes="docs/*.md" encoding="UTF-8">
+                  <replacefilter token="](../kv/deploy/monitoring/" value="](../share/monitoring/"/>
+                  <replacefilter token="](../engine/node/bin/jvm.args" value="](../bin/jvm.args"/>
+                  <replacefilter token="`mapreduce/bin`" value="`bin`"/>
+                </replace>
+                <replaceregexp flags="g" encoding="UTF-8" replace="\1 (`\2` in the sources)"
+                    match="\[([^\[\]]+)\]\((?:\.\./)?((?:benchmarks|engine|kv|log-mmap|mapreduce|transport-aeron)/[^)]*)\)">
+                  <fileset dir="${manual}" includes="**/*.md"/>
+                </replaceregexp>
+                <replaceregexp flags="g" encoding="UTF-8" match="(`[^`]+`) \(\1 " replace="\1 (">
+                  <fileset dir="${manual}" includes="**/*.md"/>
+                </replaceregexp>
+                <replaceregexp file="${manual}/README.md" flags="g" encoding="UTF-8"
+                    match="(kv|mapreduce)/bin/" replace="bin/"/>
+                <replace file="${manual}/README.md" encoding="UTF-8">
+                  <replacefilter token="JDK 21 or newer, and Maven 3.6.3 or newer" value="and a JRE 21 or newer"/>
+                  <replacefilter token="   # any node" value="# any node"/>
+                  <replacefilter token="builds on first use, " value=""/>
+                  <replacefilter token="## Test and benchmark it" value="## Test and benchmark it in a checkout"/>
+                  <replacefilter token="this checkout" value="a checkout"/>
+                </replace>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.7.1</version>
         <executions>

@@ -14,9 +14,8 @@
   </files>
   <fileSets>
     <fileSet>
-      <directory>${project.basedir}/../..</directory>
+      <directory>${project.build.directory}/manual</directory>
       <outputDirectory/>
-      <includes><include>LICENSE</include><include>*.md</include><include>docs/**</include></includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

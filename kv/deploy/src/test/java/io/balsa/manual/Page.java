@@ -29,7 +29,12 @@ record Page(Path file, String text) {
     }
 
     static List<Page> all() {
-        return Stream.concat(list(ROOT), list(ROOT.resolve("docs"))).filter(file -> file.toString().endsWith(".md"))
+        return in(ROOT);
+    }
+
+    /** Returns the pages of a checkout or of an unpacked archive. */
+    static List<Page> in(Path root) {
+        return Stream.concat(list(root), list(root.resolve("docs"))).filter(file -> file.toString().endsWith(".md"))
             .map(Page::of).toList();
     }
 
@@ -68,6 +73,15 @@ record Page(Path file, String text) {
     List<String> links() {
         return Stream.concat(nodes(Link.class).map(Link::getDestination), nodes(Image.class).map(Image::getDestination))
             .toList();
+    }
+
+    /** Returns the local links whose file or heading is missing. */
+    List<String> brokenLinks() {
+        return links().stream().filter(link -> !link.contains("://")).filter(link -> {
+            final String[] parts = link.split("#", 2);
+            final Path target = parts[0].isEmpty() ? file : file.resolveSibling(parts[0]);
+            return !Files.exists(target) || (parts.length > 1 && !of(target).anchors().contains(parts[1]));
+        }).toList();
     }
 
     /** Returns the anchors that GitHub gives to the headings. */

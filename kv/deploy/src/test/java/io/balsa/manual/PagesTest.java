@@ -1,11 +1,8 @@
 package io.balsa.manual;
 
-import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -28,12 +25,7 @@ final class PagesTest {
     @ParameterizedTest
     @MethodSource(PAGES)
     void linksAndAnchorsResolve(Page page) {
-        assertAll(page.links().stream().filter(link -> !link.contains("://")).map(link -> () -> {
-            final String[] parts = link.split("#", 2);
-            final Path target = parts[0].isEmpty() ? page.file() : page.file().resolveSibling(parts[0]);
-            assertTrue(Files.exists(target), link);
-            assertTrue(parts.length == 1 || Page.of(target).anchors().contains(parts[1]), link);
-        }));
+        assertEquals(List.of(), page.brokenLinks());
     }
 
     @ParameterizedTest
