@@ -15,6 +15,7 @@ import io.balsa.cli.MemberCommand;
 import io.balsa.cli.ProcessDefaults;
 import io.balsa.cli.UrlPasswords;
 import io.balsa.cli.UsageException;
+import io.balsa.cli.VerbatimCommandLine;
 import io.balsa.cli.remote.GroupCommand;
 import io.balsa.client.AdminException;
 import io.balsa.kv.KvException;
@@ -98,7 +99,7 @@ public final class Main implements Runnable {
      * every command takes longer than most commands run.
      */
     static CommandLine commandLine(String... args) {
-        final CommandLine balsa = new CommandLine(new Main());
+        final CommandLine balsa = new VerbatimCommandLine(new Main(), CommandLine.defaultFactory());
         final boolean isNamed =
             args.length > 0 && COMMANDS.containsKey(args[0]) && !Set.of("help", "completion").contains(args[0]);
         (isNamed ? Set.of(args[0]) : COMMANDS.keySet()).forEach(name -> balsa.addSubcommand(command(name)));
@@ -154,6 +155,8 @@ public final class Main implements Runnable {
         final Set<String> names = isCommand ? command.subcommands().keySet() : command.optionsMap().keySet();
         return (isCommand ? "there is no command '" + typed + "'" : message)
             + (isCommand || unmatched.isUnknownOption()
-                ? NearestName.of(typed, names).map(name -> "; did you mean '" + name + "'?").orElse("") : "");
+                ? NearestName.of(typed, names).map(name -> "; did you mean '" + name + "'?").orElse("") : "")
+            + (unmatched.isUnknownOption() && !command.positionalParameters().isEmpty()
+                ? "; to give it as text, put -- before the arguments" : "");
     }
 }

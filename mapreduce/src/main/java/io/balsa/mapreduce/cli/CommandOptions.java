@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
@@ -58,6 +59,17 @@ final class CommandOptions {
     private static Optional<String> command(String name, String own, String hadoops, HadoopOptions hadoop) {
         return HadoopOptions.either("-" + name, own, name, hadoops)
             .map(command -> hadoops == null ? command : hadoop.withShippedProgram(command));
+    }
+
+    /** Refuses commands and settings in which the JVM has replaced bytes that it could not decode. */
+    void refuseUndecodable() {
+        for (final OptionSpec option : jobCommand.options()) {
+            if (List.of("CMD", "NAME=VALUE").contains(option.paramLabel())
+                && option.originalStringValues().stream().anyMatch(value -> value.contains("\uFFFD"))) {
+                throw new IllegalArgumentException(option.longestName() + ": the value is not UTF-8 text; write such "
+                    + "bytes as escapes, or put them into a script for --file");
+            }
+        }
     }
 
     /** Refuses a word behind a command, which would become an input. With two dashes that stays valid, and warns. */

@@ -12,6 +12,7 @@ import io.balsa.cli.MemberCommand;
 import io.balsa.cli.ProcessDefaults;
 import io.balsa.cli.UrlPasswords;
 import io.balsa.cli.UsageException;
+import io.balsa.cli.VerbatimCommandLine;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
 import io.balsa.mapreduce.worker.Carriers;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "Exit status:%n",
     exitCodeList = {"0:done", "1:the job has failed or was cancelled; the coordinators are not well",
         "2:wrong command line or job; a change of members was refused",
-        "3:no coordinator answered in time", "4:this machine cannot do it"})
+        "3:no coordinator answered in time", "4:this machine cannot do it",
+        "69:no JDK was found, it refused its options, or Balsa could not be built"})
 public final class Main implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -43,11 +45,18 @@ public final class Main implements Runnable {
     public static void main(String[] args) {
         ProcessDefaults.apply("mr");
         Carriers.addSpares();
-        System.exit(commandLine().execute(args));
+        int status = ExitStatus.FAILED;
+        try {
+            status = commandLine().execute(args);
+        } catch (final Error e) { // the JVM would end with status 1, which is an answer
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), e);
+        } finally {
+            System.exit(status);
+        }
     }
 
     static CommandLine commandLine() {
-        final CommandLine mr = new CommandLine(new Main(), GroupOptions.factory(CoordinatorsOptions::new));
+        final CommandLine mr = new VerbatimCommandLine(new Main(), GroupOptions.factory(CoordinatorsOptions::new));
         HadoopOptions.addRefusedTo(mr.getSubcommands().get("run").getCommandSpec());
         HadoopOptions.addRefusedTo(mr.getSubcommands().get("submit").getCommandSpec());
         return mr.registerConverter(Duration.class, new AmountConverters.Time())
