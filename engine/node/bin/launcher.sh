@@ -10,7 +10,10 @@
 #
 #   JAVA_HOME   the JDK to use (default: that of the java on the PATH, else the newest in BALSA_JVMS)
 #   BALSA_JVMS  folders that hold JDKs, separated by spaces (default: where systems usually put them)
+#   JAVA_TOOL_OPTIONS, JDK_JAVA_OPTIONS, _JAVA_OPTIONS  options that the JVM takes by itself
 
+JVM_VARIABLES='JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS'
+inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
 NEEDED=21
 EX_UNAVAILABLE=69
 
@@ -131,6 +134,15 @@ lock() {
   fi
 }
 
+# Runs Maven without a collector from the environment, since the build chooses its own. Proxies and the like stay.
+maven() (
+  for variable in $JVM_VARIABLES; do
+    eval "value=\${$variable:-}"
+    [ -z "$value" ] || export "$variable=$(printf '%s\n' "$value" | sed -E 's/-XX:\+Use(G1|Parallel|Z|Shenandoah)GC//g')"
+  done
+  JAVA_HOME=$(dirname "$(dirname "$java")") mvn "$@"
+)
+
 # Builds the module $1; the other arguments are options for Maven. All launchers hold one lock meanwhile, since they build
 # the same modules; the system releases it however its holder ends.
 build() {
@@ -157,12 +169,11 @@ build() {
         mkdir -p "$(dirname "$unfinished")" && : >"$unfinished"
         ;;
     esac
-    JAVA_HOME=$(dirname "$(dirname "$java")") \
-      mvn -q -B -f "$root/pom.xml" -pl "$module" -am package -Dmaven.test.skip=true \
-        -Dsignatures.skip=true "$@" >"$log" 2>&1 || {
-        grep '^\[ERROR\]' "$log" | head -n 5 >&2 || :
-        fail "the build failed; the whole log is $log"
-      }
+    maven -q -B -f "$root/pom.xml" -pl "$module" -am package -Dmaven.test.skip=true \
+      -Dsignatures.skip=true "$@" >"$log" 2>&1 || {
+      grep '^\[ERROR\]' "$log" | head -n 5 >&2 || :
+      fail "the build failed; the whole log is $log"
+    }
     [ -z "$unfinished" ] || rm -f "$unfinished"
     find_built
     [ -n "$built" ] || fail "the build left no $product; its log is $log"
@@ -185,25 +196,71 @@ choose_common_options() {
   fi
 }
 
-# Sets "collector" to the option $1, or to nothing where the user's options $2 choose a collector: the JVM refuses two.
+# Sets "collector" to the option $1, or to nothing where the user's options $2 or the environment choose a collector: the
+# JVM refuses two.
 choose_collector() {
-  case $2 in
+  case "$inherited $2" in
     *-XX:+Use*GC*) collector= ;;
     *) collector=$1 ;;
   esac
 }
 
-# Ends the launcher where the JVM refuses the user's options, the value $2 of the variable $1, behind our own, $3. The JVM
-# would end with status 1, which from a command is an answer. An agent is left alone: it may wait for a debugger.
+# Sets "given" to the JVM options $1, those of the environment, and the words of the files that they name.
+gather_options() {
+  given="$inherited $1"
+  for word in $given; do
+    case $word in
+      @* | -XX:VMOptionsFile=*) [ ! -f "${word#*[@=]}" ] || given="$given $(sed 's/#.*//' <"${word#*[@=]}" || :)" ;;
+    esac
+  done
+}
+
+# Removes the words that match the pattern $1 from "options", and fails if there is none.
+drop_options() {
+  kept=
+  dropped=
+  for word in $options; do
+    # shellcheck disable=SC2254
+    case $word in
+      $1) dropped=$word ;;
+      *) kept="$kept $word" ;;
+    esac
+  done
+  options=$kept
+  [ -n "$dropped" ]
+}
+
+# Ends the launcher where the JVM cannot start: it would end with status 1, which from a command is an answer. $1 holds
+# the user's options, and $2 names them for the message. Our own collector and heap leave "options" where they contradict
+# the user's. The trial costs the start of a JVM, so it is made only if the user has set options or limited the memory.
 check_options() {
-  case $2 in
-    '' | *agent* | *-Xrun*) return ;;
-  esac
+  gather_options "$1"
+  causes=$2
+  for variable in $JVM_VARIABLES; do
+    eval "value=\${$variable:-}"
+    [ -z "$value" ] || causes="${causes:+$causes with }$variable"
+  done
+  # shellcheck disable=SC3045
+  limit=$(ulimit -v 2>/dev/null) || limit=unlimited
+  [ "$limit" = unlimited ] || causes="${causes:+$causes with }ulimit -v $limit"
+  [ -n "$causes" ] || return 0
+  dry=--dry-run
+  for word in $given; do
+    case $word in
+      *jdwp*server=y*suspend=n* | *jdwp*suspend=n*server=y*) ;;
+      *-agentlib:jdwp* | *-Xrunjdwp*) return 0 ;; # the trial would take the debugger's session
+      *-javaagent:* | *-agentlib:* | *-agentpath:*) dry= ;; # a dry run would wait for the agent's threads
+    esac
+  done
   # shellcheck disable=SC2086
-  refusal=$("$java" $3 $2 -version 2>&1 >/dev/null) || {
-    printf '%s\n' "$refusal" | head -n 1 >&2
-    fail "$1=$2 is refused by $java: correct it"
-  }
+  until refusal=$("$java" $common $options $1 $dry -jar "$built" --version 2>&1 </dev/null); do
+    case $refusal in
+      *'Multiple garbage collectors'*) drop_options '-XX:+Use*GC' && continue ;;
+      *'larger value than the maximum heap'* | *'Incompatible minimum'*) drop_options '-Xm[sx]*' && continue ;;
+    esac
+    printf '%s\n' "$refusal" | sed '/Picked up /d; /^Error occurred during init/d; /^$/d' | head -n 1 >&2
+    fail "$causes is refused by $java: correct it"
+  done
 }
 
 case $system in

@@ -45,6 +45,32 @@ final class DistributionIT {
             installed.run(0, "/opt/balsa/bin/" + program, "--version"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"JAVA_TOOL_OPTIONS, -XX:+UseG1GC", "JDK_JAVA_OPTIONS, @jvm.options"})
+    void theLaunchersDefaultsYieldToTheEnvironment(String variable, String options) throws Exception {
+        Files.writeString(root.resolve("jvm.options"), "-XX:+UseG1GC -Xms300m");
+        installed.run(0, installed.command(List.of("/opt/balsa/bin/balsa", "get", "-V")).variable(variable, options));
+    }
+
+    @Test
+    void workerProcessesStartWithTheOptionsOfTheEnvironment() throws Exception {
+        final String job = "/opt/balsa/bin/mr run wc --input /opt/balsa/LICENSE --out counts --reduces 1 --processes "
+            + "--workers 1";
+        installed.run(0, installed.command(List.of(job.split(" ")))
+            .variable("_JAVA_OPTIONS", "-XX:+UseSerialGC -Xms300m -XX:TieredStopAtLevel=1"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"JAVA_TOOL_OPTIONS=-Xbad balsa get -V, JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS=-Xmx1k mr -V, _JAVA_OPTIONS",
+        "JDK_JAVA_OPTIONS=@missing mr -V, JDK_JAVA_OPTIONS", "BALSA_OPTS=-javaagent:missing balsa -V, BALSA_OPTS",
+        "MR_OPTS='-Dhttp.agent=a -Xbad' mr -V, MR_OPTS", "mr run wc --memory 512, --memory 512"})
+    void aJvmThatCannotStartHasItsOwnStatus(String line, String cause) throws Exception {
+        final List<String> said = installed.run(69, "bash", "--norc", "-c", line).lines().toList();
+        assertEquals(2, said.size(), said::toString);
+        assertFalse(said.getFirst().contains("Picked up"), said::toString);
+        assertTrue(said.getLast().contains(cause), said::toString);
+    }
+
     @Test
     void systemdHasNoComplaintAboutTheUnit() throws Exception {
         assumeTrue(Installation.find("systemd-analyze").isPresent(), "did not run: systemd-analyze is missing");

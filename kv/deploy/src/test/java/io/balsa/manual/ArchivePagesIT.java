@@ -22,7 +22,8 @@ final class ArchivePagesIT {
 
     @BeforeAll
     static void unpack() throws Exception {
-        Launch.of("tar", "-xzf", System.getProperty("distribution"), "--strip-components=1", "-C", home).run().expect(0);
+        Launch.of("tar", "-xzf", System.getProperty("distribution"), "--strip-components=1", "-C", home).run()
+            .expect(0);
     }
 
     @Test

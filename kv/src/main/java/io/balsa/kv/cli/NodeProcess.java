@@ -46,6 +46,8 @@ final class NodeProcess {
             final ProcessBuilder child = new ProcessBuilder(program.words(allArguments)).redirectErrorStream(true);
             // They describe one node, which may be a service of this host.
             child.environment().keySet().removeIf(variable -> variable.startsWith(NodeSettings.PREFIX));
+            // The words hold these options already, and an agent must be loaded only once.
+            child.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
             process = child.start();
         } catch (final IOException e) {
             throw new RaftException("node " + id + " cannot be started: " + Causes.of(e), e);

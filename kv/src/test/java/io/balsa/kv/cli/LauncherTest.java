@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.URI;
@@ -238,6 +239,34 @@ final class LauncherTest {
             assertEquals(List.of("-XX:+UseZGC"), said.out.stream().filter(word -> word.endsWith("GC")).toList());
             assertEquals(1, run(launcher, Map.of(), command).out.stream().filter(word -> word.endsWith("GC")).count());
         }
+    }
+
+    @Test
+    void anOrdinaryStartRunsOneJvmAndSoDoesOneThatWaitsForADebugger() throws Exception {
+        make(JAR);
+        make("mapreduce/target/mapreduce-1-all.jar");
+        assumeTrue(Launch.of("sh", "-c", "[ $(ulimit -v) = unlimited ]").succeeds(), "did not run: memory is limited");
+        script(makeJdk("a", "21"), "echo started >>starts");
+        run(BALSA, Map.of(), "get", "k");
+        run("mapreduce/bin/mr", Map.of(), "run", "--memory", "512MiB");
+        run(BALSA, Map.of("JAVA_TOOL_OPTIONS", "-agentlib:jdwp=transport=dt_socket,server=y"), "get", "k");
+        assertEquals(3, Files.readAllLines(dir.resolve("starts")).size());
+    }
+
+    @Test
+    void theTextOfAJobSetsNoOptionOfTheJvm() throws Exception {
+        make("mapreduce/target/mapreduce-1-all.jar");
+        makeJdk("a", "21");
+        final Said said = run("mapreduce/bin/mr", Map.of(), "run", "--engine", "spark", "--conf",
+            "spark.driver.memory=2g", "-cmdenv", "spark.driver.memory=3g", "--", "--memory=4g");
+        assertEquals(List.of("-Xmx2g"), said.out.stream().filter(word -> word.startsWith("-Xmx")).toList());
+    }
+
+    @Test
+    void theBuildGetsTheOptionsOfTheEnvironmentWithoutTheCollector() throws Exception {
+        makeJdk("a", "21");
+        script(tools.resolve("mvn"), "echo '[ERROR]' $JAVA_TOOL_OPTIONS", "exit 1");
+        assertEquals("[ERROR] -Da=1", run(BALSA, Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC -Da=1"), "get").err.get(1));
     }
 
     @Test

@@ -57,7 +57,8 @@ final class TypedTextTest {
 
     @Test
     void aFileMayHoldAddressesACommandOrAnotherFile() throws IOException {
-        assertEquals(List.of("city"), parse("status --cluster %", "@" + file).matchedOption("--cluster").stringValues());
+        assertEquals(List.of("city"),
+            parse("status --cluster %", "@" + file).matchedOption("--cluster").stringValues());
         final Path outer = Files.writeString(file.resolveSibling("outer"), "delete '@" + file + "'");
         assertEquals("@" + file, parse("%", "@" + outer).matchedPositionalValue(0, ""));
         Files.writeString(file, "--id 4 --resp-port 0");

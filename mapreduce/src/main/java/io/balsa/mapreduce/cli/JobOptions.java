@@ -1,6 +1,7 @@
 package io.balsa.mapreduce.cli;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,6 +119,7 @@ final class JobOptions {
     /** @param localJar gives a local path for the location of a jar */
     HeldJars holdJars(UnaryOperator<String> localJar) {
         hadoop.refuseUnsupported();
+        commands.refuseUndecodable();
         if (inputs.isEmpty() && hadoop.inputs().isEmpty()) {
             throw new IllegalArgumentException("--input is missing; give the files to read");
         }
@@ -285,9 +287,12 @@ final class JobOptions {
         }
     }
 
-    /** Of each process, in the form the JVM takes. */
+    /** Returns the option for a worker's heap, which must hold an initial size that the environment sets. */
     String heap() {
-        return "-Xmx" + (heapBytes() >> 20) + "m";
+        final boolean hasInitial = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .anyMatch(option -> option.matches("(-Xms|-XX:(Initial|Min)HeapSize=).*"));
+        final long initial = hasInitial ? ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getInit() : 0;
+        return "-Xmx" + (Math.max(heapBytes(), initial) >> 20) + "m";
     }
 
     private long heapBytes() {

@@ -48,7 +48,7 @@ public final class Main implements Runnable {
         int status = ExitStatus.FAILED;
         try {
             status = commandLine().execute(args);
-        } catch (final Error e) { // the JVM would end with status 1, which is an answer
+        } catch (final RuntimeException | Error e) { // the JVM would end with status 1, which is an answer
             Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), e);
         } finally {
             System.exit(status);

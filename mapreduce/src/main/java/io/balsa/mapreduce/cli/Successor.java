@@ -33,14 +33,7 @@ final class Successor {
         final String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         final List<String> command = new ArrayList<>();
         command.add(java);
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        final String classPath = System.getProperty("java.class.path");
-        if (classPath.endsWith(".jar") && !classPath.contains(File.pathSeparator)) {
-            command.addAll(List.of("-jar", classPath)); // which also opens to it what its manifest asks for
-        } else {
-            command.addAll(List.of("-cp", classPath, Main.class.getName()));
-        }
-        command.addAll(arguments);
+        command.addAll(ProcessHandle.current().info().arguments().map(List::of).orElseGet(() -> rebuild(arguments)));
         try {
             final LibC c = LibraryLoader.create(LibC.class).load("c");
             closeFiles(c);
@@ -48,6 +41,22 @@ final class Successor {
         } catch (final UnsatisfiedLinkError | RuntimeException e) {
             System.getLogger(Successor.class.getName()).log(System.Logger.Level.DEBUG, "no execv", e);
         }
+    }
+
+    /**
+     * Rebuilds a command line that the system does not tell. This is the second choice, since it repeats the options
+     * of JAVA_TOOL_OPTIONS and its kin, and some agents refuse to be loaded twice.
+     */
+    private static List<String> rebuild(List<String> arguments) {
+        final List<String> command = new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        final String classPath = System.getProperty("java.class.path");
+        if (classPath.endsWith(".jar") && !classPath.contains(File.pathSeparator)) {
+            command.addAll(List.of("-jar", classPath)); // which also opens to it what its manifest asks for
+        } else {
+            command.addAll(List.of("-cp", classPath, Main.class.getName()));
+        }
+        command.addAll(arguments);
+        return command;
     }
 
     private static void closeFiles(LibC c) {
