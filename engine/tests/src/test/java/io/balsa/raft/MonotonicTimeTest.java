@@ -2,11 +2,13 @@ package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -231,6 +233,57 @@ class MonotonicTimeTest {
         assertDateIsTrue();
         group.runsFor(100);
         assertNull(warning());
+    }
+
+    /** Restarts a group of level 2 on newer programs, and returns the date at which its lease ends. */
+    private long restartAfterHalfALease() {
+        startAll(Levels.SESSIONS);
+        takeLease();
+        final long endMs = machines[1].until;
+        setAllWrong(LEASE_MS / 2); // as long as the group is down
+        startAll(Levels.MONOTONIC_TIME);
+        return endMs;
+    }
+
+    private void assertUpgradeKeeps(long endMs, int leader) {
+        final CompletableFuture<ChangeOutcome> upgrade = group.agent(leader).change(Change.upgrade());
+        final PlainLease machine = machines[leader];
+        group.runsUntil(() -> upgrade.isDone() && machine.date != 0, "the group counts lifetimes");
+        assertNear(endMs, machine.until - machine.now + machine.date, ABOUT_MS);
+    }
+
+    @Test
+    void anUpgradeRightAfterARestartMovesNoExpiry() {
+        assertUpgradeKeeps(restartAfterHalfALease(), 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 5, 10, 50})
+    void aChangeOfLeaderAroundAnUpgradeMovesNoExpiry(int afterMs) {
+        final long endMs = restartAfterHalfALease();
+        assertFalse(group.agent(1).change(Change.upgrade()).isDone());
+        group.runsFor(afterMs);
+        assertFalse(group.agent(1).handOver(2).isDone());
+        group.runsUntil(() -> group.agent(2).status().leaderId() == 2, "node 2 leads");
+        group.runsFor(ABOUT_MS);
+        assertUpgradeKeeps(endMs, 2);
+    }
+
+    @Test
+    void anUpgradeGoesOnWithoutTheClocksOfMembersThatWantNoTime() {
+        startAll(Levels.SESSIONS);
+        takeLease();
+        for (int id = 1; id <= 3; id++) {
+            group.restarts(id, id == 1 ? new Lease(this::trueMs) : new Ledger(0),
+                storage -> storage.reopenedAtLevel(Levels.MONOTONIC_TIME));
+        }
+        group.elect(1);
+        group.runsFor(2_000);
+        final CompletableFuture<ChangeOutcome> upgrade = group.agent(1).change(Change.upgrade());
+        group.runsFor(ABOUT_MS);
+        assertFalse(upgrade.isDone(), "the leader waits for the clocks first");
+        group.runsUntil(upgrade::isDone, "the upgrade ends");
+        assertInstanceOf(ChangeOutcome.Done.class, upgrade.join());
     }
 
     @Test

@@ -160,6 +160,24 @@ public final class ClusterTime {
         return elapsedMs() > 0 ? write(agreedMs) : !dateHasLeapt(agreedMs);
     }
 
+    /**
+     * Writes the time of the wall clocks before the entry that raises the level to {@link Levels#MONOTONIC_TIME}.
+     * Behind that entry the time no longer leaps, so what it lacks there would be added to every timer.
+     *
+     * @param waitedNs how long the upgrade has waited; missing clocks delay it by an election timeout at most
+     * @return false if the upgrade is to wait
+     */
+    public boolean precedeUpgrade(long waitedNs) {
+        if (!call.countsLifetimes || lacksLevel() || isMonotonic() || upgrades.target() < Levels.MONOTONIC_TIME) {
+            return true;
+        }
+        if (!core.takesCommands() || !knowsLastTime() || (waitedNs < electionTimeoutNs && clocks.lags(writtenMs))) {
+            return false;
+        }
+        final long agreedMs = clocks.agreedMs();
+        return agreedMs <= writtenMs || write(agreedMs);
+    }
+
     /** Tells whether the time that {@link #precedeCommands} wrote is too old for another command. */
     boolean hasMoved() {
         return writtenTerm == core.currentTerm() && counts() && elapsedMs() > 0;

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 import io.balsa.raft.Change;
@@ -45,6 +46,7 @@ public final class Changes {
     private final Configurations configurations;
     private final Registrar registrar;
     private final Upgrades upgrades;
+    private final LongPredicate precedeUpgrade;
     private final Transport transport;
     private final int longestEntry;
     private final Duration electionTimeout;
@@ -71,6 +73,8 @@ public final class Changes {
         private ChangeFence fence;
         /** Until when it waits for silent founders. */
         private long foundedNs = Long.MAX_VALUE;
+        /** Since when an upgrade has waited for the time to be written. */
+        private long readyNs = Long.MAX_VALUE;
 
         private Asked(ChangeFields change, long turn) {
             this.change = change;
@@ -78,10 +82,14 @@ public final class Changes {
         }
     }
 
-    /** @param longestEntry the greatest length of an entry that the log takes */
+    /**
+     * @param longestEntry   the greatest length of an entry that the log takes
+     * @param precedeUpgrade takes the nanoseconds that an upgrade has waited, and writes the time before its entry;
+     *                       false if it is to wait longer
+     */
     public Changes(RaftCore core, Configurations configurations, Registrar registrar, Upgrades upgrades,
                    Transport transport, int longestEntry, Duration electionTimeout, Reads reads,
-                   ForwardedChanges forwarded) {
+                   ForwardedChanges forwarded, LongPredicate precedeUpgrade) {
         this.electionTimeout = electionTimeout;
         this.reads = reads;
         this.forwarded = forwarded;
@@ -89,6 +97,7 @@ public final class Changes {
         this.configurations = configurations;
         this.registrar = registrar;
         this.upgrades = upgrades;
+        this.precedeUpgrade = precedeUpgrade;
         this.transport = transport;
         this.longestEntry = longestEntry;
     }
@@ -263,7 +272,10 @@ public final class Changes {
             final List<String> reasons = upgrades.obstacles(newest.membership(), nowNs);
             refuseIf(!reasons.isEmpty(), "the group stays at level " + newest.level() + ": "
                 + String.join(", ", reasons) + "; start the newest program on all nodes, then ask again");
-            write(one, registrar.at(upgrades.target()), nowNs);
+            one.readyNs = Math.min(one.readyNs, nowNs);
+            if (precedeUpgrade.test(nowNs - one.readyNs)) {
+                write(one, registrar.at(upgrades.target()), nowNs);
+            }
             return;
         }
         if (newest.level() == Levels.FIRST && awaitsRise(one, newest.voters(), nowNs)) {
