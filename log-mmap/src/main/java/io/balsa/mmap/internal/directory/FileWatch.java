@@ -94,7 +94,7 @@ public final class FileWatch {
     public long lookWhenDue(long nowNanos) {
         try {
             noteNewSegments();
-            if (nowNanos - dueNanos >= 0) {
+            if (isDue(nowNanos)) {
                 dueNanos = nowNanos + PERIOD_NANOS;
                 if (look()) {
                     snapshots.look();
@@ -104,6 +104,11 @@ public final class FileWatch {
             // as for lack of memory; the preparer must go on, and looks again
         }
         return dueNanos - nowNanos;
+    }
+
+    /** Returns whether {@link #lookWhenDue} would look at all files. Called by the preparer. */
+    public boolean isDue(long nowNanos) {
+        return nowNanos - dueNanos >= 0;
     }
 
     /** Returns whether a loss was seen. Whatever has the log's names then is none of the log's, and must stay. */

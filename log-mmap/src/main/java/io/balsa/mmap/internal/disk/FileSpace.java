@@ -5,6 +5,7 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -33,6 +34,15 @@ public final class FileSpace {
     /** Returns whether this type of file system is known to reserve the space of a file that was allocated. */
     public static boolean isReservedOn(String fileSystem) {
         return RESERVING.contains(fileSystem);
+    }
+
+    /** Returns whether a file that held so many bytes was removed or cut short; false where the system does not say. */
+    public static boolean isLost(Path file, long bytes) {
+        try {
+            return Files.size(file) < bytes;
+        } catch (IOException e) {
+            return e instanceof NoSuchFileException;
+        }
     }
 
     /** Makes an empty file occupy {@code bytes} bytes. */

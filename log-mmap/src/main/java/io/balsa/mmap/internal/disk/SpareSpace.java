@@ -132,6 +132,20 @@ public final class SpareSpace extends ForwardingDisk {
         return !spent;
     }
 
+    /** Makes the file anew if somebody has removed it or cut it short. Without room for that, the space is spent. */
+    public synchronized void replaceIfLost() throws IOException {
+        if (!needed || spent || !FileSpace.isLost(file, fileBytes)) {
+            return;
+        }
+        if (usableBytes(file) < MARGIN) {
+            spend();
+            return;
+        }
+        make();
+        LOGGER.log(System.Logger.Level.WARNING, file + " was removed or cut short; the log has taken its space "
+            + "again, so free space elsewhere");
+    }
+
     /** Gives the space back at the end. */
     public synchronized void release() throws IOException {
         if (needed) {

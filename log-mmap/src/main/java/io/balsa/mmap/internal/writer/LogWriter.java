@@ -2,7 +2,6 @@ package io.balsa.mmap.internal.writer;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -369,13 +368,13 @@ public final class LogWriter implements Runnable {
         }
         final int next = journal.segment() + 1;
         // The reserve is for what must always fit. Everything else was refused by roomFor.
-        if (!preparer.isReady(next) && end <= SegmentSpace.hardEnd(segmentBytes)) {
+        if (!preparer.claim(next) && end <= SegmentSpace.hardEnd(segmentBytes)) {
             return;
         }
         // The new segment's header says that everything before it is durable, so that must be true first; nor shall
         // what is written wait for space that only its successors need.
         force();
-        while (!preparer.isReady(next)) {
+        while (!preparer.claim(next)) {
             preparer.wakeIfDue(System.nanoTime()); // the loop stops polling when it closes the log
             LockSupport.parkNanos(this, SegmentSpace.WAIT_NANOS);
             if (progress.poisoned()) {
@@ -385,10 +384,6 @@ public final class LogWriter implements Runnable {
             if (progress.closing() && preparer.isRefused()) {
                 throw new IOException("no space for the next segment");
             }
-        }
-        // Once a segment: the library would make the missing folders again, before the preparer's next look.
-        if (Files.notExists(runDirectory) && !preparer.areFilesInPlace()) {
-            throw new IOException("the log's files are gone");
         }
         active.prepareEnd();
         segments.complete(journal.segment(), SegmentSpace.fileEnd(batch.position()));

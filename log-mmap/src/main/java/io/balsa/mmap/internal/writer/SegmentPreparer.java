@@ -14,6 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.mmap.internal.directory.FileWatch;
 import io.balsa.mmap.internal.directory.LogLength;
+import io.balsa.mmap.internal.disk.FileSpace;
 import io.balsa.mmap.internal.disk.SpareSpace;
 import io.balsa.mmap.internal.recovery.Recovered;
 import io.balsa.mmap.internal.segment.IndexMap;
@@ -66,6 +67,10 @@ public final class SegmentPreparer implements Runnable {
     private volatile Runnable wakeWaiter = () -> {};
     private volatile int wanted;
     private volatile int prepared;
+    /** The last segment whose file the log thread may have renamed. Guarded by this. */
+    private int claimed;
+    /** Whether the log thread has missed the next file. Only the preparer changes {@link #prepared}. */
+    private volatile boolean isNextLost;
     private volatile boolean refused;
     private volatile long needed;
     // What was done: segments before this one are cut off, the front is given back up to this place.
@@ -126,9 +131,30 @@ public final class SegmentPreparer implements Runnable {
         wakeWaiter = wake;
     }
 
-    /** Whether {@code segment} is allocated and forced. */
-    boolean isReady(int segment) {
-        return prepared >= segment;
+    /**
+     * Gives the log thread the next segment, if its file is allocated, forced and still there. In place of a missing
+     * file the library would make a sparse one, and its folders too.
+     */
+    boolean claim(int segment) {
+        if (!isNextReady()) {
+            return false;
+        }
+        final boolean isLost = isLost(segment);
+        synchronized (this) {
+            claimed = isLost || prepared < segment ? segment - 1 : segment;
+            if (claimed == segment) {
+                return true;
+            }
+        }
+        if (isLost && watch.look()) {
+            isNextLost = true;
+            wake();
+        }
+        return false;
+    }
+
+    private boolean isLost(int segment) {
+        return FileSpace.isLost(SegmentFiles.preparedFile(runDirectory, segment), segmentBytes);
     }
 
     /** See {@link SegmentReuse#take}. */
@@ -145,7 +171,7 @@ public final class SegmentPreparer implements Runnable {
     public boolean isNextReady() {
         // wanted first: it is raised when a prepared segment is taken, and prepared follows it
         final int segment = wanted;
-        return prepared >= segment;
+        return !isNextLost && prepared >= segment;
     }
 
     /** Whether the last attempt to allocate the wanted segment failed. */
@@ -187,7 +213,12 @@ public final class SegmentPreparer implements Runnable {
         if (stopped || directories.failed()) {
             return ENDED;
         }
-        final long untilLook = watch.lookWhenDue(System.nanoTime());
+        final long nowNanos = System.nanoTime();
+        final boolean isLookDue = watch.isDue(nowNanos);
+        final long untilLook = watch.lookWhenDue(nowNanos);
+        if ((isLookDue || isNextLost) && !watch.isLost()) {
+            lookAtKeptSpace();
+        }
         if (watch.isLost()) {
             return ENDED;
         }
@@ -211,6 +242,43 @@ public final class SegmentPreparer implements Runnable {
         }
         retryNanos = FIRST_RETRY_NANOS;
         return prepared < wanted ? 0 : idleNanos(untilLook, untilForce);
+    }
+
+    /** Notices the loss of files that hold only space, so that the space is taken again or a full disk shows. */
+    private void lookAtKeptSpace() {
+        try {
+            for (int segment = wanted; segment <= prepared; segment++) {
+                if (isLost(segment) && watch.look()) {
+                    dropReadyFrom(segment);
+                }
+            }
+            if (isNextLost) {
+                isNextLost = false;
+                wakeWaiter.run();
+            }
+            if (!watch.isLost()) {
+                disk.replaceIfLost();
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            // the preparer must go on, and looks again
+        }
+    }
+
+    /** Gives up a lost file and those behind it, since the ready ones have consecutive numbers. */
+    private void dropReadyFrom(int lost) throws IOException {
+        final int last = prepared;
+        synchronized (this) {
+            if (lost <= claimed) {
+                return; // it has become a segment
+            }
+            prepared = lost - 1;
+        }
+        for (int segment = lost; segment <= last; segment++) {
+            reuse.take(segment);
+            disk.delete(SegmentFiles.preparedFile(runDirectory, segment));
+        }
+        LOGGER.log(System.Logger.Level.WARNING, SegmentFiles.preparedFile(runDirectory, lost) + " was removed or cut "
+            + "short; it held no entries, and the log takes its space again, so free space elsewhere");
     }
 
     private long idleNanos(long untilLook, long untilForce) {
