@@ -19,6 +19,7 @@ import java.util.concurrent.TimeoutException;
 import io.balsa.mapreduce.TaskContext;
 import io.balsa.mapreduce.data.scope.Ending;
 import io.balsa.mapreduce.data.scope.Reason;
+import io.balsa.mapreduce.task.AwakeClock;
 import io.balsa.mapreduce.task.TaskAborted;
 import io.balsa.mapreduce.task.TaskControl;
 import io.balsa.mapreduce.task.TaskFailed;
@@ -30,7 +31,7 @@ import io.balsa.mapreduce.task.TaskFailed;
  */
 final class Command {
     private static final int CHUNK = 1 << 16;
-    private static final long LOOK_MS = 100;
+    private static final long LOOK_MS = AwakeClock.LOOK_MS;
     /** How long the children of a command that has exited may hold its stdout and do nothing. */
     private static final long IDLE_MS = 5_000;
     /** How long they may hold only its stderr, which may pass through a filter of theirs. */
@@ -176,15 +177,25 @@ final class Command {
         if (rules.accepts(process.exitValue())) {
             outputEnd.await();
         }
-        final boolean errorsEnded = errorsEnd.await(LAST_ERRORS_MS, TimeUnit.MILLISECONDS);
+        final boolean errorsEnded = awaitLastErrors();
         leftovers.kill(!errorsEnded || isHeld());
         Pipes.close(pipes.stdin());
-        while (!errorsEnd.await(LAST_ERRORS_MS, TimeUnit.MILLISECONDS)) {
+        while (!awaitLastErrors()) {
             if (errors.isWaiting()) { // a process that is not the task's holds stderr
                 errorsGivenUp = true;
                 Pipes.close(pipes.stderr());
             }
         }
+    }
+
+    /** Returns whether stderr has ended in time. A pause of the JVM uses up one step of the wait. */
+    private boolean awaitLastErrors() throws InterruptedException {
+        for (long waitedMs = 0; waitedMs < LAST_ERRORS_MS; waitedMs += LOOK_MS) {
+            if (errorsEnd.await(LOOK_MS, TimeUnit.MILLISECONDS)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     void write(int oneByte) {

@@ -19,9 +19,9 @@ public interface TaskControl {
         // nobody watches
     }
 
-    /** Returns the time by which the task's timeout is measured. */
+    /** Returns the time by which the task's timeout is measured; see {@link AwakeClock}. */
     default long nanoTime() {
-        return System.nanoTime();
+        return AwakeClock.PROCESS.nanoTime();
     }
 
     /** Whether the task should end with {@link TaskAborted} as soon as it can. */

@@ -9,6 +9,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.TaskThreads;
 import io.balsa.mapreduce.coordinator.Coordinator;
+import io.balsa.mapreduce.task.AwakeClock;
 import io.balsa.mapreduce.task.OutputFile;
 import io.balsa.mapreduce.task.SkippedRecord;
 import io.balsa.mapreduce.task.TaskRunner;
@@ -46,7 +47,7 @@ public final class LocalRun {
      */
     public static End run(JobSpec spec, TaskRunner tasks, TaskThreads threads, Consumer<JobStatus> watch)
         throws InterruptedException {
-        return run(spec, tasks, threads, watch, System::nanoTime);
+        return run(spec, tasks, threads, watch, AwakeClock.PROCESS);
     }
 
     static End run(JobSpec spec, TaskRunner tasks, TaskThreads threads, Consumer<JobStatus> watch, NanoClock taskClock)

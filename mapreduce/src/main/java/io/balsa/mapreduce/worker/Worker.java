@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 import io.balsa.mapreduce.TaskThreads;
+import io.balsa.mapreduce.task.AwakeClock;
 import io.balsa.mapreduce.task.TaskRunner;
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
@@ -50,7 +51,7 @@ public final class Worker implements AutoCloseable {
      * answer that takes longer than a second is still heard.
      */
     private static final int RENEWALS = 3;
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(AwakeClock.LOOK_MS);
     /** A task that is told to end and does not is left behind. */
     private static final Duration LAST_WAIT = Duration.ofSeconds(5);
 
@@ -93,7 +94,7 @@ public final class Worker implements AutoCloseable {
      * @throws IllegalArgumentException for less than one slot
      */
     public Worker(Coordination coordination, TaskRunner tasks, CpuPermits permits, int slots) {
-        this(coordination, tasks, permits, TaskThreads.platform(slots), false, false, System::nanoTime);
+        this(coordination, tasks, permits, TaskThreads.platform(slots), false, false, AwakeClock.PROCESS);
     }
 
     Worker(Coordination coordination, TaskRunner tasks, CpuPermits permits, TaskThreads threads,
@@ -116,7 +117,7 @@ public final class Worker implements AutoCloseable {
 
     /** A worker on virtual threads that ends when it {@link #mustBeReplaced}, for a process that can be replaced. */
     public static Worker ofProcess(Coordination coordination, TaskRunner tasks, CpuPermits permits, int slots) {
-        return new Worker(coordination, tasks, permits, TaskThreads.virtual(slots), false, true, System::nanoTime);
+        return new Worker(coordination, tasks, permits, TaskThreads.virtual(slots), false, true, AwakeClock.PROCESS);
     }
 
     /**
