@@ -128,7 +128,7 @@
     <data name="failure" id="2" type="varDataEncoding"/>
   </sbe:message>
 
-  <sbe:message name="ClaimBackup" id="10" description="The leader found a task to be late: a second slot tries it">
+  <sbe:message name="ClaimBackup" id="10" description="A task is late, or has just failed: a second slot tries it">
     <field name="worker" id="1" type="int64"/>
     <field name="slot" id="2" type="int32"/>
     <field name="number" id="3" type="int64"/>
@@ -143,6 +143,7 @@
 
   <!-- Questions that leave nothing in the log. -->
 
+  <!-- The worker's name may follow, see WorkersCodec. -->
   <sbe:message name="Renew" id="20" description="A worker tells what it runs: its leases begin anew">
     <field name="worker" id="1" type="int64"/>
     <group name="running" id="2" dimensionType="groupSizeEncoding">
@@ -209,6 +210,7 @@
     </group>
   </sbe:message>
 
+  <!-- The list of workers may follow, see WorkersCodec. -->
   <sbe:message name="Seen" id="37" description="How jobs are, oldest first">
     <group name="jobs" id="1" dimensionType="groupSizeEncoding">
       <field name="job" id="2" type="int64"/>

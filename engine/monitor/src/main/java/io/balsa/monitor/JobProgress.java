@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
  * Describes a job of the service on top of a node, for the page.
  *
  * @param state   {@code running}, {@code done}, {@code failed} or {@code cancelled}
- * @param message why it failed; else empty
+ * @param message why it failed or waits; else empty
  * @param etaMs   the estimated time left; negative if unknown
  * @hidden
  */

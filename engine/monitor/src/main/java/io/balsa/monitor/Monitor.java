@@ -51,6 +51,7 @@ public final class Monitor implements AutoCloseable {
     private final CompletableFuture<Optional<String>> ended;
     private final List<Consumer<MetricSink>> sources;
     private final Optional<Supplier<List<JobProgress>>> jobs;
+    private final Supplier<Optional<List<WorkerLoad>>> workers;
     private final Supplier<Optional<String>> unreadiness;
     private final Optional<Supplier<StoreUsage>> store;
     private final Optional<String> clusterName;
@@ -77,6 +78,7 @@ public final class Monitor implements AutoCloseable {
         private final List<Consumer<MetricSink>> sources = new ArrayList<>();
         private Optional<Path> directory = Optional.empty();
         private Optional<Supplier<List<JobProgress>>> jobs = Optional.empty();
+        private Supplier<Optional<List<WorkerLoad>>> workers = Optional::empty;
         private Supplier<Optional<String>> unreadiness = ALWAYS_READY;
         private Optional<Supplier<StoreUsage>> store = Optional.empty();
         private Optional<String> clusterName = Optional.empty();
@@ -107,6 +109,16 @@ public final class Monitor implements AutoCloseable {
          */
         public Builder jobs(Supplier<List<JobProgress>> source) {
             jobs = Optional.of(source);
+            return this;
+        }
+
+        /**
+         * Adds the service's workers to the page, while this node knows them. The source is called by any thread.
+         *
+         * @hidden
+         */
+        public Builder workers(Supplier<Optional<List<WorkerLoad>>> source) {
+            workers = source;
             return this;
         }
 
@@ -158,6 +170,7 @@ public final class Monitor implements AutoCloseable {
         ended = node.ended();
         sources = List.copyOf(builder.sources);
         jobs = builder.jobs;
+        workers = builder.workers;
         unreadiness = builder.unreadiness;
         store = builder.store;
         clusterName = builder.clusterName.or(node::hostedGroup);
@@ -289,6 +302,10 @@ public final class Monitor implements AutoCloseable {
 
     Optional<List<JobProgress>> jobs() {
         return jobs.map(Supplier::get);
+    }
+
+    Optional<List<WorkerLoad>> workers() {
+        return workers.get();
     }
 
     /** Stops reading. The node goes on, and counts as not ready from now on. */

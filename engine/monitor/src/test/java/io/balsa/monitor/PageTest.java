@@ -115,10 +115,12 @@ class PageTest {
             List.of(new JobProgress.Phase("Map", 40, 10, 4, 1), new JobProgress.Phase("Reduce", 8, 0, 0, 0));
         try (Monitor monitor = Monitor.of(nodes.getFirst().node()).jobs(() -> List.of(
             new JobProgress("1", "grep", "failed", "cannot read /" + "x".repeat(90), 3_000, 0, phases),
-            new JobProgress("2", "<i>count</i>", "running", "", 20_000, 60_000, phases))).start()) {
+            new JobProgress("2", "<i>count</i>", "running", "", 20_000, 60_000, phases)))
+            .workers(() -> Optional.of(List.of(new WorkerLoad("7@<i>" + "x".repeat(90), 4, 1, 0)))).start()) {
             browser.resize(360, 900);
             browser.open(URI.create(nodes.getFirst().http().serve(monitor, Access.OPEN).url()));
             await("#jobs", "<i>count<.i>[^]*about 60 s left[^]*Map 10 of 40 · 4 running");
+            await("#workers", "7@<i>x+ · 4 running · 1 failed");
 
             browser.await("document.documentElement.scrollWidth <= innerWidth");
             final String background = "getComputedStyle(document.documentElement).backgroundColor";

@@ -7,23 +7,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
+import io.balsa.admin.Json;
 import io.balsa.admin.StatusAnswer;
 import io.balsa.aeron.Endpoint;
 import io.balsa.cli.StatusReport;
 import io.balsa.cli.StatusTable;
+import io.balsa.mapreduce.InvalidJobException;
+import io.balsa.mapreduce.wire.Answer;
+import io.balsa.mapreduce.wire.CoordinatorUnavailable;
+import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobClient;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.RemoteCoordination;
+import io.balsa.mapreduce.wire.WorkerStatus;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows jobs and coordinators. */
+/** Shows jobs, workers and coordinators. */
 @Command(name = "status",
-    description = "Shows the status of one job, or of all that the service remembers and of its coordinators.")
+    description = "Shows the status of one job, or of all that the service remembers, its workers and coordinators.")
 final class StatusCommand implements Callable<Integer> {
     /** Below the jobs, a coordinator that is silent must not hold the answer up. */
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
@@ -39,6 +45,9 @@ final class StatusCommand implements Callable<Integer> {
 
     @Option(names = "--members", description = "only the coordinators, each as it sees itself")
     private boolean members;
+
+    @Option(names = "--workers", description = "only the live workers, as the leader sees them")
+    private boolean workers;
 
     @Option(names = "--keys",
         description = "instead of jobs, a line for each coordinator: its cluster key's fingerprint and the datagrams "
@@ -59,12 +68,23 @@ final class StatusCommand implements Callable<Integer> {
         if (ofGroup && (keys || job != null)) {
             throw new IllegalArgumentException("--members and --check show coordinators; leave --keys and the job out");
         }
+        if (workers && (ofGroup || keys || job != null)) {
+            throw new IllegalArgumentException("--workers shows workers; leave --members, --check, --keys and the job "
+                + "out");
+        }
         try (RemoteCoordination coordination = service.connect(timeout)) {
             if (keys) {
                 return printKeys(coordination.keyReports());
             }
             if (ofGroup) {
-                return report.print(() -> coordination.statuses(timeout), Main::say);
+                final int status = report.print(() -> coordination.statuses(timeout), Main::say);
+                if (report.isCheck() && status == ExitStatus.OK) {
+                    warnWithoutWorkers(new JobClient(coordination));
+                }
+                return status;
+            }
+            if (workers) {
+                return printWorkers(new JobClient(coordination).lookAtService().workers());
             }
             try {
                 printJobs(new JobClient(coordination));
@@ -78,8 +98,34 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private void printJobs(JobClient client) {
-        final List<JobStatus> jobs = job == null ? client.lookAtAll() : List.of(client.look(JobId.parse(job)));
+        final Answer.Seen seen =
+            job == null ? client.lookAtService() : new Answer.Seen(List.of(client.look(JobId.parse(job))));
+        final List<JobStatus> jobs = seen.jobs();
         (report.isJson() ? List.of(StatusText.json(jobs)) : StatusText.table(jobs)).forEach(System.out::println);
+        if (!report.isJson() && seen.workers().isPresent()) {
+            System.out.println();
+            StatusText.workers(seen.workers().get()).forEach(System.out::println);
+        }
+    }
+
+    private int printWorkers(Optional<List<WorkerStatus>> listed) {
+        final List<WorkerStatus> all = listed.orElseThrow(() -> new CoordinatorUnavailable(
+            "only a leader of this version lists the workers; see 'mr status --members'"));
+        (report.isJson() ? List.of(Json.write(all)) : StatusText.workers(all)).forEach(System.out::println);
+        return ExitStatus.OK;
+    }
+
+    /** The check's line and status judge the coordinators alone, since scripts await them before workers start. */
+    private static void warnWithoutWorkers(JobClient client) {
+        try {
+            final Answer.Seen seen = client.lookAtService();
+            if (seen.workers().filter(List::isEmpty).isPresent()) {
+                seen.jobs().stream().filter(each -> each.ended() == Ended.RUNNING && !each.message().isEmpty()).limit(1)
+                    .forEach(each -> Main.say("warning: job " + JobId.format(each.job()) + " " + each.message()));
+            }
+        } catch (CoordinatorUnavailable | InvalidJobException e) {
+            Main.say("warning: the workers cannot be listed: " + e.getMessage());
+        }
     }
 
     private void printCoordinators(RemoteCoordination coordination) throws InterruptedException {

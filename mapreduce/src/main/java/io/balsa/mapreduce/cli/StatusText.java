@@ -10,9 +10,11 @@ import io.balsa.admin.Json;
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
+import io.balsa.mapreduce.wire.WorkerStatus;
 
-/** How jobs are, as a table for people and as JSON for pages. */
+/** How jobs and workers are, as a table for people and as JSON for pages. */
 final class StatusText {
+    private static final String NO_WORKER = "the service has no worker; start one with 'mr worker'";
     private static final String ROW = "%-16s %-12s %-10s %11s %11s %7s %6s %8s %8s";
 
     private StatusText() {
@@ -36,6 +38,21 @@ final class StatusText {
             }
         }
         return lines.stream().map(Printable::line).toList();
+    }
+
+    /** Returns the lines of the table of workers. */
+    static List<String> workers(List<WorkerStatus> workers) {
+        if (workers.isEmpty()) {
+            return List.of(NO_WORKER);
+        }
+        final int width = workers.stream().mapToInt(worker -> worker.name().length()).reduce(16, Math::max);
+        final String row = "%-" + width + "s %7s %6s %8s";
+        final List<String> lines = new ArrayList<>();
+        lines.add(String.format(row, "WORKER", "RUNNING", "FAILED", "SILENT"));
+        for (final WorkerStatus worker : workers) {
+            lines.add(String.format(row, worker.name(), worker.running(), worker.failed(), seconds(worker.silentMs())));
+        }
+        return lines;
     }
 
     /** What {@code mr status --json} prints: an array, one object for each job, oldest first. */

@@ -20,9 +20,11 @@ final class Backups {
     private static final int LATE = 2;
 
     private final Leases leases;
+    private final Retries retries;
 
-    Backups(Leases leases) {
+    Backups(Leases leases, Retries retries) {
         this.leases = leases;
+        this.retries = retries;
     }
 
     Optional<Request.ClaimBackup> find(Request.Claim claim, Jobs jobs, long nowNs) {
@@ -48,8 +50,9 @@ final class Backups {
         for (final int number : tasks.running()) {
             final Task task = tasks.get(number);
             final Attempt attempt = task.running().get(0);
-            final long ageNs = leases.ageNs(new AttemptId(job.id(), kind, number, attempt.number()), nowNs);
-            if (task.running().size() == 1 && ageNs >= lateNs
+            final AttemptId id = new AttemptId(job.id(), kind, number, attempt.number());
+            if (task.running().size() == 1 && leases.ageNs(id, nowNs) >= lateNs
+                && !retries.hasFailed(id, claim.claimant().worker())
                 && attempt.claimant().worker() != claim.claimant().worker()) {
                 return Optional.of(
                     new Request.ClaimBackup(claim.claimant(), claim.number(), job.id(), kind, number));

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClusterKey;
@@ -30,6 +31,7 @@ import io.balsa.mapreduce.wire.Coordination;
 import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.TaskKind;
+import io.balsa.mapreduce.wire.WorkerStatus;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
@@ -64,8 +66,13 @@ public final class Coordinator implements Coordination, AutoCloseable {
 
     private final Replica replica;
     private final boolean endsWithJobs;
+    /** Whether it runs one job on this host. Its workers are then alike, and a failed task goes to any of them. */
+    private final boolean local;
     private final NanoClock clock;
     private final Leases leases;
+    private final Workers workers = new Workers();
+    private final Retries retries = new Retries(workers);
+    private final Waits waits = new Waits(workers, retries);
     private final StatusHandler status;
     private final Backups backups;
     private final Admission admission;
@@ -106,6 +113,12 @@ public final class Coordinator implements Coordination, AutoCloseable {
     /** @param heap bytes by which it judges how many jobs fit */
     Coordinator(Replica replica, boolean endsWithJobs, Duration lease, Runnable beforeTick, NanoClock clock,
                 long heap) {
+        this(replica, endsWithJobs, lease, beforeTick, clock, heap, false);
+    }
+
+    private Coordinator(Replica replica, boolean endsWithJobs, Duration lease, Runnable beforeTick, NanoClock clock,
+                        long heap, boolean local) {
+        this.local = local;
         this.replica = replica;
         admission = new Admission(heap);
         this.endsWithJobs = endsWithJobs;
@@ -113,14 +126,15 @@ public final class Coordinator implements Coordination, AutoCloseable {
         this.clock = clock;
         askedNs = clock.nanoTime();
         leases = new Leases(lease);
-        status = new StatusHandler(leases);
-        backups = new Backups(leases);
+        status = new StatusHandler(leases, waits);
+        backups = new Backups(leases, retries);
         thread = Thread.ofPlatform().daemon().name("mr-coordinator").unstarted(this::run);
     }
 
     /** A coordinator whose state lives in this process alone. It ends workers when its first jobs have ended. */
     public static Coordinator inProcess() {
-        final Coordinator coordinator = new Coordinator(new SingleReplica(), true, LEASE, () -> {}, System::nanoTime);
+        final Coordinator coordinator = new Coordinator(new SingleReplica(), true, LEASE, () -> {}, System::nanoTime,
+            Runtime.getRuntime().maxMemory(), true);
         coordinator.start();
         return coordinator;
     }
@@ -164,7 +178,9 @@ public final class Coordinator implements Coordination, AutoCloseable {
 
     /** @param shown the counters that a status may hold */
     private void handle(Request request, CounterLimit shown, Consumer<Answer> then) {
-        askedNs = clock.nanoTime();
+        if (!(request instanceof Request.Renew idle && idle.running().isEmpty())) { // it waits for no answer
+            askedNs = clock.nanoTime();
+        }
         if (failure.isPresent()) {
             then.accept(afterDeath(failure.get()));
             return;
@@ -174,10 +190,14 @@ public final class Coordinator implements Coordination, AutoCloseable {
             case Request.Submit submit -> submit(submit, then);
             case Request.Claim claim -> {
                 status.heard(claim, clock.nanoTime());
+                workers.heard(claim, clock.nanoTime());
                 claim(new ParkedClaim(claim, then, clock.nanoTime() + PARK_NS));
             }
             case Request.Done done -> report(done, then);
-            case Request.TaskFailed failed -> propose(failed.shortened(), then);
+            case Request.TaskFailed failed ->
+                retry(failed.shortened(), cut -> retries.failed(cut, replica.jobs(), clock.nanoTime()), then);
+            case Request.RunLost lost ->
+                retry(lost.shortened(), cut -> retries.lost(cut, replica.jobs(), clock.nanoTime()), then);
             case Request.Command command -> propose(command, then);
             case Request.Renew renew -> then.accept(renew(renew));
             case Request.Look look -> then.accept(look(look, shown));
@@ -221,6 +241,27 @@ public final class Coordinator implements Coordination, AutoCloseable {
         }));
     }
 
+    /** @param judge returns what to log for the report, or nothing while the task waits for another worker */
+    private <T extends Request.Command> void retry(T report, Function<T, Optional<Request.Command>> judge,
+                                                   Consumer<Answer> then) {
+        final Replica.Leadership leadership = replica.leadership();
+        if (local) {
+            propose(report, then);
+        } else if (leadership.leads()) {
+            judge.apply(report).ifPresentOrElse(entry -> propose(entry, then), () -> {
+                then.accept(Answer.Heard.ACCEPTED);
+                LockSupport.unpark(thread); // another worker's claim may wait
+            });
+        } else {
+            then.accept(new Answer.NotLeader(leadership.leader()));
+        }
+    }
+
+    /** Logs a failure that was held. If it misses the log, the attempt's lease runs out instead. */
+    private void settle(Request.Command held) {
+        propose(held, answer -> {});
+    }
+
     /**
      * Logs a failure in place of a result, which groups of every level can do. It names no worker, so the task is tried
      * again at once and the job ends soon. The worker must keep its files, since another copy of the result may yet
@@ -242,7 +283,13 @@ public final class Coordinator implements Coordination, AutoCloseable {
 
     /** Returns the jobs as this replica knows them, whether or not it leads. It does not count as being asked. */
     List<JobStatus> jobs() {
-        return ((Answer.Seen) status.look(0, CounterLimit.MESSAGE, replica.jobs(), clock.nanoTime())).jobs();
+        final Jobs jobs = retries.appliedTo(replica.jobs());
+        return ((Answer.Seen) status.look(0, CounterLimit.MESSAGE, jobs, clock.nanoTime())).jobs();
+    }
+
+    /** Returns the live workers, which only the leader knows. */
+    Optional<List<WorkerStatus>> workers() {
+        return replica.leadership().leads() ? Optional.of(workers.list(clock.nanoTime())) : Optional.empty();
     }
 
     /** Why it has stopped by itself, one line; empty while it works. */
@@ -279,8 +326,15 @@ public final class Coordinator implements Coordination, AutoCloseable {
             parkedClaim.then.accept(new Answer.NotLeader(leadership.leader()));
             return;
         }
+        final Optional<Retries.Move> move = retries.take(claim, jobs);
+        if (move.isPresent()) {
+            replica.propose(move.get().claim(), answer -> handOut(answer, parkedClaim.then));
+            settle(move.get().failure());
+            return;
+        }
+        final boolean hasRoom = retries.hasRoom(claim.claimant().worker());
         final boolean something =
-            jobs.byOrder().values().stream().anyMatch(job -> job.next(claim).isPresent()
+            jobs.byOrder().values().stream().anyMatch(job -> (hasRoom && job.next(claim).isPresent())
                 || job.given(claim.claimant(), claim.number()).isPresent());
         if (something) {
             replica.propose(claim, answer -> handOut(answer, parkedClaim.then));
@@ -310,6 +364,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
     }
 
     private Answer renew(Request.Renew renew) {
+        workers.heard(renew, clock.nanoTime());
         final Replica.Leadership leadership = replica.leadership();
         if (!leadership.leads()) {
             return new Answer.NotLeader(leadership.leader());
@@ -332,9 +387,14 @@ public final class Coordinator implements Coordination, AutoCloseable {
 
     private Answer look(Request.Look look, CounterLimit shown) {
         final Replica.Leadership leadership = replica.leadership();
-        final Jobs jobs = replica.jobs();
-        return leadership.leads() || jobs.haveEnded() ? status.look(look.job(), shown, jobs, clock.nanoTime())
-            : new Answer.NotLeader(leadership.leader());
+        final Jobs jobs = retries.appliedTo(replica.jobs());
+        // The leader also lists the workers, but that of a service which ends with its jobs may be gone.
+        final boolean leaderKnowsMore = look.job() == 0 && !endsWithJobs && !leadership.leader().isEmpty();
+        if (!leadership.leads() && (leaderKnowsMore || !jobs.haveEnded())) {
+            return new Answer.NotLeader(leadership.leader());
+        }
+        final Answer answer = status.look(look.job(), shown, jobs, clock.nanoTime());
+        return look.job() == 0 && answer instanceof Answer.Seen seen ? new Answer.Seen(seen.jobs(), workers()) : answer;
     }
 
     private void run() {
@@ -372,19 +432,25 @@ public final class Coordinator implements Coordination, AutoCloseable {
     void tick() {
         final long nowNs = clock.nanoTime();
         final Replica.Leadership leadership = replica.leadership();
-        final Jobs jobs = replica.jobs();
+        final Jobs jobs = retries.appliedTo(replica.jobs());
         status.update(jobs, nowNs);
+        waits.update(leadership.leads() && !local ? jobs : Jobs.NONE, nowNs);
         lookForTheEnd(jobs, nowNs);
         if (leadership.leads()) {
             if (leadership.term() != ledTerm) {
                 ledTerm = leadership.term();
                 leases.begin();
+                workers.begin(ledTerm, nowNs);
                 expiring.clear();
             }
+            workers.update(jobs, nowNs);
+            retries.release(replica::jobs).forEach(this::settle);
             expire(leases.overdue(jobs, nowNs));
             publish(jobs);
             clean(jobs, nowNs);
             forget(jobs);
+        } else {
+            retries.clear();
         }
         final List<ParkedClaim> waiting = new ArrayList<>();
         for (ParkedClaim claim = parked.poll(); claim != null; claim = parked.poll()) {

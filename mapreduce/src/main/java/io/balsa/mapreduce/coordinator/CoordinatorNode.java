@@ -217,8 +217,8 @@ public final class CoordinatorNode implements AutoCloseable {
 
     /** Describes a monitor of this coordinator and its jobs. */
     public Monitor.Builder monitor() {
-        final JobFigures jobs = new JobFigures(coordinator::jobs);
-        return Monitor.of(raft).jobs(jobs::progress).metrics(jobs::collect);
+        final JobFigures jobs = new JobFigures(coordinator::jobs, coordinator::workers);
+        return Monitor.of(raft).jobs(jobs::progress).workers(jobs::loads).metrics(jobs::collect);
     }
 
     /** Whether there was a job, all have ended as far as this one knows, and nobody asks it about them any more. */

@@ -3,16 +3,24 @@ package io.balsa.mapreduce.coordinator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.balsa.mapreduce.wire.Ended;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.JobStatus;
+import io.balsa.mapreduce.wire.WorkerStatus;
 import io.balsa.monitor.JobProgress;
 import io.balsa.monitor.MetricSink;
+import io.balsa.monitor.WorkerLoad;
 
-/** Describes a coordinator's jobs for its page and its metrics. Any thread. */
-record JobFigures(Supplier<List<JobStatus>> jobs) {
+/** Describes a coordinator's jobs and workers for its page and its metrics. Any thread. */
+record JobFigures(Supplier<List<JobStatus>> jobs, Supplier<Optional<List<WorkerStatus>>> workers) {
+    Optional<List<WorkerLoad>> loads() {
+        return workers.get().map(all -> all.stream()
+            .map(each -> new WorkerLoad(each.name(), each.running(), each.failed(), each.silentMs())).toList());
+    }
+
     List<JobProgress> progress() {
         return jobs.get().stream().map(job -> new JobProgress(JobId.format(job.job()), job.name(), name(job.ended()),
             job.message(), job.ageMs(), job.etaMs(), List.of(phase("Map", job.map()), phase("Reduce", job.reduce()))))

@@ -153,7 +153,7 @@ final class JobStateMachine implements StateMachine<Answer> {
 
     private Answer failed(Request.TaskFailed failed) {
         final AttemptId id = failed.attempt();
-        final Optional<JobState> found = withAttempt(id);
+        final Optional<JobState> found = jobs.withAttempt(id);
         if (found.isEmpty()) {
             return Answer.Heard.STALE;
         }
@@ -166,7 +166,7 @@ final class JobStateMachine implements StateMachine<Answer> {
 
     private Answer runLost(Request.RunLost lost) {
         final AttemptId id = lost.reduce();
-        final Optional<JobState> found = withAttempt(id).filter(job -> job.maps().has(lost.map()));
+        final Optional<JobState> found = jobs.withAttempt(id).filter(job -> job.maps().has(lost.map()));
         if (found.isEmpty()) {
             return Answer.Heard.STALE;
         }
@@ -209,7 +209,7 @@ final class JobStateMachine implements StateMachine<Answer> {
     }
 
     private Answer expire(AttemptId id) {
-        final Optional<JobState> found = withAttempt(id);
+        final Optional<JobState> found = jobs.withAttempt(id);
         if (found.isEmpty()) {
             return Answer.Heard.STALE;
         }
@@ -234,12 +234,6 @@ final class JobStateMachine implements StateMachine<Answer> {
         }
         jobs = jobs.without(id);
         return Answer.Heard.ACCEPTED;
-    }
-
-    /** The job under way in which this attempt is not known to have ended. */
-    private Optional<JobState> withAttempt(AttemptId id) {
-        return jobs.find(id.job()).filter(JobState::isRunning)
-            .filter(job -> job.knows(id) && job.task(id).running(id.attempt()).isPresent());
     }
 
     private static IllegalStateException notACommand(long index) {

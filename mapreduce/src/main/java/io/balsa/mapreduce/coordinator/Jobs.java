@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 
+import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.Request.Claimant;
 import org.pcollections.PSortedMap;
@@ -34,6 +35,12 @@ record Jobs(PSortedMap<Long, JobState> byOrder, PSortedMap<Claimant, LastClaim> 
 
     Optional<JobState> find(long id) {
         return byOrder.values().stream().filter(job -> job.id() == id).findFirst();
+    }
+
+    /** The job under way in which this attempt is not known to have ended. */
+    Optional<JobState> withAttempt(AttemptId id) {
+        return find(id.job()).filter(JobState::isRunning)
+            .filter(job -> job.knows(id) && job.task(id).running(id.attempt()).isPresent());
     }
 
     boolean hasRoom() {

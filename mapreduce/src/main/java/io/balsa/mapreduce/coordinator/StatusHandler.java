@@ -36,6 +36,7 @@ final class StatusHandler {
     private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final Leases leases;
+    private final Waits waits;
     private final Map<Long, Span> spans = new HashMap<>();
     /** When a worker below level 7 last asked for a task, and when another one did. */
     private volatile OptionalLong olderWorkerNs = OptionalLong.empty();
@@ -45,8 +46,9 @@ final class StatusHandler {
     private record Span(long beganNs, long endedNs) {
     }
 
-    StatusHandler(Leases leases) {
+    StatusHandler(Leases leases, Waits waits) {
         this.leases = leases;
+        this.waits = waits;
     }
 
     /** To be called often: times are as exact as that. */
@@ -84,7 +86,7 @@ final class StatusHandler {
         return new JobStatus(job.id(), job.submit().spec().decode().name(), job.ended(), "",
             phase(job, TaskKind.MAP, nowNs), phase(job, TaskKind.REDUCE, nowNs), job.losses(),
             workers(job), ageMs, etaMs(job, ageMs), skipped(job), counters, warnings, "", job.input())
-            .withReport(lacksWorkers(job, nowNs) ? OLDER_WORKERS : job.message());
+            .withReport(lacksWorkers(job, nowNs) ? OLDER_WORKERS : waits.reason(job, nowNs).orElse(job.message()));
     }
 
     /** Notes that a worker asks for a task. */

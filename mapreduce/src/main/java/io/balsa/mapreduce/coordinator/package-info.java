@@ -24,6 +24,7 @@
  * state machine cannot decide either, since heaps differ.
  * <li>The leader also weighs each result ({@code Reports}), and logs a failure in place of one that has no room. That
  * needs no new entry, so it guards groups of every level and jobs of every version.
+ * <li>The leader keeps a failed task for another live worker ({@code Retries}), also without a new entry.
  * <li>From level 7 on a logged claim has its worker's level, so all replicas pass over the same jobs for it.
  * <li>Every request is idempotent, so there are no sessions. Submitters draw job ids, slots number their claims, and
  * reports name their attempt. A late copy of a claim gets no task, since no worker would run it.

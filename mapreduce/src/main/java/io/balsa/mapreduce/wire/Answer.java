@@ -1,6 +1,7 @@
 package io.balsa.mapreduce.wire;
 
 import java.util.List;
+import java.util.Optional;
 
 import io.balsa.mapreduce.task.Run;
 import io.balsa.mapreduce.task.Split;
@@ -47,7 +48,14 @@ public sealed interface Answer {
     record Renewed(List<AttemptId> stop) implements Answer {
     }
 
-    /** To {@link Request.Look}: oldest first. */
-    record Seen(List<JobStatus> jobs) implements Answer {
+    /**
+     * To {@link Request.Look}: oldest first.
+     *
+     * @param workers only from a leader that was asked for all jobs; absent from older versions
+     */
+    record Seen(List<JobStatus> jobs, Optional<List<WorkerStatus>> workers) implements Answer {
+        public Seen(List<JobStatus> jobs) {
+            this(jobs, Optional.empty());
+        }
     }
 }

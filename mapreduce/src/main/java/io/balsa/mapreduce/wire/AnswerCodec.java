@@ -3,6 +3,7 @@ package io.balsa.mapreduce.wire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 import io.balsa.mapreduce.Counters;
@@ -150,7 +151,8 @@ public final class AnswerCodec {
             job.skipped().forEach(example -> examples.next().text(example));
             jobs.name(job.name()).message(job.report());
         }
-        return encoder.encodedLength();
+        return encoder.encodedLength()
+            + seen.workers().map(workers -> WorkersCodec.putList(workers, buffer, encoder.limit())).orElse(0);
     }
 
     private static void phase(SeenEncoder.JobsEncoder.PhasesEncoder encoder, JobStatus.Phase phase) {
@@ -189,7 +191,9 @@ public final class AnswerCodec {
             jobs.add(new JobStatus(id, name, ended, "", phases.get(0), phases.get(1), losses, workers,
                 ageMs, etaMs, examples, Counters.of(counters), warnings, "", input).withReport(job.message()));
         }
-        return new Answer.Seen(jobs);
+        final int end = seen.buffer().capacity();
+        return seen.limit() == end ? new Answer.Seen(jobs)
+            : new Answer.Seen(jobs, Optional.of(WorkersCodec.getList(seen.buffer(), seen.limit(), end)));
     }
 
     private static JobStatus.Phase phase(SeenDecoder.JobsDecoder.PhasesDecoder phase) {

@@ -2,7 +2,9 @@ package io.balsa.mapreduce.wire;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -89,11 +91,16 @@ public final class JobClient {
      * @throws InvalidJobException when there is no such job
      */
     public JobStatus look(long job) {
-        return seen(ask(new Request.Look(job))).get(0);
+        return seen(ask(new Request.Look(job))).jobs().get(0);
     }
 
     /** All jobs that the service remembers, oldest first. */
     public List<JobStatus> lookAtAll() {
+        return lookAtService().jobs();
+    }
+
+    /** Returns all jobs and the workers. */
+    public Answer.Seen lookAtService() {
         return seen(ask(new Request.Look(0)));
     }
 
@@ -116,11 +123,11 @@ public final class JobClient {
      * @throws InterruptedException when the calling thread was interrupted; the job goes on
      */
     public JobStatus await(long job, Consumer<JobStatus> watch) throws InterruptedException {
-        boolean warned = false;
+        final Set<String> told = new HashSet<>(); // the few kinds of waits, without the details behind a colon
         while (true) {
             final JobStatus status = look(job);
-            if (!warned && status.ended() == Ended.RUNNING && !status.message().isEmpty()) {
-                warned = true;
+            if (status.ended() == Ended.RUNNING && !status.message().isEmpty()
+                && told.add(status.message().split(":", 2)[0])) {
                 Warnings.log(List.of("job " + status.name() + " " + status.message()));
             }
             watch.accept(status);
@@ -156,9 +163,9 @@ public final class JobClient {
         }
     }
 
-    private static List<JobStatus> seen(Answer answer) {
+    private static Answer.Seen seen(Answer answer) {
         return switch (answer) {
-            case Answer.Seen seen -> seen.jobs();
+            case Answer.Seen seen -> seen;
             case Answer.Refused refused -> throw new InvalidJobException(refused.message());
             default -> throw new IllegalStateException("asked how a job is and was answered " + answer);
         };

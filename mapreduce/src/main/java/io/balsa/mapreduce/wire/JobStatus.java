@@ -9,7 +9,7 @@ import io.balsa.mapreduce.task.InputSize;
  * Describes a job's progress, as its coordinator sees it.
  *
  * @param name    as its specification says
- * @param message why it failed, or why it waits although workers are idle, one line; else empty
+ * @param message why it failed, or why it waits for a worker, one line; else empty
  * @param losses  how often a finished map's output was found missing or damaged, and the map run again
  * @param workers how many slots of workers have a task of this job now
  * @param ageMs   since this leader first saw it, and for an ended one until it ended

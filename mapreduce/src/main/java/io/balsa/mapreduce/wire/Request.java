@@ -61,7 +61,7 @@ public sealed interface Request {
         }
     }
 
-    /** The leader hands a task out a second time, to a slot that found nothing else to do. */
+    /** The leader hands a task out a second time, since its one attempt is late or has failed. */
     record ClaimBackup(Claimant claimant, long number, long job, TaskKind kind, int task) implements Internal {
     }
 
@@ -111,13 +111,20 @@ public sealed interface Request {
 
         /** Returns this with a message of a length that a job may keep. */
         public TaskFailed shortened() {
-            return message.length() <= LONGEST ? this
-                : new TaskFailed(attempt, worker, message.substring(0, LONGEST - 3) + "...");
+            return new TaskFailed(attempt, worker, cut(message));
+        }
+
+        private static String cut(String text) {
+            return text.length() <= LONGEST ? text : text.substring(0, LONGEST - 3) + "...";
         }
     }
 
     /** A reduce could not read what this attempt of a map wrote. */
     record RunLost(AttemptId reduce, int map, int mapAttempt, String message) implements Command {
+        /** Returns this with a message of a length that a job may keep. */
+        public RunLost shortened() {
+            return new RunLost(reduce, map, mapAttempt, TaskFailed.cut(message));
+        }
     }
 
     /** The job is not wanted any more. */
@@ -136,8 +143,15 @@ public sealed interface Request {
     record Forget(long job) implements Internal {
     }
 
-    /** A worker lives, and runs these. */
-    record Renew(long worker, List<AttemptId> running) implements Request {
+    /**
+     * A worker lives, and runs these.
+     *
+     * @param name {@code pid@host}; empty from an older version, and within one process
+     */
+    record Renew(long worker, List<AttemptId> running, String name) implements Request {
+        public Renew(long worker, List<AttemptId> running) {
+            this(worker, running, "");
+        }
     }
 
     /** How is this job, or with 0 all of them? */

@@ -119,7 +119,8 @@ public final class RequestCodec {
             }
             case ForgetDecoder.TEMPLATE_ID ->
                 new Request.Forget(new ForgetDecoder().wrapAndApplyHeader(buffer, offset, header).job());
-            case RenewDecoder.TEMPLATE_ID -> renew(new RenewDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case RenewDecoder.TEMPLATE_ID ->
+                renew(new RenewDecoder().wrapAndApplyHeader(buffer, offset, header), offset + length);
             case LookDecoder.TEMPLATE_ID ->
                 new Request.Look(new LookDecoder().wrapAndApplyHeader(buffer, offset, header).job());
             default -> throw new IllegalArgumentException("a message of kind " + header.templateId()
@@ -247,14 +248,16 @@ public final class RequestCodec {
         final RenewEncoder.RunningEncoder running = encoder.runningCount(renew.running().size());
         renew.running().forEach(id -> running.next()
             .job(id.job()).task(id.task()).attempt(id.attempt()).kind(id.kind().encoded()));
-        return encoder.encodedLength();
+        return encoder.encodedLength()
+            + (renew.name().isEmpty() ? 0 : WorkersCodec.putName(renew.name(), buffer, encoder.limit()));
     }
 
-    private static Request.Renew renew(RenewDecoder renew) {
+    private static Request.Renew renew(RenewDecoder renew, int end) {
         final long worker = renew.worker();
         final List<AttemptId> running = new ArrayList<>();
         renew.running()
             .forEach(id -> running.add(new AttemptId(id.job(), TaskKind.of(id.kind()), id.task(), id.attempt())));
-        return new Request.Renew(worker, running);
+        return new Request.Renew(worker, running,
+            renew.limit() == end ? "" : WorkersCodec.getName(renew.buffer(), renew.limit(), end));
     }
 }

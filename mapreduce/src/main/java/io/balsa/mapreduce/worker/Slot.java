@@ -116,7 +116,7 @@ final class Slot {
     private void report(Request.Command report, RunningTask task) throws InterruptedException {
         if (report instanceof Request.Done done && worker.isRemote() && !RequestCodec.fitsLog(done)) {
             removeFiles(report, task.spec());
-            report(new Request.TaskFailed(task.id(), claimant.worker(), task.name()
+            report(failed(task, task.name()
                 + ": its report is too long for the coordinator; give it fewer counters or named outputs"), task);
             return;
         }
@@ -161,7 +161,13 @@ final class Slot {
             case TaskException ended -> oneLine(ended.getMessage());
             default -> oneLine(control.name() + ": " + e) + "\n" + Trace.of(e);
         });
-        return Optional.of(new Request.TaskFailed(control.id(), claimant.worker(), report.strip()).shortened());
+        return Optional.of(failed(control, report.strip()));
+    }
+
+    private Request.TaskFailed failed(RunningTask task, String message) {
+        final Request.TaskFailed failed = new Request.TaskFailed(task.id(), claimant.worker(), message).shortened();
+        worker.logFailure(task.id(), failed.message());
+        return failed;
     }
 
     private static String oneLine(String message) {
@@ -201,6 +207,9 @@ final class Slot {
                 control);
             return new Request.ReduceDone(id, result.outputs(), result.sums());
         } catch (LostMapOutput e) {
+            if (!control.cancelled()) { // the files of a job that has ended are gone
+                worker.logFailure(id, control.name() + ": " + e.getMessage());
+            }
             return new Request.RunLost(id, e.map(), reduce.runs().get(e.map()).attempt(), oneLine(e.getMessage()));
         }
     }

@@ -27,6 +27,7 @@ import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
 import io.balsa.mapreduce.wire.Coordination;
 import io.balsa.mapreduce.wire.CoordinatorUnavailable;
+import io.balsa.mapreduce.wire.JobId;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.raft.spi.GuardedLogger;
@@ -56,6 +57,8 @@ public final class Worker implements AutoCloseable {
     private static final Duration LAST_WAIT = Duration.ofSeconds(5);
 
     private final long id = new SecureRandom().nextLong();
+    /** Empty where the coordinator is in this process. */
+    private final String name;
     private final Coordination coordination;
     private final TaskRunner tasks;
     private final CpuPermits permits;
@@ -106,6 +109,7 @@ public final class Worker implements AutoCloseable {
         this.slotsAreWorkers = slotsAreWorkers;
         this.replaceable = replaceable;
         this.taskClock = taskClock;
+        name = isRemote() ? ProcessName.read() : "";
         slotsLeft = new CountDownLatch(threads.count());
     }
 
@@ -292,12 +296,12 @@ public final class Worker implements AutoCloseable {
         running.values().stream().filter(task -> !task.hasFixedLease() && task.timedOut().isEmpty())
             .map(RunningTask::id).forEach(alive::add);
         renewals.removeIf(CompletableFuture::isDone);
-        if (alive.isEmpty()) {
+        if (alive.isEmpty() && !isRemote()) { // a service also lists its idle workers
             giveUpRenewals(0); // of what does not run any more
             return;
         }
         giveUpRenewals(RENEWALS - 1);
-        final CompletableFuture<Answer> renewal = coordination.ask(new Request.Renew(id, List.copyOf(alive)));
+        final CompletableFuture<Answer> renewal = coordination.ask(new Request.Renew(id, List.copyOf(alive), name));
         renewals.add(renewal);
         final CompletableFuture<?> unused = renewal.thenAccept(answer -> {
             if (answer instanceof Answer.Renewed(List<AttemptId> stop)) {
@@ -340,6 +344,15 @@ public final class Worker implements AutoCloseable {
     /** Tells whether its requests travel as messages. */
     boolean isRemote() {
         return !coordination.timeout().isZero();
+    }
+
+    /** Logs the first line of a failure, if the job's submitter is in another process. */
+    void logFailure(AttemptId attempt, String message) {
+        if (isRemote()) {
+            GuardedLogger.of(Worker.class).log(System.Logger.Level.WARNING, "a task of job "
+                + JobId.format(attempt.job()) + " has failed on worker " + name + ": "
+                + message.lines().findFirst().orElse("").replaceAll("[\\p{Cc}\\p{Cf}]", " "));
+        }
     }
 
     TaskRunner tasks() {

@@ -128,6 +128,17 @@ final class RunCommandIT {
         failsWithStatusOneAndALine("--processes");
     }
 
+    @Test
+    @Tag("processes")
+    void aPauseOfTheJvmIsNotChargedToItsTask() throws Exception {
+        final String mapper = "p=$PPID; until grep -q java /proc/$p/comm; do p=$(cut -d' ' -f4 /proc/$p/stat); done; "
+            + "sleep 0.5; kill -STOP $p; sleep 6; kill -CONT $p; sleep 0.5; cat";
+        try (Mr mr = Mr.run(words, "run", "--mapper", mapper, "--input", dir + "/in0.txt", "--out", dir + "/out",
+            "--reduces", "0", "--task-timeout", "5s", "--max-attempts", "1")) {
+            assertEquals(0, mr.status(), mr::err);
+        }
+    }
+
     private void failsWithStatusOneAndALine(String how) throws Exception {
         try (Mr mr = Mr.run(words, scripted("throws", how))) {
             assertEquals(1, mr.status(), mr::err);

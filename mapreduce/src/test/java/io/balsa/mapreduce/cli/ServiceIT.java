@@ -143,6 +143,28 @@ final class ServiceIT {
         assertEquals(1, nobody.err().lines().count(), nobody::err);
     }
 
+    @Test
+    void aJobSaysThatItWaitsAndAFailureNamesItsWorker() throws Exception {
+        final Path words = Files.createDirectories(dir.resolve("words"));
+        Files.writeString(dir.resolve("in.txt"), "line\n");
+        try (Mr coordinator = coordinator(words, "--bootstrap");
+             Mr submit = Mr.start(words, Said.asking(link, "submit", "--mapper", "exit 3", "--input", dir + "/in.txt",
+                 "--out", dir + "/out", "--wait"))) {
+            submit.await(() -> submit.err().contains("the service has none"), "it does not say why it waits");
+            assertTrue(ask(words, 0, "status", "--check").err().contains("the service has none"));
+            try (Mr worker = Mr.start(words, "worker", "--coordinators", link)) {
+                assertEquals(1, submit.awaitEnd(), submit::err);
+                final String json = ask(words, 0, "status", "--workers", "--json").out();
+                assertTrue(json.matches("\\[\\{\"name\":\"\\d+@.+\",\"running\":0,\"failed\":4,.*\n"), json);
+                final String name = json.split("\"", -1)[3];
+                for (final Mr each : List.of(submit, worker, coordinator)) {
+                    assertTrue(each.err().contains("on worker " + name), each::err);
+                }
+                assertTrue(ask(words, 0, "status").out().contains("\n" + name));
+            }
+        }
+    }
+
     private Mr coordinator(Path words, String... more) throws Exception {
         final String[] arguments = {"coordinator", "--members", "0=127.0.0.1:" + port, "--listen", link,
             "--dir", dir + "/c0"};

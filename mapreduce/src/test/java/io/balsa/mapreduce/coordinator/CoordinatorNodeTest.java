@@ -2,6 +2,7 @@ package io.balsa.mapreduce.coordinator;
 
 import static io.balsa.mapreduce.coordinator.Play.JOB;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -79,6 +80,10 @@ final class CoordinatorNodeTest {
             assertTrue(get(http.url() + "metrics").contains("mapreduce_jobs{state=\"running\"} 1\n"));
             assertTrue(get(http.url() + "metrics").contains("mapreduce_tasks{phase=\"map\",state=\"waiting\"} 3\n"));
             assertTrue(get(http.url() + "state").contains("{\"name\":\"Map\",\"tasks\":3,\"done\":0,"));
+            Poll.await("the leader lists a worker", () -> {
+                remote.ask(new Request.Renew(1, List.of(), "7@host")).join();
+                return assertDoesNotThrow(() -> get(http.url() + "state")).contains("[{\"name\":\"7@host\",");
+            });
         }
     }
 

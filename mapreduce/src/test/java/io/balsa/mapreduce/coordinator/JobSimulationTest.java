@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 import io.balsa.mapreduce.wire.Answer;
 import io.balsa.mapreduce.wire.AttemptId;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * The coordinator's state in the simulator's bad world: all replicas give the same answers and have the same state
  * after every command, over crashes, partitions and snapshots; and no command breaks one of the laws of jobs, which
  * are looked at after each. {@code -Dseed=N} plays one seed and tells its last events, {@code -Dseeds=N} plays that
- * many.
+ * many. The leader's choice of workers is played in a {@link SimService}.
  */
 class JobSimulationTest {
     private static final long SEEDS = 20;
@@ -52,6 +53,56 @@ class JobSimulationTest {
     @Tag("soak")
     void soak() throws InterruptedException {
         Seeds.play(simulation, 1_000_000, Long.getLong("seeds", SOAK_SEEDS), System.out::println);
+    }
+
+    @Test
+    void oneBadWorkerFailsNoJob() {
+        for (final long seed : serviceSeeds()) {
+            final SplittableRandom random = new SplittableRandom(seed);
+            final SimService service = drawService(random);
+            service.join(1 + random.nextInt(4), random.nextInt(3),
+                random.nextBoolean() ? SimService.FAILS : SimService.LACKS_THE_VOLUME);
+            for (int second = 0; second < 1_000 && !service.hasEnded(); second++) {
+                service.pass(1);
+                if (second < 30 && random.nextInt(10) == 0) {
+                    service.changeLeader(() -> random.nextInt(2 * SimService.SECOND));
+                } else if (second < 30 && random.nextInt(20) == 0) {
+                    service.kill(service.firstThat(SimService.WORKS));
+                    service.join(1, SimService.SECOND, SimService.WORKS);
+                }
+            }
+            assertTrue(service.job().isPublishing(), () -> "seed " + seed + ": " + service.job());
+            assertEquals(0, service.job().losses(), "seed " + seed);
+        }
+    }
+
+    @Test
+    void aJobThatFailsEverywhereEndsSoon() {
+        for (final long seed : serviceSeeds()) {
+            final SplittableRandom random = new SplittableRandom(seed);
+            final SimService service = new SimService();
+            for (int left = 2 + random.nextInt(5); left > 0; left--) {
+                service.join(1 + random.nextInt(3), random.nextInt(3), SimService.FAILS);
+            }
+            service.submit(Play.JOB, 1 + random.nextInt(500), 1, 1 + random.nextInt(4));
+            service.pass(4);
+            assertEquals(Ended.FAILED, service.job().ended(), "seed " + seed);
+        }
+    }
+
+    private static long[] serviceSeeds() {
+        final Long only = Long.getLong("seed");
+        return only != null ? new long[] {only} : LongStream.range(0, Long.getLong("seeds", SEEDS)).toArray();
+    }
+
+    /** Returns a service with a job, and sound workers whose tasks may outlast a lease. */
+    private static SimService drawService(SplittableRandom random) {
+        final SimService service = new SimService();
+        for (int left = 1 + random.nextInt(3); left > 0; left--) {
+            service.join(1 + random.nextInt(2), random.nextInt(12 * SimService.SECOND), SimService.WORKS);
+        }
+        service.submit(Play.JOB, 1 + random.nextInt(8), 1 + random.nextInt(4), 2 + random.nextInt(3));
+        return service;
     }
 
     /** Otherwise the runs above would prove little. */

@@ -3,6 +3,8 @@ package io.balsa.mapreduce.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 
 import io.balsa.raft.testkit.fuzz.Allocation;
 import io.balsa.raft.testkit.fuzz.Fuzzer;
@@ -30,6 +32,17 @@ class MessagesFuzzTest {
             return true;
         }).refusal(IllegalArgumentException.class)
             .run(JobMessages.answers().values().stream().map(AnswerCodec::encode).toList(), 5_000);
+    }
+
+    @Test
+    void namesAndListsOfWorkers() {
+        final Answer seen = new Answer.Seen(List.of(),
+            Optional.of(List.of(new WorkerStatus("7@host", 1, 2, 3), new WorkerStatus("8@other", 4, 5, 6))));
+        assertEquals(seen, AnswerCodec.decode(AnswerCodec.encode(seen)));
+        assertEquals(new Request.Renew(1, List.of(), "7@a?b"),
+            RequestCodec.decode(RequestCodec.encode(new Request.Renew(1, List.of(), "7@a\nb"))));
+        Fuzzer.of("workers", input -> AnswerCodec.decode(input) instanceof Answer.Seen)
+            .refusal(IllegalArgumentException.class).run(List.of(AnswerCodec.encode(seen)), 1_000);
     }
 
     @Test

@@ -189,7 +189,14 @@ function jobRow(job) {
       element('span.muted', {}, phase.running && ` · ${phase.running} running`,
         phase.failures && ` · ${phase.failures} failed`),
       bar(tone, phase.done / phase.tasks, phase.running / phase.tasks))),
-    job.message && element(`p.state.${tone}`, {}, job.message));
+    job.message && element(`p.state.${job.state === 'running' ? 'warn' : tone}`, {}, job.message));
+}
+
+function workerRow({name, running, failed, silentMs}) {
+  const silent = silentMs > 3000;
+  return element('li', {}, element(`p.state.${failed || silent ? 'warn' : 'good'}`, {}, element('b', {}, name),
+    element('span.muted', {}, running ? ` · ${count(running)} running` : ' · idle',
+      failed && ` · ${count(failed)} failed`, silent && ` · silent for ${age(silentMs)}`)));
 }
 
 function show() {
@@ -217,6 +224,8 @@ function show() {
     showElections(best);
     $('#jobs-section').hidden = !best.jobs;
     fill($('#jobs'), orElse((best.jobs ?? []).map(jobRow).reverse(), 'No job has been submitted.'));
+    $('#workers-section').hidden = !best.workers;
+    fill($('#workers'), orElse((best.workers ?? []).map(workerRow), 'The service has no worker.'));
     fill($('#events'), orElse(cluster.notes().map(noteLine), 'None so far.'));
   }
 }
