@@ -116,7 +116,8 @@ public final class Restore {
      *
      * @param directories by member; they must not exist or be empty. All are made or none, unless this process is
      *                    killed while it gives them their names. Empty folders {@code log} and {@code snapshots}, such
-     *                    as mount points or links, stay and get their files
+     *                    as mount points or links, stay and get their files. What a killed restore left in a directory
+     *                    without finishing it is deleted
      * @throws IllegalArgumentException when there is none, one is named twice, or its id is not among the members
      * @throws LogCorruptException      when the backup is damaged: nothing was made
      * @throws RaftException            when it cannot be read, or a directory is in use or cannot be written

@@ -1,0 +1,112 @@
+package io.balsa.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+import io.balsa.mmap.shared.OwnerOnly;
+import io.balsa.raft.spi.RaftException;
+
+/**
+ * Lists the files that a restore is about to move out of its unfinished directory, so that the next restore can delete
+ * them after a crash. A file is known by name, length and time, so one that a node has written never matches. The
+ * journal is locked while its restore runs.
+ */
+final class RestoreJournal implements AutoCloseable {
+    static final String NAME = ".journal";
+    /** Closing any descriptor of a file drops the process's lock, so a second open must not get that far. */
+    private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+
+    private final Path file;
+    private final FileChannel channel;
+
+    private RestoreJournal(Path file, FileChannel channel) {
+        this.file = file;
+        this.channel = channel;
+    }
+
+    /** Opens or makes the journal of an unfinished directory, and throws {@link RaftException} if it is in use. */
+    static RestoreJournal lock(Path unfinished) throws IOException {
+        final Path file = unfinished.toRealPath().resolve(NAME);
+        if (HELD.add(file)) {
+            FileChannel channel = null;
+            boolean isLocked = false;
+            try {
+                channel = OwnerOnly.open(file, CREATE, READ, WRITE, NOFOLLOW_LINKS);
+                isLocked = channel.tryLock() != null;
+                if (isLocked) {
+                    return new RestoreJournal(file, channel);
+                }
+            } finally {
+                if (!isLocked) {
+                    HELD.remove(file);
+                    if (channel != null) {
+                        channel.close();
+                    }
+                }
+            }
+        }
+        throw new RaftException("directory " + unfinished.getParent() + " is in use by another restore; wait for it");
+    }
+
+    /** Adds a file, or a folder with all that is in it, durably. */
+    void add(Path tree) throws IOException {
+        for (final Path entry : entriesOf(tree)) {
+            try (FileChannel written = FileChannel.open(entry, READ)) {
+                written.force(true); // its time must outlast a power cut
+            }
+            Channels.newOutputStream(channel).write((lineOf(entry) + "\n").getBytes(UTF_8));
+        }
+        channel.force(true);
+    }
+
+    /** Returns whether a file, or a folder and all that is left in it, is as it was added. */
+    boolean lists(Path tree) throws IOException {
+        final List<String> lines =
+            new String(Channels.newInputStream(channel.position(0)).readAllBytes(), UTF_8).lines().toList();
+        if (!lines.contains(lineOf(tree))) {
+            return false; // the folders of others may be large or unreadable
+        }
+        for (final Path entry : entriesOf(tree)) {
+            if (!lines.contains(lineOf(entry))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static List<Path> entriesOf(Path tree) throws IOException {
+        try (Stream<Path> entries = Files.walk(tree)) {
+            return entries.toList();
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static String lineOf(Path entry) throws IOException {
+        return entry.getFileName() + (Files.isRegularFile(entry, NOFOLLOW_LINKS)
+            ? " " + Files.size(entry) + " " + Files.getLastModifiedTime(entry).toMillis() : "/");
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            channel.close();
+        } finally {
+            HELD.remove(file);
+        }
+    }
+}
