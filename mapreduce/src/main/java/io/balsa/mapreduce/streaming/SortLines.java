@@ -22,7 +22,11 @@ final class SortLines implements Command.Output {
 
     /** Chooses who reads each sorted pair. */
     interface Receiver {
-        /** @param keyHash the key's {@link GivenKeys#hash}; 0 under plain rules, where a tab ends every key */
+        /**
+         * Returns the command that reads the next pair.
+         *
+         * @param keyHash the key's {@link GivenKeys#hash}; 0 under plain rules, where a tab ends every key
+         */
         Command beginPair(int reduce, long keyHash);
     }
 
