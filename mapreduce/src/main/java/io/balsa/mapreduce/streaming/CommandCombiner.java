@@ -44,10 +44,14 @@ final class CommandCombiner implements SortLines.Receiver {
 
     /** Takes a line of the mapper. */
     void add(byte[] line, int from, int to) {
+        final int keyEnd = protocol.rules().mapper().keyEnd(line, from, to);
+        if (byReduce && !protocol.isPlain() && given.isAmbiguous(line, from, keyEnd)) {
+            protocol.emitMapped(line, from, to, output);
+            return;
+        }
         if (sort == null) {
             startSort();
         }
-        final int keyEnd = protocol.rules().mapper().keyEnd(line, from, to);
         sortLines.write(byReduce ? reduceOf(line, from, keyEnd) : 0, line, from, keyEnd, to, sort);
     }
 

@@ -1,12 +1,13 @@
 package io.balsa.mapreduce.streaming;
 
 import io.balsa.mapreduce.hadoop.KeyRules;
+import io.balsa.mapreduce.hadoop.Separator;
 import org.agrona.collections.LongHashSet;
 
 /**
  * Remembers the keys that one run of a combiner has read, and finds them in the lines that it writes. A combiner may
- * end a key with the mapper's separator, with the one that it reads, or with the reducer's, and keys and values may
- * hold the other two. So the line alone does not tell where its key ends.
+ * end a key with the mapper's separator, with the one that it reads, or with the reducer's, and values may hold all
+ * three. So the line alone does not tell where its key ends.
  *
  * <p>A key is kept as its 64-bit FNV-1a hash, which one pass gives for all beginnings of a line.
  */
@@ -38,6 +39,18 @@ final class GivenKeys {
 
     private static long extend(long hash, byte next) {
         return (hash ^ (next & 0xff)) * FNV_PRIME;
+    }
+
+    /**
+     * Tells whether a key holds a separator other than the mapper's. Such a key is kept from the combiner, whose line
+     * {@code Apollo 11} could otherwise be that key or the total of {@code Apollo}.
+     */
+    boolean isAmbiguous(byte[] key, int from, int to) {
+        return holdsOther(rules.toReducer(), key, from, to) || holdsOther(rules.reducer().separator(), key, from, to);
+    }
+
+    private boolean holdsOther(Separator separator, byte[] key, int from, int to) {
+        return !separator.equals(rules.mapper().separator()) && separator.endOf(1, key, from, to) < to;
     }
 
     boolean hasRoomFor(long hash) {

@@ -151,6 +151,13 @@ final class CombinerTest {
         assertUnchangedBy(TOTALS, partitionByFirstField(fruits("\t")).option(KEY_FIELDS, "2"));
     }
 
+    @Test
+    void aKeyWithItsTotalIsNotTakenForALongerKey() throws Exception {
+        assertUnchangedBy(TOTALS, job("\t", " ", "Apollo\t5\nApollo\t6\nApollo 11\t3\n").reduces(1)
+            .option("stream.reduce.output.field.separator", " "));
+        assertEquals(List.of("Apollo\t11", "Apollo\t11 3"), lines());
+    }
+
     /** Places a key by its first and last byte. */
     public static final class ByEnds implements Partitioner {
         @Override
