@@ -123,13 +123,14 @@ final class ArgumentScan {
 
     private boolean hasRoomForText() {
         long room = 0;
-        boolean takesText = false;
         for (final PositionalParamSpec parameter : command.positionalParameters()) {
             room += parameter.isMultiValue() && parameter.arity().max() == 1 ? Integer.MAX_VALUE
                 : parameter.arity().max();
-            takesText |= isText(parameter);
+            if (parameters < room) {
+                return isText(parameter);
+            }
         }
-        return takesText && parameters < room;
+        return false;
     }
 
     /** Numbers, times, addresses and the ids of jobs have a syntax of their own, in which no word begins with @. */

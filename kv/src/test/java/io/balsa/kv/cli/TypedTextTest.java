@@ -47,7 +47,7 @@ final class TypedTextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"status %", "put k v %", "get k %", "member remove % 3", "backup save f %"})
+    @ValueSource(strings = {"status %", "put k v %", "get k %", "incr k %", "member remove % 3", "backup save f %"})
     void aFileOfOptionsIsReadWhereNoTextCanStand(String line) throws IOException {
         Files.writeString(file, "# how long\n--timeout 7s\r\n--user '@two words'\n");
         final ParseResult parsed = parse(line, "@" + file);
@@ -70,7 +70,7 @@ final class TypedTextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"put %", "put k v %", "get k %", "member add 3 %"})
+    @ValueSource(strings = {"put %", "put k v %", "get k %", "incr k %", "member add 3 %"})
     void helpStaysHelpBeforeAndBehindTheText(String line) {
         List.of("-h", "--help", "-hV", "-help").forEach(word -> assertTrue(parse(line, word).isUsageHelpRequested()));
     }
