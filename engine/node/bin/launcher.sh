@@ -187,7 +187,7 @@ build() {
 choose_common_options() {
   silent='cds*=off'
   [ "$java_version" -lt 25 ] || silent="$silent,aot*=off"
-  common="-XX:+DisplayVMOutputToStderr -Xlog:disable -Xlog:all=warning,$silent:stderr"
+  common="-XX:+DisplayVMOutputToStderr -Xlog:all=off:stdout -Xlog:all=warning,$silent:stderr"
   # Newer JDKs warn about what a library of ours does with sun.misc.Unsafe, or refuse it. Older ones do not know the
   # option, and some later one will have dropped it.
   allow=--sun-misc-unsafe-memory-access=allow
@@ -252,8 +252,9 @@ check_options() {
       *-javaagent:* | *-agentlib:* | *-agentpath:*) dry= ;; # a dry run would wait for the agent's threads
     esac
   done
+  last="${_JAVA_OPTIONS:-} -XX:-AlwaysPreTouch" # touching a large heap takes seconds; this variable overrides all others
   # shellcheck disable=SC2086
-  until refusal=$("$java" $common $options $1 $dry -jar "$built" --version 2>&1 </dev/null); do
+  until refusal=$(_JAVA_OPTIONS=$last "$java" $common $options $1 $dry -jar "$built" --version 2>&1 </dev/null); do
     case $refusal in
       *'Multiple garbage collectors'*) drop_options '-XX:+Use*GC' && continue ;;
       *'larger value than the maximum heap'* | *'Incompatible minimum'*) drop_options '-Xm[sx]*' && continue ;;

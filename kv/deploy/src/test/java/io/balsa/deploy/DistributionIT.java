@@ -53,6 +53,14 @@ final class DistributionIT {
     }
 
     @Test
+    void aLogOfTheEnvironmentIsWrittenAndTheTrialDoesNotTouchTheHeap() throws Exception {
+        installed.run(0, installed.command(List.of("/opt/balsa/bin/balsa", "get", "-V"))
+            .variable("JAVA_TOOL_OPTIONS", "-Xlog:gc+init:file=gc.log -XX:+AlwaysPreTouch -Xms16m"));
+        assertTrue(Files.readString(root.resolve("gc.log")).contains("Pre-touch: Enabled"));
+        assertTrue(Files.readString(root.resolve("gc.log.0")).contains("Pre-touch: Disabled"));
+    }
+
+    @Test
     void workerProcessesStartWithTheOptionsOfTheEnvironment() throws Exception {
         final String job = "/opt/balsa/bin/mr run wc --input /opt/balsa/LICENSE --out counts --reduces 1 --processes "
             + "--workers 1";
