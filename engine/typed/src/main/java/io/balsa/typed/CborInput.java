@@ -54,6 +54,25 @@ final class CborInput {
         return true;
     }
 
+    /** Consumes the next bytes if they are these, and are all in the buffer. */
+    boolean skipBuffered(byte[] expected) {
+        if (limit - at < expected.length) {
+            return false;
+        }
+        for (int i = 0; i < expected.length; i++) {
+            if (bytes[at + i] != expected[i]) {
+                return false;
+            }
+        }
+        at += expected.length;
+        return true;
+    }
+
+    /** Returns how many arrays and maps are open. */
+    int depth() {
+        return depth;
+    }
+
     /** Consumes the start or end of an array that does not count against {@link Cbor#DEEPEST}. */
     void bracket(int value) {
         expect(skip(value), value == Cbor.END ? "the end of a value" : "a sequence");

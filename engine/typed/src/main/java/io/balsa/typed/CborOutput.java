@@ -61,6 +61,11 @@ final class CborOutput {
         put(Cbor.END);
     }
 
+    /** Returns how many arrays and maps are open. */
+    int depth() {
+        return depth;
+    }
+
     void number(long value) {
         head(value < 0 ? Cbor.NEGATIVE : Cbor.UNSIGNED, value < 0 ? ~value : value);
     }
@@ -124,6 +129,15 @@ final class CborOutput {
 
     void string(int kind, byte[] content) {
         head(kind, content.length);
+        putAll(content);
+    }
+
+    void putAll(byte[] content) {
+        if (content.length <= bytes.length - length) {
+            System.arraycopy(content, 0, bytes, length, content.length);
+            length += content.length;
+            return;
+        }
         int done = 0;
         while (done < content.length) {
             final int count = roomFor(content.length - done);

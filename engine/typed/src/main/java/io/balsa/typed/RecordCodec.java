@@ -50,6 +50,9 @@ import org.jspecify.annotations.Nullable;
  * no level: it writes the former form wherever that brings the value back equal, and the exact one otherwise. A value
  * whose annotations undo what its constructor changes keeps the former form at every level.
  *
+ * <p>The exact form reaches a record by reflection at first. After 100,000 uses, a task of the common
+ * {@link java.util.concurrent.ForkJoinPool} compiles it to method handles, with the same bytes and checks.
+ *
  * @param <T> the values
  */
 public final class RecordCodec<T> implements Codec<T> {
@@ -195,6 +198,11 @@ public final class RecordCodec<T> implements Codec<T> {
             }
         }
         throw new IllegalArgumentException("no random " + name + " passed its constructors; write a generator for it");
+    }
+
+    /** Returns the shapes of the records within the type. */
+    List<RecordShape> records() {
+        return types.records();
     }
 
     /** Returns the places where the former form may lose values. */

@@ -77,6 +77,14 @@ final class RecordParts {
         return components[place];
     }
 
+    Field field(int place) {
+        return fields[place];
+    }
+
+    Constructor<?> constructor() {
+        return constructor;
+    }
+
     /** Returns a component's name for messages, such as {@code Account.balance}. */
     String name(int place) {
         return type.getSimpleName() + "." + components[place].getName();
@@ -105,14 +113,18 @@ final class RecordParts {
         try {
             return constructor.newInstance(values);
         } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof VirtualMachineError exhausted) {
-                throw exhausted;
-            }
-            throw new IllegalArgumentException(
-                "the constructor of " + type.getSimpleName() + " refuses its components: " + e.getCause(),
-                e.getCause());
+            return refuse(e.getCause());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("the constructor was made accessible", e);
         }
+    }
+
+    /** Throws what a failure of the constructor means to the caller. */
+    Object refuse(@Nullable Throwable failure) {
+        if (failure instanceof VirtualMachineError exhausted) {
+            throw exhausted;
+        }
+        throw new IllegalArgumentException(
+            "the constructor of " + type.getSimpleName() + " refuses its components: " + failure, failure);
     }
 }

@@ -1,21 +1,37 @@
 package io.balsa.typed;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 import org.jspecify.annotations.Nullable;
 
-/** Stores a record as a map from names to components, without those that have their {@link Shape#absent} value. */
+/**
+ * Stores a record as a map from names to components, without those that have their {@link Shape#absent} value. It
+ * begins with reflection, and changes to a {@link CompiledRecord} once the record is in frequent use.
+ */
 final class RecordShape implements Shape {
+    /** Compiling defines dozens of classes, which would slow the first commands of a JVM. */
+    static final int USES_BEFORE_COMPILING = 100_000;
+    /** Interpreted method handles need more stack than reflection, for which {@link Cbor#DEEPEST} is chosen. */
+    private static final int DEEPEST_COMPILED = 12;
     private static final int ATTEMPTS = 20;
 
+    private final Class<?> type;
     private final RecordParts parts;
     private final Shape[] shapes;
     private final StoredNames names;
+    private final AtomicInteger uses = new AtomicInteger();
+    private volatile @Nullable CompiledRecord compiled;
 
     /** Leaves the shapes of the components to {@link #define}, since they may contain this one. */
     RecordShape(Class<?> type) {
+        this.type = type;
         parts = RecordParts.of(type);
         shapes = new Shape[parts.count()];
         names = new StoredNames(type, "component", IntStream.range(0, shapes.length)
@@ -27,9 +43,59 @@ final class RecordShape implements Shape {
         shapes[place] = shape;
     }
 
+    /** Counts a use of reflection. The caller may be a member's loop, so another thread compiles. */
+    private void countUse() {
+        if (uses.get() < USES_BEFORE_COMPILING && uses.incrementAndGet() == USES_BEFORE_COMPILING) {
+            try {
+                ForkJoinPool.commonPool().execute(this::compile);
+            } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+                // reflection gives the same results
+            }
+        }
+    }
+
+    /** Changes to method handles, unless the record is too wide for them, or two components have one written name. */
+    void compile() {
+        if (shapes.length > CompiledRecord.MAX_COMPONENTS) {
+            return;
+        }
+        final List<ComponentHandles> components = new ArrayList<>();
+        for (int place = 0; place < shapes.length; place++) {
+            final CborOutput out = new CborOutput();
+            names.write(place, out);
+            final byte[] name = out.toByteArray();
+            if (names.read(new CborInput().wrap(name, 0, name.length)) != place) {
+                return;
+            }
+            components.add(new ComponentHandles(name, shapes[place], parts.field(place), parts.field(place).getType()));
+        }
+        try {
+            compiled = new CompiledRecord(this, parts, components);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("the parts of " + type.getName() + " were made accessible", e);
+        }
+    }
+
+    boolean isCompiled() {
+        return compiled != null;
+    }
+
     @Override
     public void writePresent(Object record, CborOutput out) {
+        final CompiledRecord code = out.depth() < DEEPEST_COMPILED && record.getClass() == type ? compiled : null;
         out.begin(Cbor.OPEN_MAP);
+        if (code == null) {
+            writeByReflection(record, out);
+        } else {
+            code.write(record, out);
+        }
+        out.end();
+        if (out.checksConstructors() && !comesBackFromViews(record, code)) {
+            requireSame(record, Shape::copy); // the constructor may sort or clean a collection in place
+        }
+    }
+
+    private void writeByReflection(Object record, CborOutput out) {
         for (int place = 0; place < shapes.length; place++) {
             final Object value = parts.get(record, place);
             if (value != null && !value.equals(shapes[place].absent())) {
@@ -37,13 +103,18 @@ final class RecordShape implements Shape {
                 shapes[place].writePresent(value, out);
             }
         }
-        out.end();
-        if (out.checksConstructors()) {
-            try {
-                requireSame(record, Shape::view);
-            } catch (IllegalArgumentException e) { // the constructor may sort or clean a collection in place
-                requireSame(record, Shape::copy);
+        countUse();
+    }
+
+    private boolean comesBackFromViews(Object record, @Nullable CompiledRecord code) {
+        try {
+            if (code != null) {
+                return code.comesBack(record);
             }
+            requireSame(record, Shape::view);
+            return true;
+        } catch (IllegalArgumentException refused) {
+            return false;
         }
     }
 
@@ -69,11 +140,22 @@ final class RecordShape implements Shape {
 
     @Override
     public Object readPresent(CborInput in) {
+        final CompiledRecord code = in.depth() < DEEPEST_COMPILED ? compiled : null;
+        in.begin(Cbor.OPEN_MAP);
+        if (code != null) {
+            return code.read(in);
+        }
         final @Nullable Object[] values = new Object[shapes.length];
         for (int place = 0; place < shapes.length; place++) {
             values[place] = shapes[place].absent();
         }
-        in.begin(Cbor.OPEN_MAP);
+        final Object record = readRest(in, values);
+        countUse();
+        return record;
+    }
+
+    /** Reads an open map to its end into {@code values}, and makes the record of them. */
+    Object readRest(CborInput in, @Nullable Object[] values) {
         while (in.hasNext()) {
             final int place = names.read(in);
             values[place] = shapes[place].read(in);

@@ -69,6 +69,11 @@ final class StorableTypes {
         return root;
     }
 
+    /** Returns the shapes of the records within the type. */
+    List<RecordShape> records() {
+        return named.values().stream().filter(RecordShape.class::isInstance).map(RecordShape.class::cast).toList();
+    }
+
     /** Returns each sealed interface within the type, with its records and enums by their stored names. */
     Map<Class<?>, Map<String, Class<?>>> sealed() {
         return sealed;

@@ -64,6 +64,7 @@ class RoundTripPropertyTest {
             for (int i = 0; i < records; i++) {
                 try {
                     check(RecordCodec.of(loader.loadClass("Drawn$R" + i)), random);
+                    new BothCodecs<>(loader.loadClass("Drawn$R" + i)).compareSamples(3, new SplittableRandom(seed + i));
                 } catch (RuntimeException | AssertionError e) {
                     throw new AssertionError("-Dseed=" + seed + ": " + declarations.get(i), e);
                 }

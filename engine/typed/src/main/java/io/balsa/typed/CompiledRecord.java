@@ -1,0 +1,128 @@
+package io.balsa.typed;
+
+import static java.lang.invoke.MethodHandles.catchException;
+import static java.lang.invoke.MethodHandles.constant;
+import static java.lang.invoke.MethodHandles.dropArguments;
+import static java.lang.invoke.MethodHandles.empty;
+import static java.lang.invoke.MethodHandles.filterArguments;
+import static java.lang.invoke.MethodHandles.foldArguments;
+import static java.lang.invoke.MethodHandles.guardWithTest;
+import static java.lang.invoke.MethodHandles.lookup;
+import static java.lang.invoke.MethodHandles.permuteArguments;
+import static java.lang.invoke.MethodType.methodType;
+
+import java.lang.invoke.MethodHandle;
+import java.util.List;
+import java.util.function.BinaryOperator;
+
+import org.agrona.LangUtil;
+
+/**
+ * Writes, checks and reads one record by trees of method handles. The JIT inlines each tree, so a value needs neither
+ * boxes nor an array of arguments. Bytes, errors and calls of the constructor are those of {@link RecordShape}'s
+ * reflection: members change over at different times, and must not diverge.
+ */
+final class CompiledRecord {
+    /** A method handle takes 254 words of arguments, and a long needs two. */
+    static final int MAX_COMPONENTS = 120;
+
+    private final MethodHandle writer;
+    private final MethodHandle checker;
+    private final MethodHandle reader;
+
+    CompiledRecord(RecordShape shape, RecordParts parts, List<ComponentHandles> components)
+        throws ReflectiveOperationException {
+        final int count = components.size();
+        final MethodHandle[] writers = new MethodHandle[count];
+        final MethodHandle[] viewers = new MethodHandle[count];
+        final MethodHandle[] comparers = new MethodHandle[count];
+        final MethodHandle[] readers = new MethodHandle[count];
+        for (int place = 0; place < count; place++) {
+            final ComponentHandles component = components.get(place);
+            writers[place] = component.writer();
+            viewers[place] = component.viewer();
+            comparers[place] = component.comparer();
+            readers[place] = component.reader();
+        }
+        final MethodHandle constructor = constructorOf(parts);
+        writer = count == 0 ? empty(methodType(void.class, Object.class, CborOutput.class))
+            : join(writers, 0, count, (first, second) -> foldArguments(second, first));
+        final MethodHandle comparer = count == 0 ? verdict(true)
+            : join(comparers, 0, count, (first, second) -> guardWithTest(first, second, verdict(false)));
+        checker = foldArguments(comparer, feed(dropArguments(constructor, 0, Object.class), viewers));
+        reader = feed(finisher(shape, constructor), readers);
+    }
+
+    /** Returns {@code (components) Object}, which fails as {@link RecordParts#make} does. */
+    private static MethodHandle constructorOf(RecordParts parts) throws ReflectiveOperationException {
+        final MethodHandle constructor = lookup().unreflectConstructor(parts.constructor()).asFixedArity();
+        return catchException(constructor.asType(constructor.type().changeReturnType(Object.class)), Throwable.class,
+            lookup().bind(parts, "refuse", methodType(Object.class, Throwable.class)));
+    }
+
+    /**
+     * Returns {@code (CborInput, components) Object}, which makes the record. If the map goes on, as with an alias or
+     * another order, the shape reads the rest. So each byte is read once.
+     */
+    private static MethodHandle finisher(RecordShape shape, MethodHandle constructor)
+        throws ReflectiveOperationException {
+        final MethodHandle atEnd = dropArguments(constructor, 0, CborInput.class);
+        final MethodHandle rest =
+            lookup().bind(shape, "readRest", methodType(Object.class, CborInput.class, Object[].class))
+                .asCollector(Object[].class, constructor.type().parameterCount()).asType(atEnd.type());
+        return guardWithTest(lookup().findVirtual(CborInput.class, "hasNext", methodType(boolean.class)), rest, atEnd);
+    }
+
+    /** Turns {@code (source, components) Object} into {@code (source) Object}. The suppliers run from left to right. */
+    private static MethodHandle feed(MethodHandle target, MethodHandle[] suppliers) {
+        return permuteArguments(filterArguments(target, 1, suppliers),
+            methodType(Object.class, target.type().parameterType(0)), new int[1 + suppliers.length]);
+    }
+
+    /** Joins the steps in a balanced tree, since the JIT inlines only to a fixed depth. */
+    private static MethodHandle join(MethodHandle[] steps, int from, int to, BinaryOperator<MethodHandle> pair) {
+        final int middle = (from + to) >>> 1;
+        return to - from == 1 ? steps[from]
+            : pair.apply(join(steps, from, middle, pair), join(steps, middle, to, pair));
+    }
+
+    private static MethodHandle verdict(boolean isSame) {
+        return dropArguments(constant(boolean.class, isSame), 0, Object.class, Object.class);
+    }
+
+    /** Writes the components into an open map. */
+    void write(Object record, CborOutput out) {
+        try {
+            writer.invokeExact(record, out);
+        } catch (Throwable e) {
+            throw rethrow(e);
+        }
+    }
+
+    /**
+     * Returns whether the constructor leaves views of the components as they are.
+     *
+     * @throws IllegalArgumentException when it refuses them
+     */
+    boolean comesBack(Object record) {
+        try {
+            return (boolean) checker.invokeExact(record);
+        } catch (Throwable e) {
+            throw rethrow(e);
+        }
+    }
+
+    /** Reads an open map to its end. */
+    Object read(CborInput in) {
+        try {
+            return (Object) reader.invokeExact(in);
+        } catch (Throwable e) {
+            throw rethrow(e);
+        }
+    }
+
+    private static AssertionError rethrow(Throwable failure) {
+        LangUtil.rethrowUnchecked(failure);
+        return new AssertionError(failure);
+    }
+}

@@ -1,0 +1,163 @@
+package io.balsa.typed;
+
+import static java.lang.invoke.MethodHandles.explicitCastArguments;
+import static java.lang.invoke.MethodHandles.filterArguments;
+import static java.lang.invoke.MethodHandles.filterReturnValue;
+import static java.lang.invoke.MethodHandles.lookup;
+import static java.lang.invoke.MethodType.methodType;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.reflect.Field;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the method handles for one component of a {@link CompiledRecord}. They store a primitive as {@link Scalars}
+ * does, without its box. This is a record because the JIT takes the fields of a bound record for constants.
+ *
+ * @param name the bytes of the stored name, with their head
+ * @param type the field's type
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
+    /** Returns {@code (Object record, CborOutput) void}, which writes name and value unless the value is absent. */
+    MethodHandle writer() throws ReflectiveOperationException {
+        return filterArguments(bound("write", void.class, widened(), CborOutput.class), 0, getter(widened()));
+    }
+
+    /** Returns {@code (CborInput) type}, which reads the value if its name comes next, or else gives the absent one. */
+    MethodHandle reader() throws ReflectiveOperationException {
+        final String method = switch (widened().getName()) {
+            case "long" -> "readInteger";
+            case "boolean" -> "readBoolean";
+            case "float" -> "readFloat";
+            case "double" -> "readDouble";
+            default -> "readObject";
+        };
+        final MethodHandle reader = bound(method, widened(), CborInput.class);
+        return type.isPrimitive() ? explicitCastArguments(reader, methodType(type, CborInput.class))
+            : reader.asType(methodType(type, CborInput.class));
+    }
+
+    /** Returns {@code (Object record) type}, which gives the value in a form that a constructor cannot change. */
+    MethodHandle viewer() throws ReflectiveOperationException {
+        return type.isPrimitive() ? getter(type)
+            : filterReturnValue(getter(Object.class), bound("view", Object.class, Object.class))
+                .asType(methodType(type, Object.class));
+    }
+
+    /** Returns {@code (Object remade, Object given) boolean}, which compares this component of two records. */
+    MethodHandle comparer() throws ReflectiveOperationException {
+        final Class<?> compared = type == float.class ? double.class : widened();
+        final MethodHandle getter = getter(compared);
+        return filterArguments(bound("isSame", boolean.class, compared, compared), 0, getter, getter);
+    }
+
+    private Class<?> widened() {
+        if (!type.isPrimitive()) {
+            return Object.class;
+        }
+        return type == boolean.class || type == float.class || type == double.class ? type : long.class;
+    }
+
+    private MethodHandle getter(Class<?> result) throws IllegalAccessException {
+        return lookup().unreflectGetter(field).asType(methodType(result, Object.class));
+    }
+
+    private MethodHandle bound(String method, Class<?> result, Class<?>... parameters)
+        throws ReflectiveOperationException {
+        return lookup().bind(this, method, methodType(result, parameters));
+    }
+
+    void write(long value, CborOutput out) {
+        if (value != 0) {
+            out.putAll(name);
+            out.number(value);
+        }
+    }
+
+    void write(boolean value, CborOutput out) {
+        if (value) {
+            out.putAll(name);
+            out.put(Cbor.TRUE);
+        }
+    }
+
+    void write(float value, CborOutput out) {
+        writeBits(Cbor.FLOAT, Float.floatToIntBits(value), Float.BYTES, out);
+    }
+
+    void write(double value, CborOutput out) {
+        writeBits(Cbor.DOUBLE, Double.doubleToLongBits(value), Double.BYTES, out);
+    }
+
+    void write(@Nullable Object value, CborOutput out) {
+        if (value != null && !value.equals(shape.absent())) {
+            out.putAll(name);
+            shape.writePresent(value, out);
+        }
+    }
+
+    /** A negative zero has a bit set, so it is written. */
+    private void writeBits(int first, long bits, int count, CborOutput out) {
+        if (bits != 0) {
+            out.putAll(name);
+            out.bits(first, bits, count);
+        }
+    }
+
+    long readInteger(CborInput in) {
+        if (!in.skipBuffered(name)) {
+            return 0;
+        }
+        if (type == long.class) {
+            return in.number();
+        }
+        if (type == int.class) {
+            return Scalars.integer(in);
+        }
+        if (type == char.class) {
+            return in.number(0, Character.MAX_VALUE);
+        }
+        final long highest = type == short.class ? Short.MAX_VALUE : Byte.MAX_VALUE;
+        return in.number(-highest - 1, highest);
+    }
+
+    boolean readBoolean(CborInput in) {
+        return in.skipBuffered(name) && in.truth();
+    }
+
+    float readFloat(CborInput in) {
+        return in.skipBuffered(name) ? Float.intBitsToFloat((int) in.bits(Cbor.FLOAT, Float.BYTES)) : 0;
+    }
+
+    double readDouble(CborInput in) {
+        return in.skipBuffered(name) ? Double.longBitsToDouble(in.bits(Cbor.DOUBLE, Double.BYTES)) : 0;
+    }
+
+    @Nullable
+    Object readObject(CborInput in) {
+        return in.skipBuffered(name) ? shape.read(in) : shape.absent();
+    }
+
+    @Nullable
+    Object view(@Nullable Object value) {
+        return value == null ? shape.absent() : shape.view(value);
+    }
+
+    boolean isSame(long remade, long given) {
+        return remade == given;
+    }
+
+    boolean isSame(boolean remade, boolean given) {
+        return remade == given;
+    }
+
+    boolean isSame(double remade, double given) {
+        return Double.compare(remade, given) == 0;
+    }
+
+    boolean isSame(@Nullable Object remade, @Nullable Object given) {
+        return remade == given || Differences.first(given, remade, "") == null;
+    }
+}
