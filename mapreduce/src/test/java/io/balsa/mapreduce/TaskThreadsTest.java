@@ -26,8 +26,10 @@ import io.balsa.raft.testkit.MemoryDir;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Which threads run the tasks of a job, in a JVM without spare carriers. */
+@Isolated("it takes every carrier, and counts the JVM's threads")
 final class TaskThreadsTest {
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 

@@ -54,9 +54,11 @@ import org.agrona.concurrent.NanoClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A worker and a coordinator in one process, and tasks that do as tests say. */
 @Tag("system")
+@Isolated("it takes every carrier")
 final class WorkerTest {
     private static final Duration TIMEOUT = Duration.ofMillis(100);
     private static final int PERMITS = 2;
