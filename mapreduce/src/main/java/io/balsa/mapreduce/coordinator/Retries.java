@@ -28,6 +28,7 @@ import io.balsa.raft.spi.GuardedLogger;
  * <li>After an expiry a worker may get a task out of turn. Its failure is logged as an expiry too.
  * <li>A failure in turn always counts, so a task that fails everywhere ends its job.
  * <li>A worker without the shared volume misses every map's output, so a second worker must confirm a loss.
+ * <li>Once turns {@link Turns#areFutile are futile}, every failure counts and every loss is believed.
  * </ul>
  */
 final class Retries {
@@ -73,7 +74,7 @@ final class Retries {
         final long worker = workerOf(id, job);
         final Turns turns = count(id, job, nowNs);
         final String message = signed(failed.message(), worker);
-        final boolean inTurn = !mayHaveFewer(job, turns, turns.failuresOn(worker) - 1);
+        final boolean inTurn = turns.areFutile() || !mayHaveFewer(job, turns, turns.failuresOn(worker) - 1);
         final Held failure = new Held(id, worker, turns, false, inTurn, firstLine(message), nowNs);
         return hold(failure, job) ? Optional.empty()
             : Optional.of(inTurn ? new Request.TaskFailed(id, failed.worker(), message).shortened() : failure.entry());
@@ -89,7 +90,7 @@ final class Retries {
         final long worker = workerOf(id, job);
         final Turns turns = count(id, job, nowNs);
         final String message = signed(lost.message(), worker);
-        if (turns.confirmsLoss(worker) || !mayHaveOther(job, worker)) {
+        if (turns.confirmsLoss(worker) || turns.areFutile() || !mayHaveOther(job, worker)) {
             return Optional.of(new Request.RunLost(id, lost.map(), lost.mapAttempt(), message));
         }
         final Held failure = new Held(id, worker, turns, true, false, firstLine(message), nowNs);

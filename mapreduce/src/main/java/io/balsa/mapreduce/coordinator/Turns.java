@@ -8,11 +8,14 @@ import java.util.OptionalLong;
 /** Remembers on which workers the last attempts of one task have failed. */
 final class Turns {
     private static final int MAX_WORKERS = 16;
+    private static final int MAX_GAPS = 8;
 
     private final Workers workers;
     /** The latest last. */
     private final List<Tally> tallies = new ArrayList<>();
     private int lastAttempt;
+    /** How often attempts have ended without a report between two failures. */
+    private int gaps;
     private OptionalLong lossReporter = OptionalLong.empty();
 
     private record Tally(long worker, Optional<String> name, int failures) {
@@ -30,17 +33,26 @@ final class Turns {
         return find(worker).map(Tally::failures).orElse(0);
     }
 
-    /** A worker whose task hangs replaces itself, with a new id and the same name. */
+    /** Tells whether the workers whose turn it is keep dying with the task, so that no word from them will come. */
+    boolean areFutile() {
+        return gaps >= MAX_GAPS;
+    }
+
+    /** A worker whose task hangs replaces itself, with a new id and the same name. Containers may share a name too. */
     private Optional<Tally> find(long worker) {
         final Optional<String> name = workers.toldName(worker);
-        return tallies.stream().filter(each -> each.worker == worker || (name.isPresent() && name.equals(each.name)))
-            .findFirst();
+        return tallies.stream().filter(each -> each.worker == worker).findFirst().or(() -> tallies.stream()
+            .filter(each -> name.isPresent() && name.equals(each.name) && !workers.overlap(worker, each.worker))
+            .findFirst());
     }
 
     /** Counts a failure, and returns true; returns false for a copy of the last report. */
     boolean add(int attempt, long worker) {
         if (attempt == lastAttempt) {
             return false;
+        }
+        if (lastAttempt > 0 && attempt > lastAttempt + 1) {
+            gaps++;
         }
         lastAttempt = attempt;
         count(worker);

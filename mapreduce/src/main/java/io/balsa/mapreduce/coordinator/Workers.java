@@ -18,6 +18,8 @@ import io.balsa.mapreduce.wire.WorkerStatus;
 final class Workers {
     /** A worker asks at least once a second. */
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(5);
+    /** A worker that neither has nor claims a task for so long is stuck, as on a disk that hangs. */
+    private static final long STUCK_NS = TimeUnit.MINUTES.toNanos(1);
     /** How long workers take to find a new leader. */
     private static final long ARRIVAL_NS = TimeUnit.SECONDS.toNanos(3);
     /** A longer gap between two updates is a pause of this process. */
@@ -30,15 +32,20 @@ final class Workers {
     private boolean arriving;
 
     private static final class Known {
+        private final long firstNs;
         private String name = "";
         private Optional<Request.Claim> claim = Optional.empty();
         private long heardNs;
         private long aliveNs;
+        /** When it last had or claimed a task. */
+        private long activeNs;
         private int running;
         private int failed;
 
         Known(long nowNs) {
+            firstNs = nowNs;
             heardNs = nowNs;
+            activeNs = nowNs;
         }
     }
 
@@ -52,6 +59,7 @@ final class Workers {
     synchronized void heard(Request.Claim claim, long nowNs) {
         final Known worker = alive(claim.claimant().worker(), nowNs);
         worker.heardNs = nowNs;
+        worker.activeNs = nowNs;
         worker.claim = Optional.of(claim);
     }
 
@@ -77,13 +85,15 @@ final class Workers {
 
     /** Counts each worker's tasks, and forgets the silent workers. The leader calls it at each tick. */
     synchronized void update(Jobs jobs, long nowNs) {
-        if (nowNs - updatedNs > PAUSE_NS) {
+        final boolean paused = nowNs - updatedNs > PAUSE_NS;
+        if (paused) {
             known.values().forEach(worker -> worker.aliveNs = nowNs);
         }
         updatedNs = nowNs;
         arriving &= nowNs - beganNs < ARRIVAL_NS;
         known.values().forEach(worker -> worker.running = 0);
         jobs.byOrder().values().stream().filter(JobState::isRunning).forEach(job -> countTasks(job, nowNs));
+        known.values().stream().filter(each -> paused || each.running > 0).forEach(each -> each.activeNs = nowNs);
         known.values().removeIf(worker -> nowNs - worker.aliveNs >= SILENCE_NS);
     }
 
@@ -102,8 +112,20 @@ final class Workers {
 
     /** Tells whether a worker that can run the job passes a test. Until it claims a task, a worker suits every job. */
     synchronized boolean any(JobState job, LongPredicate test) {
-        return known.entrySet().stream()
+        return known.entrySet().stream().filter(each -> updatedNs - each.getValue().activeNs < STUCK_NS)
             .anyMatch(each -> test.test(each.getKey()) && each.getValue().claim.map(job::suits).orElse(true));
+    }
+
+    /** Tells whether two workers may have run at the same time, so that neither has replaced the other. */
+    synchronized boolean overlap(long oneId, long otherId) {
+        final Known one = known.get(oneId);
+        final Known other = known.get(otherId);
+        return one != null && other != null && outlives(one, other.firstNs) && outlives(other, one.firstNs);
+    }
+
+    /** A worker replaces itself only when its tasks have ended. */
+    private static boolean outlives(Known worker, long thenNs) {
+        return worker.running > 0 || worker.heardNs - thenNs > 0;
     }
 
     synchronized boolean isEmpty() {

@@ -80,6 +80,68 @@ final class RetriesTest {
         assertEquals(1, status().map().failures());
     }
 
+    /** As in containers that have their host's name. */
+    @Test
+    void twoLiveWorkersOfOneNameAreToldApart() {
+        final SimService.Member sound = busyWith(JOB, 2);
+        service.join(1, 0, FAILS).name = sound.name;
+        service.pass(70);
+        assertTrue(service.job().isPublishing());
+    }
+
+    @Test
+    void noTaskWaitsForEverForAWorkerThatNeverClaims() {
+        service.join(0, 0, WORKS);
+        service.join(1, 0, FAILS);
+        service.submit(JOB, 1, 1, 4);
+        service.pass(65);
+        assertEquals(Ended.FAILED, service.job().ended());
+    }
+
+    @Test
+    void aTaskWaitsForAWorkerThatIsBusyForMinutes() {
+        service.submit(JOB, 2, 1, 4);
+        service.join(1, 200 * SECOND, WORKS);
+        service.join(1, 0, FAILS);
+        service.pass(150);
+        assertEquals(1, status().map().failures());
+    }
+
+    @Test
+    void aBrokenJobEndsBesideAWorkerThatKeepsDying() {
+        service.join(1, 0, FAILS);
+        runBesideAWorkerThatKeepsDying();
+        assertEquals(Ended.FAILED, service.job().ended());
+    }
+
+    @Test
+    void aLossIsBelievedBesideAWorkerThatKeepsDying() {
+        service.join(1, 0, (id, worker) -> id.kind() == TaskKind.REDUCE && service.job().losses() == 0
+            ? new Request.RunLost(id, 0, 1, "no file") : WORKS.apply(id, worker));
+        runBesideAWorkerThatKeepsDying();
+        assertTrue(service.job().isPublishing());
+    }
+
+    private void runBesideAWorkerThatKeepsDying() {
+        service.submit(JOB, 1, 1, 4);
+        for (int life = 0; life < 100 && !service.hasEnded(); life++) {
+            final SimService.Member dying = service.join(1, 20 * SECOND, WORKS);
+            service.pass(1);
+            service.kill(dying);
+            service.pass(3);
+        }
+    }
+
+    @Test
+    void aBrokenJobEndsOnMoreWorkersThanATaskRemembers() {
+        for (int worker = 0; worker < 40; worker++) {
+            service.join(1, 0, FAILS);
+        }
+        service.submit(JOB, 1, 1, 50);
+        service.pass(30);
+        assertEquals(Ended.FAILED, service.job().ended());
+    }
+
     @Test
     void theFailuresThatWaitHaveABound() {
         busyWith(JOB, 1_000);
