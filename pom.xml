@@ -226,7 +226,7 @@
                 <manifestEntries>
                   <Multi-Release>true</Multi-Release>
                   <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                  <Add-Opens>java.base/jdk.internal.misc java.base/java.lang.reflect</Add-Opens>
+                  <Add-Opens>java.base/jdk.internal.misc java.base/sun.nio.ch java.base/java.lang.reflect</Add-Opens>
                   <Add-Exports>java.base/sun.nio.ch java.base/jdk.internal.ref</Add-Exports>
                 </manifestEntries>
               </transformer>

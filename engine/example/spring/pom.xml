@@ -16,7 +16,8 @@
   <properties>
     <java.version>21</java.version>
     <argLine>
-      --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED
+      --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED
+      --add-opens=java.base/java.lang.reflect=ALL-UNNAMED
       --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED
       --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow
     </argLine>

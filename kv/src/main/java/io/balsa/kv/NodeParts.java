@@ -62,7 +62,7 @@ final class NodeParts {
             .network(network -> {
                 options.raftBind().ifPresent(bind -> Addresses.bind(bind, network));
                 options.aeronDirectory().ifPresent(network::directoryBase);
-                network.mtu(options.mtu());
+                network.mtu(options.mtu()).udpOffload(options.udpOffload());
             });
         options.durability().ifPresent(member::durability);
         options.clusterKey().ifPresent(member::clusterKey);

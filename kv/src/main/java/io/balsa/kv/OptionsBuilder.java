@@ -42,6 +42,7 @@ public final class OptionsBuilder {
     private Optional<NodeTls> tls = Optional.empty();
     private Optional<HttpSettings> http = Optional.empty();
     private int mtu = AeronConfig.DEFAULT_MTU;
+    private boolean udpOffload = true;
 
     /** Begins with the defaults. */
     OptionsBuilder(int id, Map<Integer, String> members, int respPort, Path dir) {
@@ -81,6 +82,7 @@ public final class OptionsBuilder {
         tls = options.tls();
         http = options.http();
         mtu = options.mtu();
+        udpOffload = options.udpOffload();
     }
 
     /**
@@ -91,7 +93,7 @@ public final class OptionsBuilder {
     public KvNode.Options build() {
         return new KvNode.Options(id, members, raftBind, respHost, respPort, respAdvertised, dir, bootstrap,
             clusterName, electionTimeout, heartbeatInterval, requestDeadline, maxConnections, aeronDirectory, disk,
-            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http, mtu);
+            rebuild, clusterId, durability, unsafeRecovery, joining, clusterKey, tls, http, mtu, udpOffload);
     }
 
     /** Sets this member's id. */
@@ -183,6 +185,12 @@ public final class OptionsBuilder {
     /** Sets the length of the longest IP packet that the node sends to another host. */
     public OptionsBuilder mtu(int mtu) {
         this.mtu = mtu;
+        return this;
+    }
+
+    /** Sets whether one system call may send a run of datagrams to another host; by default it may. */
+    public OptionsBuilder udpOffload(boolean udpOffload) {
+        this.udpOffload = udpOffload;
         return this;
     }
 

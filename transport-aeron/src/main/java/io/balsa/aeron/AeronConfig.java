@@ -34,12 +34,14 @@ import org.jspecify.annotations.NullMarked;
  * @param clusterKey    seals every datagram; if empty, every host that reaches the ports is trusted
  * @param mtu           the longest IP packet that this node sends to another host, 576 to 65535; longer ones cost less
  *                      processor time, up to about 8 KiB. Every path to a peer must carry it
+ * @param udpOffload    whether one system call may send a run of datagrams to another host, by Linux's
+ *                      {@code UDP_SEGMENT}; the packets on the network are the same
  */
 @NullMarked
 public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<Integer, Endpoint> peers,
                           Path directoryBase, Path dataDirectory, Optional<Profile> profile,
                           Optional<LinkFaults> faults, Optional<Endpoint> advertised,
-                          Optional<ClusterKey> clusterKey, int mtu) {
+                          Optional<ClusterKey> clusterKey, int mtu, boolean udpOffload) {
     /** The MTU that every path of IPv6 has, and that tunnels and overlays keep to. */
     public static final int DEFAULT_MTU = 1280;
     private static final int LEAST_MTU = 576;
@@ -67,6 +69,15 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
                 "peers: node " + peer.getKey() + " is at "
                     + first + ", and another node has that port or the next one already; each node takes two");
         }
+    }
+
+    /** Describes a node that uses UDP offload where it can. */
+    public AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<Integer, Endpoint> peers,
+                       Path directoryBase, Path dataDirectory, Optional<Profile> profile,
+                       Optional<LinkFaults> faults, Optional<Endpoint> advertised, Optional<ClusterKey> clusterKey,
+                       int mtu) {
+        this(clusterId, nodeId, bind, peers, directoryBase, dataDirectory, profile, faults, advertised, clusterKey, mtu,
+            true);
     }
 
     /** Describes a node with the {@link #DEFAULT_MTU}. */
@@ -116,7 +127,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         faults.ifPresent(builder::faults);
         advertised.ifPresent(builder::advertised);
         clusterKey.ifPresent(builder::clusterKey);
-        return builder.mtu(mtu);
+        return builder.mtu(mtu).udpOffload(udpOffload);
     }
 
     /** Shared memory where there is some ({@code /dev/shm}), the directory for temporary files elsewhere. */
@@ -189,6 +200,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         private Optional<Endpoint> advertised = Optional.empty();
         private Optional<ClusterKey> clusterKey = Optional.empty();
         private int mtu = DEFAULT_MTU;
+        private boolean udpOffload = true;
 
         private Builder(long clusterId, int nodeId, SortedMap<Integer, Endpoint> peers, Path dataDirectory,
                         Endpoint bind, Path directoryBase) {
@@ -236,6 +248,12 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             return this;
         }
 
+        /** Sets whether one system call may send a run of datagrams to another host; by default it may. */
+        public Builder udpOffload(boolean udpOffload) {
+            this.udpOffload = udpOffload;
+            return this;
+        }
+
         /** Sets where new peers are told to find this node; by default where its members say that it is. */
         public Builder advertised(Endpoint advertised) {
             this.advertised = Optional.of(advertised);
@@ -249,7 +267,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
          */
         public AeronConfig build() {
             return new AeronConfig(clusterId, nodeId, bind, peers, directoryBase, dataDirectory, profile, faults,
-                advertised.filter(address -> !address.equals(bind)), clusterKey, mtu);
+                advertised.filter(address -> !address.equals(bind)), clusterKey, mtu, udpOffload);
         }
     }
 }

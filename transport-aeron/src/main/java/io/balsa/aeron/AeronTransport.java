@@ -20,6 +20,7 @@ import io.balsa.aeron.internal.buffer.BufferDirectory;
 import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.buffer.SocketBuffers;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.aeron.internal.driver.UdpOffload;
 import io.balsa.aeron.internal.peer.Peer;
 import io.balsa.aeron.internal.peer.PeerPorts;
 import io.balsa.aeron.internal.seal.Gates;
@@ -115,7 +116,12 @@ public final class AeronTransport implements Transport {
             BufferDirectory.choose(config, sockets, loopback, tuning.space()), tuning, false, tuning.threads()::warn);
         plan = aeron.directory().plan();
         shortestDatagram = plan.controlMtu();
-        description = aeron.directory().description();
+        if (config.udpOffload()) {
+            aeron.sockets().offload.enable(plan.offHost(config.mtu()).appendMtu(), tuning::intercept,
+                tuning.threads()::warn);
+        }
+        description = aeron.directory().description() + UdpOffload.missingFlag()
+            .filter(flag -> config.udpOffload() && !loopback).map(flag -> "; UDP offload needs " + flag).orElse("");
         try {
             final Aeron client = aeron.client();
             clock = client.context().nanoClock();

@@ -46,6 +46,10 @@
  * rejection, a broken connection, or when the transport has let go of it and the answer is overdue. Its timers add the
  * measured round trip.
  *
+ * <p>A member's {@code RunWriter} gathers the datagrams that window and pace have admitted and the gate has sealed, and
+ * sends each run by one system call. A run waits at most until the end of the same {@code doWork()}, unless the socket
+ * is full.
+ *
  * <p><b>Threads.</b> None. The driver runs in invoker mode with its executor off; the thread that calls
  * {@link io.balsa.aeron.AeronTransport#doWork} is sender, receiver and conductor in turn. On few cores a wake-up costs
  * more than all of Aeron's work. Nothing here may block, so names are looked up before the loop starts, and later on

@@ -40,6 +40,13 @@ class AeronConfigTest {
     }
 
     @Test
+    void udpOffloadIsOnUntilItIsTurnedOff() {
+        final AeronConfig config = AeronConfig.of(7, 1, Map.of(0, FIRST, 1, SECOND), DATA);
+        assertTrue(config.udpOffload());
+        assertFalse(config.toBuilder().udpOffload(false).build().withProfile(Profile.SMALL).udpOffload());
+    }
+
+    @Test
     void peersAreToldWhereTheMembersSayThatANodeIs() {
         final Endpoint everywhere = Endpoint.parse("0.0.0.0:9010");
         final AeronConfig.Builder builder = AeronConfig.builder(7, 1, Map.of(0, FIRST, 1, SECOND), DATA);

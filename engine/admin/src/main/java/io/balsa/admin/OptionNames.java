@@ -20,6 +20,7 @@ public final class OptionNames {
             .replace("BalsaNode.bootstrap(true)", "--bootstrap")
             .replace("RaftConfig.unsafeRecovery", "--unsafe-recover")
             .replace("AeronConfig.bind", "--bind").replace("AeronConfig.mtu", "--mtu")
+            .replace("AeronConfig.Builder.udpOffload(false)", "--no-udp-offload")
             .replaceFirst("Make the state machine faster(, or the commands smaller)?",
                 "This host may be busy; if that repeats, give this process more processor time or memory");
     }

@@ -56,6 +56,11 @@ public final class MemberOptions {
             + "${DEFAULT-VALUE})")
     private int mtu;
 
+    @Option(names = "--no-udp-offload",
+        description = "send each datagram to a peer by a system call of its own, for a network that mishandles "
+            + "Linux's UDP segmentation offload")
+    private boolean noUdpOffload;
+
     /** Returns the client addresses of the group to join; none without {@code --join}. */
     public List<String> join() {
         return join == null ? List.of() : join;
@@ -84,6 +89,10 @@ public final class MemberOptions {
 
     public int mtu() {
         return mtu;
+    }
+
+    public boolean udpOffload() {
+        return !noUdpOffload;
     }
 
     /** Returns the given members, with this one at {@code --raft}. */

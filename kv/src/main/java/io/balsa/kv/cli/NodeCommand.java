@@ -267,7 +267,7 @@ final class NodeCommand implements Callable<Integer> {
         http.settings().filter(settings -> !httpIsOptional || ClusterPages.isStillFree(settings.port()))
             .ifPresent(builder::http);
         member.clusterId().ifPresent(builder::clusterId);
-        final Options defaults = builder.mtu(member.mtu()).build();
+        final Options defaults = builder.mtu(member.mtu()).udpOffload(member.udpOffload()).build();
         Options options = defaults
             .withBootstrap(bootstrap)
             .withRebuild(member.rebuild())

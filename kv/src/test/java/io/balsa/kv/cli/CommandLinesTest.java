@@ -37,6 +37,7 @@ final class CommandLinesTest {
             + "--election-timeout 300ms --heartbeat 50ms --snapshot-every 256MiB --keep-log 64MiB --log-segment 64MiB "
             + "--disk-stall-timeout 5s --durability memory-quorum",
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 7400 --dir DIR --rebuild --unsafe-recover",
+        "node --id 0 --resp-port 7400 --dir DIR --no-udp-offload",
         "node --id 0 --resp-port 7400 --dir DIR",
         "node --id 0 --resp-port 7400 --dir DIR --log-writer calls",
         "cluster --dir DIR --log-writer mapped",

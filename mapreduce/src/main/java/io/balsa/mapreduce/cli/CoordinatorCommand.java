@@ -162,7 +162,7 @@ final class CoordinatorCommand implements Callable<Integer> {
         }
         return new CoordinatorNode.Options(id, places, listen, data, bootstrap, lab, lease, clusterKey,
             new CoordinatorNode.Start(member.raft(), joins, member.rebuild(), clusterId, member.bind(),
-                member.mtu(), logWriter.given()));
+                member.mtu(), member.udpOffload(), logWriter.given()));
     }
 
     private static GroupMembers ask(List<String> asked, Optional<ClusterKey> clusterKey,

@@ -96,10 +96,10 @@ public final class CoordinatorNode implements AutoCloseable {
      * @param clusterId of its group; by default as its directory says, or else derived from the members
      */
     public record Start(Optional<String> raft, boolean joining, boolean rebuild, OptionalLong clusterId,
-                        Optional<String> bind, int mtu, Optional<Writer> logWriter) {
+                        Optional<String> bind, int mtu, boolean udpOffload, Optional<Writer> logWriter) {
         /** Changes nothing. */
         public static final Start PLAIN = new Start(Optional.empty(), false, false, OptionalLong.empty(),
-            Optional.empty(), AeronConfig.DEFAULT_MTU, Optional.empty());
+            Optional.empty(), AeronConfig.DEFAULT_MTU, true, Optional.empty());
     }
 
     private final RaftNode<?> raft;

@@ -55,7 +55,7 @@ final class CoordinatorParts {
                 .snapshotEveryBytes(SNAPSHOT_EVERY).keepLogBytes(KEEP_LOG))
             .network(network -> {
                 start.bind().ifPresent(bind -> Addresses.bind(bind, network));
-                network.mtu(start.mtu());
+                network.mtu(start.mtu()).udpOffload(start.udpOffload());
             });
         options.clusterKey().ifPresent(member::clusterKey);
         return member.open();

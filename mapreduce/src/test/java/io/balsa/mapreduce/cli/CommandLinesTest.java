@@ -47,6 +47,7 @@ final class CommandLinesTest {
         "submit" + JOB + " --coordinators 127.0.0.1:7600 --slots 2 --wait --timeout 30s",
         "coordinator --id 3 --join 127.0.0.1:7600 --raft 127.0.0.1:7640 --replace 2 --dir DIR --log-writer calls",
         "coordinator --id 2 --dir DIR --rebuild --cluster-id ab --bind 0.0.0.0 --mtu 1400",
+        "coordinator --id 2 --dir DIR --no-udp-offload",
         "member replace 2 3 127.0.0.1:7640 --coordinators 127.0.0.1:7600 --timeout 1m --json",
         "member upgrade --cluster-key-file FILE",
         "leader move 1",

@@ -193,7 +193,7 @@ final class CoordinatorsTest {
     private static CoordinatorNode.Start start(Optional<String> raft, boolean joining, boolean rebuild,
                                                OptionalLong clusterId) {
         return new CoordinatorNode.Start(raft, joining, rebuild, clusterId, Optional.empty(), AeronConfig.DEFAULT_MTU,
-            Optional.empty());
+            true, Optional.empty());
     }
 
     private void stop(int id) {

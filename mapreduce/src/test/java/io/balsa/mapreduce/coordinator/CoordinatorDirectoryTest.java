@@ -115,7 +115,7 @@ final class CoordinatorDirectoryTest {
     private CoordinatorNode start(Map<Integer, String> members, Optional<String> address, OptionalLong clusterId) {
         return CoordinatorNode.start(new CoordinatorNode.Options(0, new TreeMap<>(members), "127.0.0.1:" + (port + 2),
             dir.resolve("c0"), false, false, Coordinator.LEASE, Optional.empty(), new CoordinatorNode.Start(address,
-                false, false, clusterId, Optional.empty(), AeronConfig.DEFAULT_MTU, Optional.empty())));
+                false, false, clusterId, Optional.empty(), AeronConfig.DEFAULT_MTU, true, Optional.empty())));
     }
 
     private static RemoteCoordination connect(CoordinatorNode node) {

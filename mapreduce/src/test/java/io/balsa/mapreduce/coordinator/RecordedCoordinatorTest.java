@@ -159,7 +159,7 @@ class RecordedCoordinatorTest {
 
     private CoordinatorNode start() {
         final CoordinatorNode.Start elsewhere = new CoordinatorNode.Start(Optional.of("127.0.0.1:" + port), false,
-            false, OptionalLong.empty(), Optional.empty(), AeronConfig.DEFAULT_MTU, Optional.empty());
+            false, OptionalLong.empty(), Optional.empty(), AeronConfig.DEFAULT_MTU, true, Optional.empty());
         return CoordinatorNode.start(new CoordinatorNode.Options(0, new TreeMap<>(Map.of(0, FOUNDER)), link,
             dir.resolve("c0"), false, false, Poll.NEVER, Optional.empty(), elsewhere));
     }

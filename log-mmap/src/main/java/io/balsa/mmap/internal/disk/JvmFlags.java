@@ -21,6 +21,7 @@ public final class JvmFlags {
     private static final String UNNAMED = "ALL-UNNAMED";
     /** Loads the native part of Chronicle's calls of the C library. */
     private static final String NATIVE_MODULE = "org.jnrproject.jffi";
+    private static final String TRANSPORT_MODULE = "io.balsa.aeron";
     private static final List<String> USED_BY_LIBRARIES =
         List.of("org.slf4j.Logger", "org.objectweb.asm.ClassWriter", "sun.misc.Unsafe");
 
@@ -55,9 +56,10 @@ public final class JvmFlags {
             if (!base.isExported("jdk.internal.ref", chronicle)) {
                 missing.add("--add-exports java.base/jdk.internal.ref=" + to);
             }
+            // The transport works without this one, but takes a system call for each datagram.
+            missing.add("--add-opens java.base/sun.nio.ch=" + nameIfPresent(TRANSPORT_MODULE));
             // With these the JVM prints no warning, and one that refuses sun.misc.Unsafe needs no second attempt.
-            missing.add("--enable-native-access=" + ModuleLayer.boot().findModule(NATIVE_MODULE).map(Module::getName)
-                .orElse(UNNAMED));
+            missing.add("--enable-native-access=" + nameIfPresent(NATIVE_MODULE));
             if (Runtime.version().feature() >= FIRST_TO_WARN_OF_UNSAFE) {
                 missing.add("--sun-misc-unsafe-memory-access=allow");
             }
@@ -65,6 +67,10 @@ public final class JvmFlags {
                 + String.join(" ", missing));
         }
         requireUnsafe();
+    }
+
+    private static String nameIfPresent(String module) {
+        return ModuleLayer.boot().findModule(module).isPresent() ? module : UNNAMED;
     }
 
     private static boolean isPresent(String className) {

@@ -23,6 +23,7 @@ public final class DriverSockets {
     final SocketBell bell;
     public final Gates gates;
     public final Flows flows;
+    public final UdpOffload offload = new UdpOffload();
     private final Optional<Predicate<InetSocketAddress>> faults;
     /** One for each peer that does not answer; mostly none. */
     public final List<Watcher> watching = new ArrayList<>();

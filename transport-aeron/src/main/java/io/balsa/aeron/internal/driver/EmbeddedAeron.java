@@ -165,6 +165,7 @@ public final class EmbeddedAeron implements AutoCloseable {
                 work += done;
             }
             work += sockets.flows.repair(clock.nanoTime());
+            sockets.offload.flush();
             if (!driverInvoker.isRunning() || client.isClosed()) {
                 throw dead(errors.last());
             }
@@ -181,7 +182,8 @@ public final class EmbeddedAeron implements AutoCloseable {
 
     /** Sleeps until a datagram comes, a flow's timer is due, {@link #wake} is called, or the time runs out. */
     public void await(long timeoutNs) {
-        sockets.bell.await(Math.min(timeoutNs, sockets.flows.restNs(clock.nanoTime())));
+        final long restNs = Math.min(sockets.flows.restNs(clock.nanoTime()), sockets.offload.restNs());
+        sockets.bell.await(Math.min(timeoutNs, restNs));
     }
 
     /** Ends the sleep, or the next one. Any thread. */
@@ -327,6 +329,11 @@ public final class EmbeddedAeron implements AutoCloseable {
 
         default Space space() {
             return new Space();
+        }
+
+        /** Returns what stands in the place of a socket that sends runs of datagrams. */
+        default SegmentingSocket intercept(SegmentingSocket socket) {
+            return socket;
         }
 
         /** Runs the allocation of a long log. */

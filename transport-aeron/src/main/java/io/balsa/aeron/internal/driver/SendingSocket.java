@@ -29,6 +29,8 @@ final class SendingSocket extends SendChannelEndpoint {
     private final NetworkPath path;
     private final DataHeaderFlyweight header = new DataHeaderFlyweight();
     private boolean leavesHost;
+    /** Null where each datagram takes a system call of its own. */
+    private RunWriter runs;
 
     SendingSocket(DriverSockets sockets, UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
         super(channel, status, driver);
@@ -50,12 +52,21 @@ final class SendingSocket extends SendChannelEndpoint {
         super.registerForSend(publication);
         sockets.flows.add(publication, path);
         leavesHost = sockets.flows.sending(publication.sessionId()) != null;
+        if (runs == null && leavesHost && sockets.offload.isEnabled() && sendDatagramChannel != null) {
+            runs = sockets.offload.add(sendDatagramChannel, connectAddress, clock, errorHandler);
+        }
     }
 
     @Override
     public void unregisterForSend(NetworkPublication publication) {
         super.unregisterForSend(publication);
         sockets.flows.remove(publication);
+    }
+
+    @Override
+    public void close() {
+        sockets.offload.remove(runs);
+        super.close();
     }
 
     @Override
@@ -108,6 +119,9 @@ final class SendingSocket extends SendChannelEndpoint {
     }
 
     private int write(ByteBuffer datagram, InetSocketAddress to) {
-        return sockets.losesNext(to) ? datagram.remaining() : super.send(datagram);
+        if (sockets.losesNext(to)) {
+            return datagram.remaining();
+        }
+        return runs == null ? super.send(datagram) : runs.send(datagram);
     }
 }

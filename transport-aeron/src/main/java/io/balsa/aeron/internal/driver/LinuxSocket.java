@@ -1,0 +1,61 @@
+package io.balsa.aeron.internal.driver;
+
+import java.io.FileDescriptor;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+
+/**
+ * Sets Linux's {@code UDP_SEGMENT} on a connected channel. The JDK has no such socket option, and JDK 21 has native
+ * calls only as a preview, so this uses the JDK's private {@code setsockopt}.
+ */
+record LinuxSocket(DatagramChannel channel) implements SegmentingSocket {
+    private static final String JDK_PACKAGE = "sun.nio.ch";
+    private static final int SOL_UDP = 17;
+    private static final int UDP_SEGMENT = 103;
+
+    static boolean isLinux() {
+        return "Linux".equals(System.getProperty("os.name"));
+    }
+
+    static boolean hasAccess() {
+        return DatagramChannel.class.getModule().isOpen(JDK_PACKAGE, LinuxSocket.class.getModule());
+    }
+
+    /** Returns the JVM flag that gives the access. */
+    static String flag() {
+        final Module own = LinuxSocket.class.getModule();
+        return "--add-opens java.base/" + JDK_PACKAGE + "=" + (own.isNamed() ? own.getName() : "ALL-UNNAMED");
+    }
+
+    @Override
+    public void setSegmentLength(int length) throws IOException {
+        try {
+            final Object descriptor = method("SelChImpl", "getFD").invoke(channel);
+            final Method set = method("Net", "setIntOption0", FileDescriptor.class, boolean.class, int.class, int.class,
+                int.class, boolean.class);
+            final Method get =
+                method("Net", "getIntOption0", FileDescriptor.class, boolean.class, int.class, int.class);
+            set.invoke(null, descriptor, false, SOL_UDP, UDP_SEGMENT, length, false);
+            // A sandbox that only pretends to know the option would send a whole run as one datagram.
+            if ((int) get.invoke(null, descriptor, false, SOL_UDP, UDP_SEGMENT) != length) {
+                throw new IOException("UDP_SEGMENT is ignored");
+            }
+        } catch (ReflectiveOperationException e) {
+            throw e.getCause() instanceof IOException refusal ? refusal
+                : new IOException("this JDK cannot set UDP_SEGMENT: " + e, e);
+        }
+    }
+
+    @Override
+    public int write(ByteBuffer bytes) throws IOException {
+        return channel.isConnected() ? channel.write(bytes) : 0;
+    }
+
+    private static Method method(String type, String name, Class<?>... parameters) throws ReflectiveOperationException {
+        final Method method = Class.forName(JDK_PACKAGE + "." + type).getDeclaredMethod(name, parameters);
+        method.setAccessible(true);
+        return method;
+    }
+}

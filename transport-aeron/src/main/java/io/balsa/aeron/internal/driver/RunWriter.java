@@ -1,0 +1,192 @@
+package io.balsa.aeron.internal.driver;
+
+import java.io.IOException;
+import java.net.NoRouteToHostException;
+import java.net.PortUnreachableException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Gathers the datagrams of one socket into runs, and sends each run by one system call. A datagram of full length
+ * begins a run, and a shorter one ends it. A short datagram outside a run leaves at once, without a copy.
+ *
+ * <ul>
+ * <li>The bytes of {@code run} from {@code start} to {@code end} are accepted and unsent. They are datagrams of
+ * {@code fullLength}, except that the last may be shorter.
+ * <li>Datagrams leave in the order of their acceptance. A run that finds the socket full stays here.
+ * <li>While {@code isSegmenting}, the socket's segment length is {@code fullLength}.
+ * </ul>
+ *
+ * <p>The kernel can refuse any write while the option is set, even a short one: {@code EIO} for a device or a tunnel,
+ * {@code EINVAL} or {@code EMSGSIZE} for the route's MTU. Java gives only a translated text for these. So a failure
+ * counts as a refusal if the next write passes without the option.
+ */
+final class RunWriter {
+    static final int MAX_DATAGRAMS = 64;
+    /** The longest payload of UDP over IPv4. */
+    static final int MAX_BYTES = 65_507;
+    /** Runs rest for so long after a refusal. Routes change, and a passing error can look like a refusal. */
+    static final long PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private final SegmentingSocket socket;
+    private final NanoClock clock;
+    private final Consumer<IOException> onRefusal;
+    private final Consumer<IOException> onError;
+    private int fullLength;
+    /** Null until the first run, which most sockets of a follower never have. */
+    private ByteBuffer run;
+    private int start;
+    private int end;
+    private boolean isSegmenting;
+    private long resumesNs;
+    /** The failure for which the option was cleared, until a write without the option passes or fails; or null. */
+    private IOException suspectedRefusal;
+
+    /**
+     * Describes the writer of one socket.
+     *
+     * @param fullLength the length of the longest datagram, with its seal
+     * @param onError    takes the failures that also happen without the option
+     */
+    RunWriter(SegmentingSocket socket, int fullLength, NanoClock clock, Consumer<IOException> onRefusal,
+              Consumer<IOException> onError) {
+        this.socket = socket;
+        this.fullLength = fullLength;
+        this.clock = clock;
+        this.onRefusal = onRefusal;
+        this.onError = onError;
+        resumesNs = clock.nanoTime();
+    }
+
+    /** Sends a datagram, or keeps it until {@link #flush}. Returns its length, or 0 if the caller has to keep it. */
+    int send(ByteBuffer datagram) {
+        final int length = datagram.remaining();
+        if (!isEmpty() && (isComplete() || length > fullLength) && !flush()) {
+            return 0;
+        }
+        if (length > fullLength) { // the kernel would cut this datagram in two
+            clearOption();
+            fullLength = length;
+        }
+        if (isEmpty() && (length < fullLength || isPaused())) {
+            return writeOne(datagram) == Result.SENT ? length : 0;
+        }
+        if (run == null) {
+            run = ByteBuffer.allocateDirect(MAX_BYTES);
+        }
+        run.clear().position(end).put(datagram);
+        end += length;
+        if (isComplete()) {
+            flush();
+        }
+        return length;
+    }
+
+    /**
+     * Sends what is gathered, and returns false if the socket is too full for that. A datagram that fails even by
+     * itself, as behind a firewall, is lost as on a network.
+     */
+    boolean flush() {
+        if (end - start > fullLength && !isPaused()) {
+            final Result result = writeRun();
+            if (result == Result.FULL) {
+                return false;
+            }
+            if (result == Result.SENT) {
+                start = end;
+            }
+        }
+        while (start < end) {
+            final int next = Math.min(start + fullLength, end);
+            if (writeOne(run.limit(next).position(start)) == Result.FULL) {
+                return false;
+            }
+            start = next;
+        }
+        start = 0;
+        end = 0;
+        return true;
+    }
+
+    boolean isEmpty() {
+        return end == 0;
+    }
+
+    private boolean isComplete() {
+        return end % fullLength != 0 || end == MAX_DATAGRAMS * fullLength || end + fullLength > MAX_BYTES;
+    }
+
+    private boolean isPaused() {
+        return suspectedRefusal != null || clock.nanoTime() - resumesNs < 0;
+    }
+
+    private Result writeRun() {
+        if (!isSegmenting) {
+            try {
+                socket.setSegmentLength(fullLength);
+                isSegmenting = true;
+            } catch (IOException e) {
+                pause(e);
+                return Result.FAILED;
+            }
+        }
+        return write(run.limit(end).position(start));
+    }
+
+    private Result writeOne(ByteBuffer datagram) {
+        final Result result = write(datagram);
+        return result == Result.FAILED && suspectedRefusal != null ? write(datagram) : result;
+    }
+
+    private Result write(ByteBuffer bytes) {
+        try {
+            if (socket.write(bytes) == 0) {
+                return Result.FULL;
+            }
+        } catch (IOException e) {
+            onFailure(e);
+            return Result.FAILED;
+        }
+        if (suspectedRefusal != null) {
+            pause(suspectedRefusal);
+        }
+        return Result.SENT;
+    }
+
+    private void onFailure(IOException failure) {
+        suspectedRefusal = null;
+        if (failure instanceof PortUnreachableException) {
+            return; // the peer is down, which Raft notices
+        }
+        if (isSegmenting && !(failure instanceof NoRouteToHostException)) {
+            suspectedRefusal = failure;
+            clearOption();
+        } else {
+            onError.accept(failure);
+        }
+    }
+
+    private void pause(IOException refusal) {
+        suspectedRefusal = null;
+        resumesNs = clock.nanoTime() + PAUSE_NS;
+        onRefusal.accept(refusal);
+    }
+
+    private void clearOption() {
+        if (isSegmenting) {
+            isSegmenting = false;
+            try {
+                socket.setSegmentLength(0);
+            } catch (IOException e) {
+                onError.accept(e);
+            }
+        }
+    }
+
+    private enum Result {
+        SENT, FULL, FAILED
+    }
+}

@@ -1,0 +1,86 @@
+package io.balsa.aeron.internal.driver;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+import io.aeron.driver.media.UdpChannelTransport;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.NanoClock;
+
+/** Holds the {@link RunWriter}s of one driver, and sends their runs at the end of each batch. Loop thread only. */
+public final class UdpOffload {
+    /** A full socket does not wake the loop when it has room again. */
+    private static final long FULL_SOCKET_REST_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final List<RunWriter> writers = new ArrayList<>();
+    private UnaryOperator<SegmentingSocket> faults = UnaryOperator.identity();
+    private Consumer<String> operator = line -> {};
+    private int fullLength;
+    private boolean isEnabled;
+    private boolean hasWarned;
+
+    /** Returns the JVM flag that the offload needs, if that is all it lacks. */
+    public static Optional<String> missingFlag() {
+        return LinuxSocket.isLinux() && !LinuxSocket.hasAccess() ? Optional.of(LinuxSocket.flag()) : Optional.empty();
+    }
+
+    /**
+     * Lets later sockets send runs, where the system and the JVM's flags allow it.
+     *
+     * @param fullLength the length of the longest datagram to another host, with its seal
+     */
+    public void enable(int fullLength, UnaryOperator<SegmentingSocket> faults, Consumer<String> operator) {
+        this.fullLength = fullLength;
+        this.faults = faults;
+        this.operator = operator;
+        isEnabled = LinuxSocket.isLinux() && LinuxSocket.hasAccess();
+    }
+
+    boolean isEnabled() {
+        return isEnabled;
+    }
+
+    /** Returns the writer for a channel that is connected to {@code to}. */
+    RunWriter add(DatagramChannel channel, InetSocketAddress to, NanoClock clock, ErrorHandler errors) {
+        final RunWriter writer = new RunWriter(faults.apply(new LinuxSocket(channel)), fullLength, clock,
+            refusal -> warn(to, refusal), error -> UdpChannelTransport.onSendError(error, to, errors));
+        writers.add(writer);
+        return writer;
+    }
+
+    void remove(RunWriter writer) {
+        writers.remove(writer);
+    }
+
+    void flush() {
+        for (int i = 0; i < writers.size(); i++) {
+            writers.get(i).flush();
+        }
+    }
+
+    /** Returns the time until the next {@link #flush} is due. */
+    long restNs() {
+        for (int i = 0; i < writers.size(); i++) {
+            if (!writers.get(i).isEmpty()) {
+                return FULL_SOCKET_REST_NS;
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+
+    private void warn(InetSocketAddress to, IOException refusal) {
+        if (!hasWarned) {
+            hasWarned = true;
+            operator.accept("this machine refuses UDP offload to " + to.getHostString() + ", port " + to.getPort()
+                + " (" + refusal.getMessage() + "); datagrams go singly, which takes more processor time. Check that "
+                + "the route carries AeronConfig.mtu, or set AeronConfig.Builder.udpOffload(false)");
+        }
+    }
+}
