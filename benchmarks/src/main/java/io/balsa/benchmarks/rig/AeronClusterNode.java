@@ -38,6 +38,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * threading, and idle threads that sleep. Threads that spin or yield keep the working ones from the cores.
  */
 final class AeronClusterNode implements Closeable {
+    /** A channel on a free port of the address that all nodes share. */
+    static final String ANY_PORT = "aeron:udp?endpoint=" + Ports.host(0) + ":0";
+
     /** A command is preceded by its slot, and a reply is the slot and the count. */
     static final int SLOT_BYTES = Long.BYTES;
 
@@ -68,8 +71,8 @@ final class AeronClusterNode implements Closeable {
             .archiveDir(home.resolve("archive").toFile())
             .controlChannel("aeron:udp?endpoint=" + Ports.address(id, 1))
             .localControlChannel("aeron:ipc?term-length=64k")
-            .archiveClientContext(new AeronArchive.Context().controlResponseChannel("aeron:udp?endpoint=127.0.0.1:0"))
-            .replicationChannel("aeron:udp?endpoint=127.0.0.1:0")
+            .archiveClientContext(new AeronArchive.Context().controlResponseChannel(ANY_PORT))
+            .replicationChannel(ANY_PORT)
             .recordingEventsEnabled(false)
             .threadingMode(ArchiveThreadingMode.SHARED)
             .idleStrategySupplier(AeronClusterNode::idle)
@@ -90,7 +93,7 @@ final class AeronClusterNode implements Closeable {
             .snapshotChannel(SNAPSHOT_CHANNEL)
             .isIpcIngressAllowed(true)
             .logChannel("aeron:udp?term-length=" + TERM_BYTES)
-            .replicationChannel("aeron:udp?endpoint=127.0.0.1:0")
+            .replicationChannel(ANY_PORT)
             .archiveContext(ownArchive.clone())
             .idleStrategySupplier(AeronClusterNode::idle)
             .fileSyncLevel(syncLevel);

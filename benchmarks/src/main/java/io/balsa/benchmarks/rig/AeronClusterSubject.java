@@ -53,7 +53,7 @@ final class AeronClusterSubject implements Subject {
             context.aeronDirectoryName(driver.aeronDirectoryName())
                 .ingressChannel("aeron:udp")
                 .ingressEndpoints(Ports.forAll(id -> id + "=" + AeronClusterNode.ingress(id), ","))
-                .egressChannel("aeron:udp?endpoint=127.0.0.1:0");
+                .egressChannel(AeronClusterNode.ANY_PORT);
         }
         client = AeronCluster.connect(context);
     }

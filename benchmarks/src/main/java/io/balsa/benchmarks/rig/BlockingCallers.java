@@ -27,6 +27,18 @@ record BlockingCallers(int width, Call call) implements Load {
         return latencies;
     }
 
+    /** Starts a virtual thread for one call, as a server does for each request, and answers its slot. */
+    static void onOwnThread(Runnable call, Answers answers, int slot) {
+        Thread.startVirtualThread(() -> {
+            try {
+                call.run();
+                answers.done(slot);
+            } catch (RuntimeException e) {
+                answers.failed(slot, e.toString());
+            }
+        });
+    }
+
     @Override
     public Histogram run(long ns) throws InterruptedException, ExecutionException {
         final Histogram latencies = new AtomicHistogram(LONGEST_NS, 3);

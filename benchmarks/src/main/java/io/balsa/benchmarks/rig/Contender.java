@@ -34,6 +34,10 @@ enum Contender {
     JGROUPS("jgroups-raft 1.1.4", "TCP with tcp_nodelay, no bundler and no thread pool except for failover, credits "
         + "of 10 MB; file log, log_use_fsync as said, a cache of 16,384 entries, snapshots on request; without writes "
         + "its reads wait for no follower, so they never count as best"),
+    JGROUPSTYPED("jgroups-raft, typed, blocking", "as jgroups-raft, with the codec, state machine and virtual threads "
+        + "of Balsa's typed submit; without sessions or timeouts"),
+    JGROUPSSTREAM("jgroups-raft, typed, one thread", "as jgroups-raft, with the codec, state machine and futures of "
+        + "Balsa's typed stream; without sessions or timeouts"),
     AERON("Aeron Cluster 1.51.0", "archive and consensus module at file sync level 1 (memory: 0), SHARED threading, "
         + "idle threads sleep, MTU 8 KiB, window 2 MiB or rmem_max, ingress and egress by IPC in one JVM and by UDP "
         + "between processes"),
@@ -77,6 +81,20 @@ enum Contender {
         return this == BALSA || this == TYPED || this == STREAM || this == SEALED || this == CALLS;
     }
 
+    private boolean isTypedPeer() {
+        return this == JGROUPSTYPED || this == JGROUPSSTREAM;
+    }
+
+    /** Returns the row of jgroups-raft that has the same commands, state machine and way of waiting. */
+    Optional<Contender> counterpart() {
+        return switch (this) {
+            case BALSA, CALLS -> Optional.of(JGROUPS);
+            case TYPED -> Optional.of(JGROUPSTYPED);
+            case STREAM -> Optional.of(JGROUPSSTREAM);
+            default -> Optional.empty();
+        };
+    }
+
     /** Tells whether it is Balsa's store under another load than SET at the leader. */
     boolean isOtherLoad() {
         return this == FOLLOWER || this == COUNTER || this == SCRIPT;
@@ -88,17 +106,18 @@ enum Contender {
 
     /** Tells whether it is measured only where the command line names it. */
     boolean isOptional() {
-        return this == TCP || this == CALLS || this == CLIENT || this == RATISCLIENT || isOtherLoad();
+        return this == TCP || this == CALLS || this == CLIENT || this == RATISCLIENT
+            || isOtherLoad();
     }
 
     /** Whether its nodes take operations in their own process; else they come through the system's own client. */
     boolean hasMembers() {
-        return isBalsa() || this == JGROUPS || this == SOFAJRAFT || this == RATIS;
+        return isBalsa() || isTypedPeer() || this == JGROUPS || this == SOFAJRAFT || this == RATIS;
     }
 
     boolean hasReads() {
         return !isFloor() && this != TYPED && this != STREAM && this != AERON && this != CLIENT
-            && this != RATISCLIENT;
+            && this != RATISCLIENT && !isTypedPeer();
     }
 
     /** Without writes, the reads of Ratis and jgroups-raft wait for no other node. */
@@ -145,7 +164,8 @@ enum Contender {
             case REDIS, FOLLOWER, COUNTER, SCRIPT -> layout == Layout.SOCKETS && forced;
             case BALSA -> layout != Layout.SOCKETS || forced;
             case SEALED, CALLS, SOFAJRAFT -> layout != Layout.SOCKETS;
-            case TYPED, STREAM, JGROUPS, AERON, RATIS -> layout == Layout.JVM || layout == Layout.PROCESSES;
+            case TYPED, STREAM, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, AERON, RATIS ->
+                layout == Layout.JVM || layout == Layout.PROCESSES;
         };
     }
 
@@ -187,7 +207,8 @@ enum Contender {
 
     private Subject subject(Layout layout, Setting setting, Nodes nodes) {
         return switch (this) {
-            case BALSA, TYPED, STREAM, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS -> new GateSubject(nodes, false);
+            case BALSA, TYPED, STREAM, SEALED, CALLS, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS ->
+                new GateSubject(nodes, false);
             case CLIENT -> new ClientSubject(nodes);
             case RATISCLIENT -> new RatisClientSubject(nodes);
             case AERON -> new AeronClusterSubject(nodes, setting, layout);
@@ -211,6 +232,7 @@ enum Contender {
             case CALLS ->
                 new BalsaMember(id, setting, answers, false, MmapConfig.defaults().withWriter(MmapConfig.Writer.CALLS));
             case JGROUPS -> new JgroupsMember(id, setting, answers);
+            case JGROUPSTYPED, JGROUPSSTREAM -> new TypedJgroupsMember(id, setting, answers, this == JGROUPSSTREAM);
             case SOFAJRAFT -> new SofaJraftMember(id, setting, answers);
             case RATIS -> new RatisMember(id, setting, answers);
             case CLIENT, RATISCLIENT, AERON, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
@@ -224,8 +246,8 @@ enum Contender {
             case CLIENT -> new ClientNode(id, setting);
             case RATISCLIENT -> RatisMember.forClients(id, setting);
             case AERON -> new AeronClusterNode(id, setting, layout);
-            case BALSA, TYPED, STREAM, SEALED, CALLS, JGROUPS, SOFAJRAFT, RATIS, ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT,
-                FILES, MAPPED, UDP, TCP ->
+            case BALSA, TYPED, STREAM, SEALED, CALLS, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS,
+                ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
                 throw new IllegalArgumentException(this + " is not started so");
         };
     }

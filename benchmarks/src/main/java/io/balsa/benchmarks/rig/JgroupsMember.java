@@ -22,11 +22,11 @@ final class JgroupsMember implements Member {
     @SuppressWarnings("InlineFormatString") // it is longer than the method that uses it
     private static final String STACK = """
         <config xmlns="urn:org:jgroups">
-          <TCP bind_addr="127.0.0.1" bind_port="%1$d" port_range="0" diag.enabled="false"
+          <TCP bind_addr="%12$s" bind_port="%1$d" port_range="0" diag.enabled="false"
                tcp_nodelay="true" %11$s/>
           <TCPPING initial_hosts="%2$s" port_range="0"/>
           <MERGE3 max_interval="2000" min_interval="500"/>
-          <FD_SOCK2/>
+          <FD_SOCK2 bind_addr="%12$s"/>
           <FD_ALL3 timeout="%6$d" interval="%7$d"/>
           <VERIFY_SUSPECT2 timeout="%8$d"/>
           <pbcast.NAKACK2 xmit_interval="500" use_mcast_xmit="false"/>
@@ -53,15 +53,19 @@ final class JgroupsMember implements Member {
     private final RaftHandle handle;
 
     JgroupsMember(int id, Setting setting, Answers answers) throws Exception {
+        this(id, setting, answers, new Replica());
+    }
+
+    JgroupsMember(int id, Setting setting, Answers answers, StateMachine machine) throws Exception {
         this.answers = answers;
         final boolean soon = setting.shortTimeouts();
         final String stack = String.format(Locale.ROOT, STACK, Ports.of(id, 0),
-            Ports.forAll(member -> "127.0.0.1[" + Ports.of(member, 0) + ']', ","), name(id), setting.dir(),
+            Ports.forAll(member -> Ports.host(member) + '[' + Ports.of(member, 0) + ']', ","), name(id), setting.dir(),
             setting.forced(), soon ? 300 : 40_000, soon ? 50 : 8_000, soon ? 150 : 1_500, soon ? 150 : 600, NEVER_CUT,
-            soon ? "" : LOW_LATENCY);
+            soon ? "" : LOW_LATENCY, Ports.host(id));
         final JChannel channel = new JChannel(new ByteArrayInputStream(stack.getBytes(StandardCharsets.UTF_8)));
         channel.setName(name(id));
-        handle = new RaftHandle(channel, new Replica());
+        handle = new RaftHandle(channel, machine);
         channel.connect("rig");
     }
 
@@ -75,8 +79,17 @@ final class JgroupsMember implements Member {
     }
 
     @Override
-    public boolean propose(int slot, Command command) throws Exception {
-        return answer(slot, handle.setAsync(command.bytes(), 0, command.bytes().length));
+    public boolean propose(int slot, Command command) {
+        return answer(slot, set(command.bytes()));
+    }
+
+    /** Hands over a write, and returns the future of its reply. Throws if the node refuses it at once. */
+    CompletableFuture<byte[]> set(byte[] command) {
+        try {
+            return handle.setAsync(command, 0, command.length);
+        } catch (Exception e) {
+            throw new IllegalStateException("jgroups-raft refused a write: " + e, e);
+        }
     }
 
     @Override
@@ -84,7 +97,8 @@ final class JgroupsMember implements Member {
         return answer(slot, handle.getAsync(QUERY, 0, QUERY.length));
     }
 
-    private boolean answer(int slot, CompletableFuture<byte[]> call) {
+    /** Answers the slot when the call ends. Returns true, since the call was taken. */
+    boolean answer(int slot, CompletableFuture<byte[]> call) {
         final CompletableFuture<byte[]> unused = call.whenComplete((reply, failure) -> {
             if (failure == null) {
                 answers.done(slot);
@@ -105,6 +119,17 @@ final class JgroupsMember implements Member {
         handle.channel().close();
     }
 
+    static byte[] readState(DataInput in) throws IOException {
+        final byte[] state = new byte[in.readInt()];
+        in.readFully(state);
+        return state;
+    }
+
+    static void writeState(byte[] state, DataOutput out) throws IOException {
+        out.writeInt(state.length);
+        out.write(state);
+    }
+
     private static final class Replica implements StateMachine {
         private final SmallMap map = new SmallMap();
 
@@ -116,16 +141,12 @@ final class JgroupsMember implements Member {
 
         @Override
         public void readContentFrom(DataInput in) throws IOException {
-            final byte[] state = new byte[in.readInt()];
-            in.readFully(state);
-            map.readFrom(new ByteArrayInputStream(state));
+            map.readFrom(new ByteArrayInputStream(readState(in)));
         }
 
         @Override
         public void writeContentTo(DataOutput out) throws IOException {
-            final byte[] state = map.toBytes();
-            out.writeInt(state.length);
-            out.write(state);
+            writeState(map.toBytes(), out);
         }
     }
 }

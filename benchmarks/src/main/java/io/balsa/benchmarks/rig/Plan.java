@@ -32,12 +32,14 @@ import io.balsa.benchmarks.hosts.Link;
  * @param out         where the results go: this with an ending
  * @param jvmOptions  more options for the measured JVMs
  * @param hosts       the options of the layout hosts
+ * @param mtu         the MTU of each start's {@link OwnNetwork}; 0: the nodes use the machine's loopback
+ * @param retries     how often a distrusted start is repeated at most
  */
 record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
             List<Boolean> durable, List<Integer> rates, boolean reads, boolean writesOnly, int kills,
             List<Contender> killed, int repeats, int rounds, long warmNs, long warmCapNs, long measureNs, long rateNs,
             long snapshotNs, long trimNs, List<Path> from, Path dir, Path out, List<String> jvmOptions,
-            HostsPlan hosts) {
+            HostsPlan hosts, int mtu, int retries) {
     /** Parses the options of a comparison, or throws an {@link IllegalArgumentException} of one line. */
     static Plan parse(List<String> args) {
         final PlanOptions options = new PlanOptions();

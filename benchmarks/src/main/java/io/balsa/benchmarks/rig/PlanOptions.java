@@ -18,18 +18,23 @@ final class PlanOptions {
     private static final List<String> ONLY_HOSTS =
         List.of("--link", "--measures", "--rmem-max", "--tcp", "--large", "--state");
     private static final List<String> NOT_HOSTS = List.of("--outstanding", "--rates", "--reads", "--warmup-cap",
-        "--rounds", "--rate-seconds", "--snapshots", "--trim");
+        "--rounds", "--rate-seconds", "--snapshots", "--trim", "--mtu", "--retries");
 
     @Option(names = "--systems", paramLabel = "NAME", description = {
         "files, mapped, udp (the floors), balsa, typed (its submit), stream (its typed stream), sealed (with a cluster "
-            + "key), jgroups, aeron, sofajraft, ratis, etcd, redis (default: all that are installed)",
-        "only when named: calls (Balsa with the other log writer); as processes client (Balsa's remote stream) and "
-            + "ratisclient; at sockets follower (SET there), counter (INCR of one key) and script (the same by EVAL)",
+            + "key), jgroups, jgroupstyped and jgroupsstream (with the work of typed and stream), aeron, sofajraft, "
+            + "ratis, etcd, redis (default: all that are installed)",
+        "only when named: calls (Balsa with the other log writer); as processes "
+            + "client (Balsa's remote stream) and ratisclient; at sockets follower (SET there), counter (INCR of one "
+            + "key) and script (the same by EVAL)",
         "hosts: tcp (the limit), sealed, balsa, etcd, sofajraft (default: all but balsa)"})
     List<Contender> systems = Stream.of(Contender.values()).filter(any -> !any.isOptional()).toList();
     @Option(names = "--layout", paramLabel = "NAME",
         description = "jvm; processes; sockets (servers as users start them); hosts" + DEFAULT)
     List<Layout> layouts = List.of(Layout.JVM);
+    @Option(names = "--mtu", paramLabel = "BYTES", description = "puts each system on an address other than loopback, "
+        + "of a device with this MTU, such as 1500; needs unshare and ip")
+    int mtu;
     @Option(names = "--durability", paramLabel = "NAME", description = "forced; memory" + DEFAULT)
     List<String> durability = List.of(Plan.durability(true));
     @Option(names = "--outstanding", paramLabel = "N",
@@ -57,6 +62,9 @@ final class PlanOptions {
     @Option(names = "--repeats", paramLabel = "N", description = {"fresh starts of each system" + DEFAULT,
         "hosts: how often each figure is taken, in one group (default: 3)"})
     int repeats = 5;
+    @Option(names = "--retries", paramLabel = "N", description = "how often a start is repeated when others took more "
+        + "than " + Attempts.MAX_FOREIGN_CORES + " of a core" + DEFAULT)
+    int retries = 2;
     @Option(names = "--rounds", paramLabel = "N", description = "of each closed loop in one start" + DEFAULT)
     int rounds = 1;
     @Option(names = "--seconds", paramLabel = "S", description = {"for each figure" + DEFAULT,
@@ -154,6 +162,10 @@ final class PlanOptions {
             require(snapshotSeconds == 0, "--trim takes snapshots in open loops too: leave out --snapshots");
             require(!layouts.contains(Layout.SOCKETS), "--trim needs --layout jvm or processes");
         }
+        if (given.hasMatchedOption("--mtu")) {
+            requireWithin("--mtu", mtu, 1280, 65_536);
+        }
+        requireWithin("--retries", retries, 0, 10);
         for (int rate : rates) {
             require(rate > 0 && rate * rateSeconds <= Timeline.MOST_OPERATIONS, "an open loop has 1 to "
                 + Timeline.MOST_OPERATIONS + " operations: change --rates " + rate + " or --rate-seconds");
@@ -162,7 +174,7 @@ final class PlanOptions {
             OptionParser.is("--reads", reads, "yes", "no"), writesOnly, kills, killed, repeats, rounds, nanos(warm),
             nanos(warmCap), nanos(seconds), nanos(rateSeconds), nanos(snapshotSeconds), nanos(trimSeconds), from,
             dir.toAbsolutePath(), out.toAbsolutePath(),
-            jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.trim().split(" +")), hostsPlan(given));
+            jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.trim().split(" +")), hostsPlan(given), mtu, retries);
     }
 
     private void fitToHosts(ParseResult given, List<Boolean> durable) {

@@ -13,9 +13,12 @@ final class Ports {
     /** The port of a node at which {@link HostedMembers} watch it, or a {@link ClientSubject} has it time itself. */
     static final int CONTROL = 8;
 
-    /** The property that is true where each node has a host of its own; else all are on loopback. */
+    /** The property that is true where each node has a host of its own; else all share one address. */
     static final String HOSTS_PROPERTY = "rig.hosts";
     static final boolean ON_HOSTS = Boolean.getBoolean(HOSTS_PROPERTY);
+
+    /** The property with the address that the nodes share, in the place of loopback. */
+    static final String ADDRESS_PROPERTY = "rig.address";
 
     /** The property with the first port. */
     static final String PROPERTY = "rig.port";
@@ -46,7 +49,7 @@ final class Ports {
 
     /** The IP address of node {@code id}. */
     static String host(int id) {
-        return ON_HOSTS ? Hosts.address(id) : "127.0.0.1";
+        return ON_HOSTS ? Hosts.address(id) : System.getProperty(ADDRESS_PROPERTY, "127.0.0.1");
     }
 
     /** A list with one item for each node. */

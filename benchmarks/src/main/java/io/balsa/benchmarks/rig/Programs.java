@@ -28,19 +28,24 @@ final class Programs {
         return find(name).orElseThrow(() -> new IllegalStateException(name + " is not on the PATH")).toString();
     }
 
+    /** Servers without a password take clients on loopback, whatever address their peers use. */
+    private static String resp(int id, int number) {
+        return "127.0.0.1:" + Ports.of(id, number);
+    }
+
     /** Three nodes as users start them. */
     static Subject balsa(Setting setting, RespSubject.Writes writes) {
         final String members = Ports.forAll(id -> id + "=" + Ports.address(id, 0), ",");
         return new RespSubject(new Processes(id -> List.of(found("balsa"), "node", "--id", String.valueOf(id),
             "--members", members, "--resp-port", String.valueOf(Ports.of(id, CLIENTS)), "--dir",
             setting.home(id).toString(), "--bootstrap", "--stop-with-parent")),
-            List.of(Ports.address(0, CLIENTS), Ports.address(1, CLIENTS), Ports.address(2, CLIENTS)), writes);
+            List.of(resp(0, CLIENTS), resp(1, CLIENTS), resp(2, CLIENTS)), writes);
     }
 
     /** One server that forces each write before it answers. */
     static Subject redis(Setting setting) {
         return new RespSubject(new Processes(1, id -> List.of(found("redis-server"), "--bind", "127.0.0.1", "--port",
             String.valueOf(Ports.of(0, 0)), "--dir", setting.dir().toString(), "--appendonly", "yes", "--appendfsync",
-            "always", "--save", "")), List.of(Ports.address(0, 0)), RespSubject.Writes.SET);
+            "always", "--save", "")), List.of(resp(0, 0)), RespSubject.Writes.SET);
     }
 }

@@ -40,6 +40,11 @@ final class Report {
             return Spread.of(values(name));
         }
 
+        String toCounterpart() {
+            return system.counterpart().map(peer -> ratio(values(RATE), results.medianOf(topic, peer, load, RATE)))
+                .orElse("");
+        }
+
         String toLeastPeer(String name) {
             return ratio(values(name), results.leastOfPeers(topic, load, name));
         }
@@ -111,12 +116,25 @@ final class Report {
             .text("p50 : best peer", row -> row.toLeastPeer("p50us"))
             .text("p99 : best peer", row -> row.toLeastPeer("p99us"))
             .text("ops/s : best peer", row -> ratio(row.values(RATE), results.mostOfPeers(topic, row.load(), RATE)))
+            .text("ops/s : jgroups-raft, same work", Row::toCounterpart)
             .number("cpu us/op", "%.1f", row -> row.spread("cpuUsPerOp").median())
             .number("flushes/s", "%,.0f", row -> row.spread("flushesPerSecond").median())
             .text("B/op written by a member", Report::written)
             .text("others' cpu, steal", row -> String.format(Locale.ROOT, "%.2f, %.2f",
                 row.spread("othersCpu").greatest(), row.spread("steal").greatest()))
+            .text("most retries", Report::retries)
             .text("warm-up s", Report::warmUp);
+    }
+
+    /** Gives the most retries of one start, and counts the figures of starts that stayed distrusted. */
+    private static String retries(Row row) {
+        if (!row.has(Attempts.RETRIES)) {
+            return "";
+        }
+        final double[] marks = row.values(Attempts.DISTRUSTED);
+        final long distrusted = Arrays.stream(marks).filter(mark -> mark > 0).count();
+        return Math.round(row.spread(Attempts.RETRIES).greatest())
+            + (distrusted == 0 ? "" : ", " + distrusted + " of " + marks.length + " distrusted");
     }
 
     private static String written(Row row) {

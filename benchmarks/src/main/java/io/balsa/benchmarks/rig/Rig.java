@@ -38,18 +38,23 @@ final class Rig {
     /** Measures and reports the plan. The measuring processes get the {@code args} that it was parsed from. */
     static void compare(Plan plan, List<String> args) throws IOException, InterruptedException {
         if (plan.layout() == Layout.HOSTS) {
-            Hosts.obstacle().ifPresent(obstacle -> {
-                System.err.println("rig: " + obstacle);
-                System.exit(EX_UNAVAILABLE);
-            });
+            Hosts.obstacle().ifPresent(Rig::refuse);
         }
         if (!plan.from().isEmpty()) {
             reportEarlierRuns(plan);
             return;
         }
+        if (plan.mtu() > 0) {
+            OwnNetwork.obstacle(plan.mtu()).ifPresent(Rig::refuse);
+        }
         Files.createDirectories(plan.dir());
         final String surroundings = Surroundings.describe(plan);
         report(plan, new Rig(plan, args).measureAll(), surroundings);
+    }
+
+    private static void refuse(String obstacle) {
+        System.err.println("rig: " + obstacle);
+        System.exit(EX_UNAVAILABLE);
     }
 
     private static void reportEarlierRuns(Plan plan) throws IOException {
@@ -137,7 +142,9 @@ final class Rig {
         final long limitNs =
             TimeUnit.MINUTES.toNanos(parts * LONGEST_JOB_MINUTES) + MOST_WARM_UPS * plan.warmCapNs(job.layout())
                 + 2L * plan.rates().size() * plan.rateNs();
-        return runner.run(job.toString(), limitNs, (scratch, memory) -> command(job, scratch, memory));
+        return Attempts.leastDisturbed(job.toString(), job.layout() == Layout.HOSTS ? 0 : plan.retries(),
+            () -> runner.isEnding() ? List.of()
+                : runner.run(job.toString(), limitNs, (scratch, memory) -> command(job, scratch, memory)));
     }
 
     private List<String> command(Job job, Path scratch, Path memory) {
@@ -145,6 +152,9 @@ final class Rig {
         if (job.layout() == Layout.HOSTS) {
             // The files of performance data are named by process ids, which isolated processes count anew.
             options.addAll(List.of("-D" + Ports.HOSTS_PROPERTY + "=true", "-XX:+PerfDisableSharedMem"));
+        }
+        if (plan.mtu() > 0) {
+            options.add("-D" + Ports.ADDRESS_PROPERTY + '=' + OwnNetwork.ADDRESS);
         }
         if (job.layout() == Layout.HOSTS || !plan.rates().isEmpty()) {
             // A heap's first use costs page faults, which no warm-up of a few seconds gets past.
@@ -158,6 +168,9 @@ final class Rig {
         command.addAll(Plan.narrowed(args, job.system(), job.layout(), job.forced()));
         command.addAll(List.of("--kills", "0"));
         command.addAll(job.options());
+        if (plan.mtu() > 0) {
+            return OwnNetwork.around(command, plan.mtu());
+        }
         return job.layout() == Layout.HOSTS ? Hosts.isolated(command) : command;
     }
 }

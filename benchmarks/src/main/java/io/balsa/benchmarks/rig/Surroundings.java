@@ -21,7 +21,8 @@ final class Surroundings {
             Instant.now().truncatedTo(ChronoUnit.MINUTES), processor(), Runtime.getRuntime().availableProcessors(),
             System.getProperty("os.name"), System.getProperty("os.version"), System.getProperty("java.version"),
             disk.name(), disk.type(), ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
-            + (plan.layout() == Layout.HOSTS ? network(plan) : "");
+            + (plan.layout() == Layout.HOSTS ? network(plan) : "")
+            + (plan.mtu() > 0 ? ", off loopback with an MTU of " + plan.mtu() : "");
     }
 
     private static String network(Plan plan) throws IOException {

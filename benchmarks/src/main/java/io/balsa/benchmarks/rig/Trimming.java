@@ -20,8 +20,9 @@ final class Trimming {
 
     private static String of(Contender system) {
         return switch (system) {
-            case BALSA, TYPED, STREAM, SEALED, CALLS, CLIENT -> "keeps " + (BalsaMember.KEPT_BYTES >> 20) + " MiB";
-            case JGROUPS -> "cuts its one file at the commit index";
+            case BALSA, TYPED, STREAM, SEALED, CALLS, CLIENT ->
+                "keeps " + (BalsaMember.KEPT_BYTES >> 20) + " MiB";
+            case JGROUPS, JGROUPSTYPED, JGROUPSSTREAM -> "cuts its one file at the commit index";
             case AERON -> "purges the archive's segments before the snapshot";
             case SOFAJRAFT -> "keeps the log since the last snapshot but one";
             case RATIS, RATISCLIENT -> "purges the segments that all members have committed";

@@ -9,20 +9,22 @@ import java.util.concurrent.TimeUnit;
 import io.balsa.harness.report.Spread;
 
 /**
- * Warms a system in rounds of a second until it is steady: its rate has stopped rising and this JVM's compilers are
- * nearly idle. Each round runs all the loads that are measured later, so that none of them meets cold code.
+ * Warms a system in rounds of a second until it is steady: its rate has stopped rising and the compilers of this
+ * JVM and of its servers are nearly idle. Each round runs all the loads that are measured later, so that none of them
+ * meets cold code.
  */
 final class WarmUp {
     private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(1);
     /** The median of so many rounds is compared with that of the rounds before them. */
     private static final int WINDOW = 3;
     private static final double MOST_RISE = 1.05;
-    /** The part of the time in which a compiler thread may be at work. */
+    /** The part of the time for which all compiler threads together may be at work. */
     private static final double MOST_COMPILING = 0.15;
 
     private final long leastNs;
     private final long mostNs;
     private final List<Round> rounds = new ArrayList<>();
+    private final ServerCompilers servers = new ServerCompilers();
 
     /**
      * Holds the figures of one round.
@@ -54,8 +56,9 @@ final class WarmUp {
         }
     }
 
-    private static long compiledNs() {
-        return TimeUnit.MILLISECONDS.toNanos(ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
+    private long compiledNs() {
+        return TimeUnit.MILLISECONDS.toNanos(ManagementFactory.getCompilationMXBean().getTotalCompilationTime())
+            + servers.busyNs();
     }
 
     void add(Round round) {

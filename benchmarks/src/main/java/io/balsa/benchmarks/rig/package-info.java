@@ -5,10 +5,10 @@
  * <h2>Method</h2>
  * <ul>
  * <li>Each start warms up in rounds of a second, which run all closed loops of a size. It is steady when the median
- * rate of three rounds is at most 5 % above that of the three before, and the measuring JVM compiled for at most 15 %
- * of the time. For nodes in other processes, the rate alone tells. Reads and PING warm up again. The last column gives
- * the length, and counts the figures taken after the cap was reached first: they may be too low. Each further size
- * warms up again, for a third of the time.
+ * rate of three rounds is at most 5 % above that of the three before, and the compilers of the caller and of all
+ * servers together worked, or waited for a core, for at most 15 % of the time. Reads and PING warm up again. The last
+ * column gives the length, and counts the figures taken after the cap was reached first: they may be too low. Each
+ * further size warms up again, for a third of the time.
  * <li>Latency runs from just before an operation is submitted to its reply. In an open loop it runs from when the
  * operation was due, so a pause counts for every operation that it delays.
  * <li>With all operations under way, the caller sleeps until half are answered. Where replies must be polled, it backs
@@ -21,10 +21,15 @@
  * virtual thread. It keeps the default snapshots, while {@code balsa} takes them only on request.
  * <li>The system {@code stream} has the same records and snapshots. One thread calls {@code submitAsync} of one
  * {@code TypedNode.stream()} at the leader.
+ * <li>{@code jgroupstyped} and {@code jgroupsstream} give jgroups-raft the records, codec, state machine and way of
+ * waiting of those two. It is spared sessions and timeouts, and its replies are eight plain bytes. The column "same
+ * work" compares these pairs, and {@code balsa} with {@code jgroups}.
  * <li>The system {@code client} calls {@code submitAsync} of one stream, with a client key. After each loop with one
  * write outstanding, a thread in the leader's process times {@code RaftNode.submit} for equally long.
  * <li>The report shows the kernel's count of disk flushes, as proof of forcing, and the cores that other processes and
- * the hypervisor took. Above 0.3 of a core, distrust the row.
+ * the hypervisor took. Where both together exceed 0.3 of a core during any figure, the start is distrusted. The rig
+ * repeats it up to {@code --retries} times, for every system alike, and keeps the least disturbed attempt whatever its
+ * rates. A row counts the figures that stayed distrusted. Kills, hosts and the rig's commands are not repeated.
  * <li>The bytes written, {@code writtenBytesPerOp} in the JSON, are the sectors that the block device under
  * {@code --dir} took during a closed loop, divided by members and operations. The file system's journal and other
  * processes count too. What a system leaves unforced counts only when the kernel writes it back. Without such a
@@ -35,6 +40,15 @@
  * <li>At the sockets, each connection to the leader has one request under way, and one thread drives all of them. Idle
  * CPU is measured over eight seconds, from five seconds after the last request.
  * </ul>
+ *
+ * <h2>Off loopback</h2>
+ * On a loopback address Balsa sends longer datagrams than a network carries. With {@code --mtu 1500} each start gets a
+ * network namespace, whose only device has that MTU and the nodes' address, 198.18.0.1. This needs {@code unshare},
+ * {@code ip}, and root or user namespaces; otherwise the rig exits with status 69.
+ *
+ * <p>The device is the namespace's {@code lo}, so it has no delay, loss or limit of rate. It passes a run of TCP or UDP
+ * segments on as one, like cards that offload segmentation. Aeron Cluster keeps its datagrams of 8 KiB, which IP
+ * splits. The UDP floor and RESP clients use the same device at 127.0.0.1.
  *
  * <h2>Trimmed logs</h2>
  * <pre>

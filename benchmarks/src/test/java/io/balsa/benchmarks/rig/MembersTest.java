@@ -3,14 +3,24 @@ package io.balsa.benchmarks.rig;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Launch;
 import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +35,32 @@ final class MembersTest {
         final Setting setting = new Setting(Path.of("disk"), Path.of("memory"), true, false, false, TRIM_NS);
         assertEquals(setting, Setting.parse(setting.arguments()));
         assertEquals(Setting.ARGUMENTS, setting.arguments().size());
+    }
+
+    @Test
+    void theTypedPeerAppliesAndRestoresBalsasRecords() throws IOException {
+        final Command command = Command.all(64)[5];
+        final byte[] encoded = TypedJgroupsMember.encode(command);
+        final TypedJgroupsMember.Replica first = new TypedJgroupsMember.Replica(new TypedMap());
+        first.apply(encoded, 0, encoded.length, false);
+        final byte[] shifted = ByteBuffer.allocate(encoded.length + 3).put(2, encoded).array();
+        assertEquals(2, ByteBuffer.wrap(first.apply(shifted, 2, encoded.length, true)).getLong());
+
+        final ByteArrayOutputStream state = new ByteArrayOutputStream();
+        first.writeContentTo(new DataOutputStream(state));
+        final TypedJgroupsMember.Replica second = new TypedJgroupsMember.Replica(new TypedMap());
+        second.readContentFrom(new DataInputStream(new ByteArrayInputStream(state.toByteArray())));
+        assertEquals(new TypedMap.State(Map.of(5L, TypedMap.put(command).value()), 2), second.map().snapshot());
+    }
+
+    @Test
+    @Tag("system")
+    void anOwnNetworkHasTheMtuAndTheAddress() throws Exception {
+        final Optional<String> obstacle = OwnNetwork.obstacle(1500);
+        assumeTrue(obstacle.isEmpty(), obstacle::get);
+        final String device =
+            Launch.of(OwnNetwork.around(List.of("ip", "address", "show", "lo"), 1500)).run().expect(0).output();
+        assertTrue(device.contains(" mtu 1500 ") && device.contains("inet 198.18.0.1/"), device);
     }
 
     @Test

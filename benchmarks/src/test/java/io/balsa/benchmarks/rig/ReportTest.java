@@ -65,6 +65,33 @@ final class ReportTest {
     }
 
     @Test
+    void aTypedRowIsComparedWithThePeerThatDoesTheSameWork() {
+        final Plan plan = Plan.parse(List.of("--size", "64"));
+        final String text = printed(plan, new Results(List.of(cell(plan, Contender.JGROUPS, 1, 1_000, 1),
+            cell(plan, Contender.STREAM, 1, 600, 1), cell(plan, Contender.JGROUPSSTREAM, 1, 400, 1),
+            cell(plan, Contender.TYPED, 1, 250, 1), cell(plan, Contender.JGROUPSTYPED, 1, 200, 1))));
+        assertTrue(text.contains("| 0.60 | 1.50 |") && text.contains("| 0.25 | 1.25 |"), text);
+    }
+
+    @Test
+    void aRowCountsTheFiguresThatStayedDistrusted() {
+        final Plan plan = Plan.parse(List.of("--size", "64"));
+        final String text = printed(plan,
+            new Results(Stream.of(0.0, 1.0)
+                .map(mark -> cell(plan, Contender.RATIS, 1, 1, 1)
+                    .with(Map.of(Attempts.RETRIES, 2 * mark, Attempts.DISTRUSTED, mark)))
+                .toList()));
+        assertTrue(text.contains("| 2, 1 of 2 distrusted |"), text);
+    }
+
+    @Test
+    void theMtuAndTheRetriesHaveBounds() {
+        for (String options : List.of("--mtu 0", "--mtu 1500 --layout hosts", "--retries 11")) {
+            assertThrows(IllegalArgumentException.class, () -> Plan.parse(List.of(options.split(" ", -1))), options);
+        }
+    }
+
+    @Test
     void aRemoteClientStandsBesideTheLeadersOwnCaller() {
         final Plan plan = Plan.parse(List.of("--clients"));
         final List<Cell> cells = new ArrayList<>();

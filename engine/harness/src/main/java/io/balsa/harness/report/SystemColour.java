@@ -19,6 +19,8 @@ public enum SystemColour {
     TCP("#2b2b2b"),
     // other engines and stores
     JGROUPS("#e08e0b"),
+    JGROUPSTYPED("#b36b00"),
+    JGROUPSSTREAM("#f5bd62"),
     AERON("#7b3fa0"),
     SOFAJRAFT("#1f5fa8"),
     RATIS("#c1272d"),
