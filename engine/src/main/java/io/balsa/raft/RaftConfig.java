@@ -58,6 +58,10 @@ import org.jspecify.annotations.NullMarked;
  *                          leaves the processor to others, and a commit takes some milliseconds more
  * @param passedOver        the entries whose commands the state machine is never given; equal on all members, or their
  *                          states differ. A name has no effect where the entry has another term or holds no command
+ * @param batchInterval     the least time between two batches that a leader writes and sends, for disks that ration
+ *                          their operations; a command waits up to that long. Zero, the default, turns it off. At most
+ *                          the heartbeat interval and half of {@code diskStallTimeout}. It has no effect under
+ *                          {@link io.balsa.raft.spi.Durability#MEMORY_QUORUM}
  */
 @NullMarked
 public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electionTimeout, Duration heartbeatInterval,
@@ -65,7 +69,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
                          int windowBytes, int proposalBytes, int maxPending, Duration applyBudget, int stateHashEvery,
                          long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
                          Duration diskStallTimeout, String advertise, boolean unsafeRecovery,
-                         boolean thrifty, Set<EntryId> passedOver) {
+                         boolean thrifty, Set<EntryId> passedOver, Duration batchInterval) {
     /** Checks each value against its bounds. */
     public RaftConfig {
         passedOver = Set.copyOf(passedOver);
@@ -94,6 +98,27 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         require(diskStallTimeout.toMillis() >= 10 && diskStallTimeout.toHours() < 24,
             "diskStallTimeout: 10 ms to a day, not " + diskStallTimeout);
         require(advertise.length() <= 255, "advertise: at most 255 characters");
+        require(!batchInterval.isNegative() && batchInterval.compareTo(heartbeatInterval) <= 0,
+            "batchInterval: 0 to the heartbeatInterval of " + heartbeatInterval + ", not " + batchInterval);
+        require(batchInterval.multipliedBy(2).compareTo(diskStallTimeout) <= 0,
+            "batchInterval " + batchInterval + " is more than half of diskStallTimeout " + diskStallTimeout);
+    }
+
+    /**
+     * Makes a configuration without an interval between batches.
+     *
+     * @deprecated Use {@link #builder}, which names each value.
+     */
+    @Deprecated
+    public RaftConfig(int nodeId, SortedSet<Integer> members, Duration electionTimeout, Duration heartbeatInterval,
+                      boolean preVote, boolean checkQuorum, boolean noOpPerTerm, int maxCommandBytes, int windowBytes,
+                      int proposalBytes, int maxPending, Duration applyBudget, int stateHashEvery,
+                      long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
+                      Duration diskStallTimeout, String advertise, boolean unsafeRecovery, boolean thrifty,
+                      Set<EntryId> passedOver) {
+        this(nodeId, members, electionTimeout, heartbeatInterval, preVote, checkQuorum, noOpPerTerm, maxCommandBytes,
+            windowBytes, proposalBytes, maxPending, applyBudget, stateHashEvery, snapshotEveryBytes, keepLogBytes,
+            snapshotBytesPerSecond, diskStallTimeout, advertise, unsafeRecovery, thrifty, passedOver, Duration.ZERO);
     }
 
     /**
@@ -124,7 +149,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             .windowBytes(windowBytes).proposalBytes(proposalBytes).maxPending(maxPending).applyBudget(applyBudget)
             .stateHashEvery(stateHashEvery).snapshotEveryBytes(snapshotEveryBytes).keepLogBytes(keepLogBytes)
             .snapshotBytesPerSecond(snapshotBytesPerSecond).diskStallTimeout(diskStallTimeout).advertise(advertise)
-            .unsafeRecovery(unsafeRecovery).thrifty(thrifty).passedOver(passedOver);
+            .unsafeRecovery(unsafeRecovery).thrifty(thrifty).passedOver(passedOver).batchInterval(batchInterval);
     }
 
     /** Returns the defaults for member {@code nodeId} of {@code members}. */
@@ -265,6 +290,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         private boolean unsafeRecovery;
         private boolean thrifty;
         private Set<EntryId> passedOver = Set.of();
+        private Duration batchInterval = Duration.ZERO;
 
         private Builder() {
         }
@@ -410,6 +436,12 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return this;
         }
 
+        /** Sets the least time between a leader's batches, for disks that ration operations; zero by default. */
+        public Builder batchInterval(Duration batchInterval) {
+            this.batchInterval = batchInterval;
+            return this;
+        }
+
         /**
          * Returns the configuration.
          *
@@ -419,7 +451,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return new RaftConfig(nodeId, members, electionTimeout, heartbeatInterval, preVote, checkQuorum,
                 noOpPerTerm, maxCommandBytes, windowBytes, proposalBytes, maxPending, applyBudget, stateHashEvery,
                 snapshotEveryBytes, keepLogBytes, snapshotBytesPerSecond, diskStallTimeout, advertise, unsafeRecovery,
-                thrifty, passedOver);
+                thrifty, passedOver, batchInterval);
         }
     }
 }

@@ -23,7 +23,7 @@ class RaftConfigTest {
     private static final RaftConfig OTHER = new RaftConfig(1, new TreeSet<>(List.of(0, 1, 2, 3, 4)),
         Duration.ofMillis(600), Duration.ofMillis(60), false, false, false, 1 << 10, 1 << 20, 32 << 20, 1 << 8,
         Duration.ofMillis(1), 64, 128 << 20, 32 << 20, 16 << 20, Duration.ofSeconds(2), "10.0.0.1:7000", true, true,
-        Set.of(new EntryId(8, 1)));
+        Set.of(new EntryId(8, 1)), Duration.ofMillis(2));
 
     @Test
     void theDefaults() {
@@ -67,6 +67,15 @@ class RaftConfigTest {
             .withLimits(64, 1 << 16, 1 << 17, 8).withStateHashEvery(16).withSnapshots(1 << 20, 1 << 19)
             .withSnapshotBytesPerSecond(1 << 21).withDiskStallTimeout(Duration.ofSeconds(1)).withAdvertise("here")
             .withUnsafeRecovery(true).withThrift(true));
+    }
+
+    @Test
+    void theBatchIntervalFitsHeartbeatAndStallTimeout() {
+        final RaftConfig.Builder builder = DEFAULTS.toBuilder();
+        assertThrows(IllegalArgumentException.class, builder.batchInterval(Duration.ofNanos(-1))::build);
+        assertThrows(IllegalArgumentException.class, builder.batchInterval(Duration.ofMillis(51))::build);
+        assertEquals(Duration.ofMillis(50), builder.batchInterval(Duration.ofMillis(50)).build().batchInterval());
+        assertThrows(IllegalArgumentException.class, builder.diskStallTimeout(Duration.ofMillis(99))::build);
     }
 
     @Test

@@ -240,15 +240,22 @@ public final class KvNode implements AutoCloseable {
      * @param stallTimeout  see {@link RaftConfig#diskStallTimeout()}
      * @param logWriter     how entries reach the files of the log
      * @param forcePause    see {@link MmapConfig#forcePause()}
+     * @param batchInterval see {@link RaftConfig#batchInterval()}
      */
     public record DiskUse(long snapshotEvery, long keepLog, int logSegment, Duration stallTimeout,
-                          MmapConfig.Writer logWriter, Duration forcePause) {
+                          MmapConfig.Writer logWriter, Duration forcePause, Duration batchInterval) {
         /** An entry is at most an eighth of a segment. */
         private static final int SMALLEST_SEGMENT = 16 << 20;
 
         public DiskUse {
             Options.require(logSegment >= SMALLEST_SEGMENT,
                 "logSegment: at least " + SMALLEST_SEGMENT + " bytes, not " + logSegment);
+        }
+
+        /** Without an interval between batches. */
+        public DiskUse(long snapshotEvery, long keepLog, int logSegment, Duration stallTimeout,
+                       MmapConfig.Writer logWriter, Duration forcePause) {
+            this(snapshotEvery, keepLog, logSegment, stallTimeout, logWriter, forcePause, Duration.ZERO);
         }
 
         /** With the default pause. */

@@ -57,6 +57,7 @@ final class NodeParts {
                 .heartbeatInterval(options.heartbeatInterval())
                 .snapshotEveryBytes(options.disk().snapshotEvery())
                 .keepLogBytes(options.disk().keepLog())
+                .batchInterval(options.disk().batchInterval())
                 .diskStallTimeout(options.disk().stallTimeout())
                 .unsafeRecovery(options.unsafeRecovery()))
             .network(network -> {

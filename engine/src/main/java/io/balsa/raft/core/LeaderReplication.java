@@ -19,6 +19,7 @@ final class LeaderReplication {
     private final long heartbeatNs;
     private final long resendNs;
     private final long silenceNs;
+    private long streamLimit = Long.MAX_VALUE;
 
     LeaderReplication(RaftState state, LogTerms log, Peers peers, Electorate electorate, Group group, Effects effects,
                       Settings settings) {
@@ -61,6 +62,15 @@ final class LeaderReplication {
         }
     }
 
+    /** As {@link RaftCore#streamUpTo}. */
+    void streamUpTo(long index) {
+        streamLimit = index;
+    }
+
+    private long lastToStream() {
+        return Math.min(log.lastIndex(), streamLimit);
+    }
+
     /** When {@link #replicate} has something to do again although nobody has answered. */
     long dueNs(long nowNs) {
         long dueNs = Long.MAX_VALUE;
@@ -85,7 +95,7 @@ final class LeaderReplication {
         if (!peers.streaming[row]) {
             return Math.max(retryNs, probeDueNs(row));
         }
-        if (peers.nextIndex[row] <= log.lastIndex() || peers.awaitsWordOf(row, state.commitIndex)) {
+        if (peers.nextIndex[row] <= lastToStream() || peers.awaitsWordOf(row, state.commitIndex)) {
             return retryNs; // the transport took no more
         }
         return peers.nextIndex[row] - 1 > peers.matchIndex[row]
@@ -121,8 +131,8 @@ final class LeaderReplication {
      * Streaming: {@code nextIndex} advances by what the transport took, without waiting for answers (thesis §10.2.1).
      */
     private void stream(int row, long round, long nowNs) {
-        for (int i = 0; i < MESSAGES_PER_CYCLE && peers.nextIndex[row] <= log.lastIndex(); i++) {
-            final long last = send(row, round, log.lastIndex());
+        for (int i = 0; i < MESSAGES_PER_CYCLE && peers.nextIndex[row] <= lastToStream(); i++) {
+            final long last = send(row, round, lastToStream());
             if (last == Effects.NOT_CONNECTED) {
                 peers.probeFrom(row, peers.matchIndex[row] + 1, nowNs - silenceNs);
                 return;

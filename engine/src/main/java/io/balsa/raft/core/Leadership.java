@@ -113,6 +113,11 @@ final class Leadership {
         return log.lastIndex();
     }
 
+    /** As {@link RaftCore#streamUpTo}. */
+    void streamUpTo(long index) {
+        replication.streamUpTo(index);
+    }
+
     /** As {@link HandOver#begin}. */
     boolean handOver(int server, long nowNs) {
         return handOver.begin(server, nowNs);

@@ -236,6 +236,11 @@ public final class RaftCore {
         return state.is(Role.LEADER) && !leadership.isLeaving();
     }
 
+    /** Keeps later entries from the followers, except in probes; {@link Long#MAX_VALUE} lifts the limit. */
+    public void streamUpTo(long index) {
+        leadership.streamUpTo(index);
+    }
+
     /** Who leads, or is about to, as far as known here; -1 if nobody. */
     public int leaderHint() {
         return state.is(Role.LEADER) && leadership.isLeaving() ? leadership.successor() : state.leaderId;

@@ -52,6 +52,7 @@ public final class DutyCycle {
     /** Null where the state machine has no sessions. */
     private final SessionParts<?> sessions;
     private final LoopForces forces;
+    private final BatchInterval interval;
     private final long heartbeatNs;
     private final boolean countsInMemory;
     private final RaftLog.PersistedConsumer onPersisted;
@@ -74,6 +75,8 @@ public final class DutyCycle {
         heartbeatNs = parts.config.heartbeatInterval().toNanos();
         forces = new LoopForces(log, parts.loopOwner, heartbeatNs, System::nanoTime);
         countsInMemory = parts.storage.identity().durability() == Durability.MEMORY_QUORUM;
+        // Where entries count in memory, the log paces its forces and delays no caller.
+        interval = new BatchInterval(core, countsInMemory ? 0 : parts.config.batchInterval().toNanos());
         onPersisted = countsInMemory ? core::onPersisted : (index, term) -> {
             parts.stages.forced(index);
             core.onPersisted(index, term);
@@ -115,7 +118,9 @@ public final class DutyCycle {
         work += log.pollPersisted(onPersisted);
         work += parts.state.offLoop.deliver();
         pollDisk(nowNs);
-        log.beginBatch();
+        if (!interval.isHolding()) {
+            log.beginBatch();
+        }
         // more than arrive, so that the queue empties
         work += peers.deferred.replay(parts.inbox, 2 * FRAMES_PER_CYCLE, nowNs);
         do {
@@ -138,6 +143,7 @@ public final class DutyCycle {
         parts.handOvers.poll(nowNs);
         parts.drain.poll();
         parts.reads.poll();
+        interval.poll(nowNs);
         core.onTime(nowNs);
         parts.inbox.meters().publishContact(nowNs);
         parts.reads.tell();
@@ -151,7 +157,7 @@ public final class DutyCycle {
         }
         tellLevel();
         forces.noteReads(parts.reads.count(), parts.inbox.heartbeats(), nowNs);
-        if (!forces.plan(isIdle(), nowNs)) {
+        if (!interval.isHolding() && !forces.plan(isIdle(), nowNs)) {
             log.endBatch(); // behind the messages: waking the log thread takes time, and may take this core
         }
         parts.events.members(parts.configurations, core.commitIndex());
@@ -257,7 +263,10 @@ public final class DutyCycle {
 
     /** Returns how long the loop may sleep after an idle cycle. */
     public long restNs() {
-        final long nowNs = parts.nowNs;
+        return Math.min(interval.restNs(parts.nowNs), restOfPartsNs(parts.nowNs));
+    }
+
+    private long restOfPartsNs(long nowNs) {
         if (parts.proposals.isWaitedFor() || parts.changes.areWaitedFor() || parts.handOvers.areWaitedFor()
             || parts.levels.areWaitedFor()) {
             return BUSY_NS;

@@ -169,7 +169,8 @@ public interface RaftLog extends AutoCloseable {
 
     /**
      * Says that more may be appended before {@link #endBatch}, so the log need not wake its thread until then. The
-     * entries then share one force, and the caller's messages leave first.
+     * entries then share one force, and the caller's messages leave first. A leader with a batch interval keeps a batch
+     * open for several cycles, in which it calls the other methods as usual, also {@link #close}.
      */
     default void beginBatch() {
     }

@@ -43,6 +43,9 @@ final class RingLog implements RaftLog {
     volatile Thread closedBy;
     boolean inBatch;
     int appendedInBatches;
+    /** How many batches have ended with new entries; a real log forces once for each. */
+    int batches;
+    private long batchedIndex;
 
     RingLog(int entries, int maxCommandLength) {
         final int capacity = BitUtil.findNextPositivePowerOfTwo(entries);
@@ -119,6 +122,8 @@ final class RingLog implements RaftLog {
 
     @Override
     public void endBatch() {
+        batches += batchedIndex == lastIndex ? 0 : 1;
+        batchedIndex = lastIndex;
         inBatch = false;
     }
 

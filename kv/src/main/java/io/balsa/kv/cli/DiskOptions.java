@@ -39,6 +39,11 @@ final class DiskOptions {
             + "(default: 5ms)")
     private Duration forcePause;
 
+    @Option(names = "--batch-interval", paramLabel = "TIME",
+        description = "for disks that ration their operations, the least time between two batches of the leader: "
+            + "at most --heartbeat (default: 0ms, which is off)")
+    private Duration batchInterval;
+
     @Mixin
     private final LogWriterOption logWriter = new LogWriterOption();
 
@@ -59,7 +64,8 @@ final class DiskOptions {
             keepLog == null ? defaults.keepLog() : keepLog,
             logSegment == null ? defaults.logSegment() : logSegment.intValue(),
             diskStallTimeout == null ? defaults.stallTimeout() : diskStallTimeout,
-            logWriter.given().orElse(defaults.logWriter()), forcePause == null ? defaults.forcePause() : forcePause);
+            logWriter.given().orElse(defaults.logWriter()), forcePause == null ? defaults.forcePause() : forcePause,
+            batchInterval == null ? defaults.batchInterval() : batchInterval);
     }
 
     /** The same options for another process. */
@@ -73,6 +79,9 @@ final class DiskOptions {
         }
         if (forcePause != null) {
             arguments.addAll(List.of("--force-pause", forcePause.toMillis() + "ms"));
+        }
+        if (batchInterval != null) {
+            arguments.addAll(List.of("--batch-interval", batchInterval.toMillis() + "ms"));
         }
         logWriter.given().ifPresent(writer -> arguments.addAll(List.of("--log-writer", ConstantName.of(writer))));
         return arguments;

@@ -55,6 +55,7 @@ record EffectiveSettings(CommandSpec command, Options options) {
             "heartbeat", options.heartbeatInterval().toMillis() + "ms",
             "disk-stall-timeout", options.disk().stallTimeout().toMillis() + "ms",
             "force-pause", options.disk().forcePause().toMillis() + "ms",
+            "batch-interval", options.disk().batchInterval().toMillis() + "ms",
             "snapshot-every", (options.disk().snapshotEvery() >> 20) + "MiB",
             "keep-log", (options.disk().keepLog() >> 20) + "MiB",
             "log-segment", (options.disk().logSegment() >> 20) + "MiB",

@@ -124,6 +124,7 @@ final class UsageTest {
         "cluster --dir DIR --keep-log 9999999GiB              | pebibyte",
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 0 --dir DIR --log-segment 1KiB | 16MiB to 1GiB",
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 0 --dir DIR --disk-stall-timeout 1ms | diskStallTimeout",
+        "node --id 0 --members 0=127.0.0.1:9000 --resp-port 0 --dir DIR --batch-interval 1s | batchInterval: 0 to",
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 0 --dir DIR --cluster-id xyz | 'xyz' is no number",
         "node --id 0 --members 0=127.0.0.1:9000 --resp-port 0 --dir DIR --bootstrap --rebuild | not both",
     })
