@@ -138,7 +138,7 @@
  * find no space.
  *
  * <p>Read-ahead fills the page cache with large folios, such as 512 KiB, which each force of the mapped writer writes
- * whole. So mappings are advised for random access. Reading the segment in use to its end still has that effect, until
- * the next segment.
+ * whole. So mappings are advised for random access. Other readers still cause it, so the writer looks for their pages
+ * when it begins a segment and after every 32 forces, and advises the kernel to drop them.
  */
 package io.balsa.mmap;

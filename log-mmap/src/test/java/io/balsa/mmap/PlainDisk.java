@@ -2,6 +2,7 @@ package io.balsa.mmap;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
@@ -47,6 +48,21 @@ public class PlainDisk implements Disk {
     @Override
     public boolean mapPages(FileChannel channel, long mapping, int from, int to) throws IOException {
         return RealDisk.REAL.mapPages(channel, mapping, from, to);
+    }
+
+    @Override
+    public boolean isCached(MappedByteBuffer mapped, int at) {
+        return RealDisk.REAL.isCached(mapped, at);
+    }
+
+    @Override
+    public void dropPages(Path file, long mapping, int from, int to) {
+        RealDisk.REAL.dropPages(file, mapping, from, to);
+    }
+
+    @Override
+    public void loadPages(long mapping, int from, int to) {
+        RealDisk.REAL.loadPages(mapping, from, to);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.balsa.mmap.internal.disk;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
+import java.nio.MappedByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -14,6 +15,7 @@ import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import net.openhft.chronicle.core.shutdown.PriorityHook;
 import net.openhft.chronicle.core.threads.CleaningThreadLocal;
 import net.openhft.chronicle.threads.DiskSpaceMonitor;
+import net.openhft.posix.MAdviseFlag;
 import net.openhft.posix.PosixAPI;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
@@ -24,6 +26,8 @@ public final class ChronicleLibrary {
     private static final int POSIX_FADV_DONTNEED = 4;
     private static final int MADV_POPULATE_WRITE = 23;
     private static final int EFAULT = 14;
+    /** One advice reads no more than the device's read-ahead, which has this size by default. */
+    private static final int LOAD_STEP = 128 << 10;
 
     /** Asks for the page size at its first use, since that starts the library. */
     private static final class Page {
@@ -109,13 +113,36 @@ public final class ChronicleLibrary {
         PriorityHook.clear();
     }
 
-    /** Takes the forced pages of a file out of the page cache. Best effort. */
-    static void dropCache(Path file) {
+    /** As {@link Disk#isCached}. */
+    static boolean isCached(MappedByteBuffer mapped, int at) {
+        try {
+            return mapped.slice(at, 1).isLoaded();
+        } catch (Exception refused) { // the JDK throws an undeclared IOException where a sandbox forbids mincore
+            return false;
+        }
+    }
+
+    /** As {@link Disk#dropPages}. The cache keeps a page while it is mapped. */
+    static void dropPages(Path file, long mapping, int from, int to) {
+        if (advise(mapping, from, to, MAdviseFlag.MADV_DONTNEED.value())) {
+            dropCache(file, from, to - from);
+        }
+    }
+
+    /** As {@link Disk#loadPages}. */
+    static void loadPages(long mapping, int from, int to) {
+        for (int at = from / LOAD_STEP * LOAD_STEP; at < to; at += LOAD_STEP) {
+            advise(mapping, Math.max(at, from), Math.min(at + LOAD_STEP, to), MAdviseFlag.MADV_WILLNEED.value());
+        }
+    }
+
+    /** Takes the forced pages of a range out of the page cache. Best effort. */
+    static void dropCache(Path file, long from, long length) {
         final PosixAPI posix = PosixAPI.posix();
         final int descriptor = posix.open(file.toString(), O_RDWR, 0);
         if (descriptor >= 0) {
             try {
-                FileAdvice.LIBC.posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED);
+                FileAdvice.LIBC.posix_fadvise(descriptor, from, length, POSIX_FADV_DONTNEED);
             } catch (LinkageError absent) {
                 // forces then write more than they need to
             } finally {

@@ -58,6 +58,19 @@ public interface Disk {
         return false;
     }
 
+    /** Returns whether the page cache holds a place of a mapped file; false where {@link #dropPages} does nothing. */
+    default boolean isCached(MappedByteBuffer mapped, int at) {
+        return false;
+    }
+
+    /** Advises the kernel to take the clean pages of a range out of a mapping and out of the page cache. */
+    default void dropPages(Path file, long mapping, int from, int to) {
+    }
+
+    /** Advises the kernel to read the missing pages of a range in the background, each as a folio of its own. */
+    default void loadPages(long mapping, int from, int to) {
+    }
+
     /** Returns whether a file may be written over: it has one name only, and this process does not map it. */
     default boolean isUnshared(Path file) throws IOException {
         return false;

@@ -91,7 +91,7 @@ public final class FileSpace {
             || (mayShareBlocks && !ChronicleLibrary.fallocate(file, UNSHARE_RANGE, 0, bytes))) {
             throw new IOException(file + ": cannot allocate " + bytes + " bytes, " + freeSpace(file) + " are free");
         }
-        ChronicleLibrary.dropCache(file);
+        ChronicleLibrary.dropCache(file, 0, bytes);
     }
 
     /** As {@link Disk#giveBack}; does nothing where the system cannot do it, or the file is a copy's as well. */

@@ -37,6 +37,21 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public boolean isCached(MappedByteBuffer mapped, int at) {
+        return disk.isCached(mapped, at);
+    }
+
+    @Override
+    public void dropPages(Path file, long mapping, int from, int to) {
+        disk.dropPages(file, mapping, from, to);
+    }
+
+    @Override
+    public void loadPages(long mapping, int from, int to) {
+        disk.loadPages(mapping, from, to);
+    }
+
+    @Override
     public boolean isUnshared(Path file) throws IOException {
         return disk.isUnshared(file);
     }

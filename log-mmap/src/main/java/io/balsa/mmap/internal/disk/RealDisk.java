@@ -60,6 +60,21 @@ public class RealDisk implements Disk {
     }
 
     @Override
+    public boolean isCached(MappedByteBuffer mapped, int at) {
+        return linux && ChronicleLibrary.isCached(mapped, at);
+    }
+
+    @Override
+    public void dropPages(Path file, long mapping, int from, int to) {
+        ChronicleLibrary.dropPages(file, mapping, from, to);
+    }
+
+    @Override
+    public void loadPages(long mapping, int from, int to) {
+        ChronicleLibrary.loadPages(mapping, from, to);
+    }
+
+    @Override
     public boolean isUnshared(Path file) throws IOException {
         return linux && FileSpace.canAllocate() && FileSpace.isUnshared(file);
     }

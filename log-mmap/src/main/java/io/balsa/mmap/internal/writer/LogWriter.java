@@ -404,8 +404,8 @@ public final class LogWriter implements Runnable {
         segments.begin(journal.segment(), journal.file());
         final boolean isReused = preparer.isReused(journal.segment());
         preparer.want(journal.segment() + 1);
-        active.begin(journal.file(), payload, batch.position());
         stale.begin(journal.file(), isReused);
+        active.begin(journal.file(), payload, batch.position());
         if (!isReused) {
             zeros.begin(journal.file(), batch.position());
         }

@@ -46,6 +46,7 @@ final class SegmentByMapping implements ActiveSegment {
     private final Disk disk;
     private final ZeroedAhead zeros;
     private final StaleBytes stale;
+    private final PagesAhead pages;
     private final int segmentBytes;
     private final int stepBytes;
     private final UnsafeBuffer frames = new UnsafeBuffer(0, 0);
@@ -65,6 +66,7 @@ final class SegmentByMapping implements ActiveSegment {
         this.disk = disk;
         this.zeros = zeros;
         this.stale = stale;
+        this.pages = new PagesAhead(disk, () -> stale.arePresent() ? 0 : zeros.cachedTo());
         this.segmentBytes = segmentBytes;
         // The appender takes a record as a whole.
         this.stepBytes = Math.max(STEP_BYTES, SegmentSpace.footprint(maxRecordLength));
@@ -84,6 +86,8 @@ final class SegmentByMapping implements ActiveSegment {
         lastWord = payload - WORD;
         storedTo = SegmentSpace.fileEnd(end);
         forcedTo = storedTo;
+        pages.begin(file, mapped);
+        pages.look(journal.address(), lastWord, storedTo);
     }
 
     @Override
@@ -168,6 +172,9 @@ final class SegmentByMapping implements ActiveSegment {
         if (forcedTo < storedTo) {
             disk.forcePart(channel, mapped, forcedTo, storedTo);
             forcedTo = storedTo;
+            if (pages.countForce()) {
+                pages.look(journal.address(), lastWord, storedTo);
+            }
         }
     }
 

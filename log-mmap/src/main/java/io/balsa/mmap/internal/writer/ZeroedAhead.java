@@ -50,6 +50,8 @@ public final class ZeroedAhead implements AutoCloseable {
         private volatile int zeroing = NOTHING;
         /** Of the preparer: it wants to go on when the records reach this place. */
         private volatile int goOnAt;
+        /** Of the preparer: where the zeros of its latest step end, said before it writes them. */
+        private volatile int stepEnd;
         private int zeroedTo;
         /** How far the records had come when it last looked how fast the log grows. */
         private int seen;
@@ -123,6 +125,12 @@ public final class ZeroedAhead implements AutoCloseable {
         if (before < goOnAt && position >= goOnAt) { // once: it may be resting
             wakePreparer.run();
         }
+    }
+
+    /** Returns up to where zeros may have brought the pages of a new segment into the page cache. */
+    int cachedTo() {
+        final Segment segment = inUse;
+        return Math.max(Math.min(2 * STEP, end), segment == null ? 0 : segment.stepEnd);
     }
 
     /** The segment in use becomes one of the others: no zeros go there after this. */
@@ -214,6 +222,7 @@ public final class ZeroedAhead implements AutoCloseable {
     private boolean writeZeros(Segment segment) throws IOException {
         final int from = Math.max(segment.zeroedTo, BitUtil.align(segment.reached + MARGIN, PAGE));
         final int to = Math.min(from + STEP, end);
+        segment.stepEnd = to;
         int at = from;
         while (at < to && zeroPage(segment, at)) {
             at += PAGE;
