@@ -81,6 +81,9 @@ final class BalsaMember implements Member {
                 if (setting.shortTimeouts()) {
                     raft.electionTimeout(Duration.ofMillis(150)).heartbeatInterval(Duration.ofMillis(50));
                 }
+                if (setting.batchNs() > 0) {
+                    raft.batchInterval(Duration.ofNanos(setting.batchNs()));
+                }
                 if (setting.snapshots()) {
                     raft.keepLogBytes(0);
                 } else if (setting.trims()) {

@@ -24,7 +24,7 @@ final class Calls {
             return read ? "GET" : system == Contender.COUNTER ? "INCR" : system == Contender.SCRIPT ? "EVAL" : "SET";
         }
         final String call = switch (system) {
-            case BALSA, SEALED, CALLS -> read ? "RaftNode.offerRead" : "RaftNode.offer";
+            case BALSA, SEALED, CALLS, BATCHED -> read ? "RaftNode.offerRead" : "RaftNode.offer";
             case TYPED -> "TypedNode.submit on virtual threads";
             case STREAM -> "CommandStream.submitAsync of a TypedNode";
             case CLIENT -> "CommandStream.submitAsync of a BalsaClient";

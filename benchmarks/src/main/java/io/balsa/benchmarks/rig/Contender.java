@@ -26,6 +26,7 @@ enum Contender {
     STREAM("Balsa, typed stream", "as typed submit, through one ordered stream that one thread calls"),
     SEALED("Balsa, sealed", "as Balsa, with a cluster key"),
     CALLS("Balsa, by calls", "as Balsa, with the log writer CALLS"),
+    BATCHED("Balsa, batch interval", "as Balsa, with the batchInterval of --batch-ms; forced only"),
     CLIENT("Balsa, remote stream", "as Balsa, with sessions; one ordered stream of a BalsaClient, sealed with a client "
         + "key; processes only"),
     FOLLOWER("Balsa, at a follower", "as Balsa, with all connections to one follower; sockets only"),
@@ -78,7 +79,7 @@ enum Contender {
     }
 
     boolean isBalsa() {
-        return this == BALSA || this == TYPED || this == STREAM || this == SEALED || this == CALLS;
+        return this == BALSA || this == TYPED || this == STREAM || this == SEALED || this == CALLS || this == BATCHED;
     }
 
     private boolean isTypedPeer() {
@@ -88,7 +89,7 @@ enum Contender {
     /** Returns the row of jgroups-raft that has the same commands, state machine and way of waiting. */
     Optional<Contender> counterpart() {
         return switch (this) {
-            case BALSA, CALLS -> Optional.of(JGROUPS);
+            case BALSA, CALLS, BATCHED -> Optional.of(JGROUPS);
             case TYPED -> Optional.of(JGROUPSTYPED);
             case STREAM -> Optional.of(JGROUPSSTREAM);
             default -> Optional.empty();
@@ -106,7 +107,7 @@ enum Contender {
 
     /** Tells whether it is measured only where the command line names it. */
     boolean isOptional() {
-        return this == TCP || this == CALLS || this == CLIENT || this == RATISCLIENT
+        return this == TCP || this == CALLS || this == BATCHED || this == CLIENT || this == RATISCLIENT
             || isOtherLoad();
     }
 
@@ -164,6 +165,7 @@ enum Contender {
             case REDIS, FOLLOWER, COUNTER, SCRIPT -> layout == Layout.SOCKETS && forced;
             case BALSA -> layout != Layout.SOCKETS || forced;
             case SEALED, CALLS, SOFAJRAFT -> layout != Layout.SOCKETS;
+            case BATCHED -> layout != Layout.SOCKETS && forced;
             case TYPED, STREAM, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, AERON, RATIS ->
                 layout == Layout.JVM || layout == Layout.PROCESSES;
         };
@@ -207,7 +209,7 @@ enum Contender {
 
     private Subject subject(Layout layout, Setting setting, Nodes nodes) {
         return switch (this) {
-            case BALSA, TYPED, STREAM, SEALED, CALLS, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS ->
+            case BALSA, TYPED, STREAM, SEALED, CALLS, BATCHED, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS ->
                 new GateSubject(nodes, false);
             case CLIENT -> new ClientSubject(nodes);
             case RATISCLIENT -> new RatisClientSubject(nodes);
@@ -227,7 +229,7 @@ enum Contender {
     /** Starts a node of which {@link #hasMembers()} says so. */
     Member member(int id, Setting setting, Answers answers) throws Exception {
         return switch (this) {
-            case BALSA, SEALED -> new BalsaMember(id, setting, answers, this == SEALED, MmapConfig.defaults());
+            case BALSA, SEALED, BATCHED -> new BalsaMember(id, setting, answers, this == SEALED, MmapConfig.defaults());
             case TYPED, STREAM -> new TypedMember(id, setting, answers, this == STREAM);
             case CALLS ->
                 new BalsaMember(id, setting, answers, false, MmapConfig.defaults().withWriter(MmapConfig.Writer.CALLS));
@@ -246,7 +248,7 @@ enum Contender {
             case CLIENT -> new ClientNode(id, setting);
             case RATISCLIENT -> RatisMember.forClients(id, setting);
             case AERON -> new AeronClusterNode(id, setting, layout);
-            case BALSA, TYPED, STREAM, SEALED, CALLS, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS,
+            case BALSA, TYPED, STREAM, SEALED, CALLS, BATCHED, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, SOFAJRAFT, RATIS,
                 ETCD, REDIS, FOLLOWER, COUNTER, SCRIPT, FILES, MAPPED, UDP, TCP ->
                 throw new IllegalArgumentException(this + " is not started so");
         };

@@ -56,9 +56,10 @@ final class Measure {
         Logger.getLogger("").setLevel(Level.SEVERE); // of libraries
         final Plan plan = Plan.parse(Arrays.asList(args).subList(2, args.length));
         final boolean kill = plan.kills() > 0;
-        final Setting setting =
-            new Setting(Path.of(args[0]), Path.of(args[1]), plan.forced(), kill, false, plan.trimNs());
-        final Measure measure = new Measure(plan.systems().getFirst(), plan, setting);
+        final Contender system = plan.systems().getFirst();
+        final Setting setting = new Setting(Path.of(args[0]), Path.of(args[1]), plan.forced(), kill, false,
+            plan.trimNs(), system == Contender.BATCHED ? plan.batchNs() : 0);
+        final Measure measure = new Measure(system, plan, setting);
         int status = 0;
         try {
             if (plan.layout() == Layout.HOSTS) {

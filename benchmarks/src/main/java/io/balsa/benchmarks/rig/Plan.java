@@ -34,12 +34,13 @@ import io.balsa.benchmarks.hosts.Link;
  * @param hosts       the options of the layout hosts
  * @param mtu         the MTU of each start's {@link OwnNetwork}; 0: the nodes use the machine's loopback
  * @param retries     how often a distrusted start is repeated at most
+ * @param batchNs     the batch interval of {@link Contender#BATCHED}
  */
 record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
             List<Boolean> durable, List<Integer> rates, boolean reads, boolean writesOnly, int kills,
             List<Contender> killed, int repeats, int rounds, long warmNs, long warmCapNs, long measureNs, long rateNs,
             long snapshotNs, long trimNs, List<Path> from, Path dir, Path out, List<String> jvmOptions,
-            HostsPlan hosts, int mtu, int retries) {
+            HostsPlan hosts, int mtu, int retries, long batchNs) {
     /** Parses the options of a comparison, or throws an {@link IllegalArgumentException} of one line. */
     static Plan parse(List<String> args) {
         final PlanOptions options = new PlanOptions();

@@ -24,7 +24,7 @@ final class PlanOptions {
         "files, mapped, udp (the floors), balsa, typed (its submit), stream (its typed stream), sealed (with a cluster "
             + "key), jgroups, jgroupstyped and jgroupsstream (with the work of typed and stream), aeron, sofajraft, "
             + "ratis, etcd, redis (default: all that are installed)",
-        "only when named: calls (Balsa with the other log writer); as processes "
+        "only when named: calls (Balsa with the other log writer), batched (with a batch interval); as processes "
             + "client (Balsa's remote stream) and ratisclient; at sockets follower (SET there), counter (INCR of one "
             + "key) and script (the same by EVAL)",
         "hosts: tcp (the limit), sealed, balsa, etcd, sofajraft (default: all but balsa)"})
@@ -35,6 +35,8 @@ final class PlanOptions {
     @Option(names = "--mtu", paramLabel = "BYTES", description = "puts each system on an address other than loopback, "
         + "of a device with this MTU, such as 1500; needs unshare and ip")
     int mtu;
+    @Option(names = "--batch-ms", paramLabel = "MS", description = "the batch interval of batched" + DEFAULT)
+    double batchMs = 2;
     @Option(names = "--durability", paramLabel = "NAME", description = "forced; memory" + DEFAULT)
     List<String> durability = List.of(Plan.durability(true));
     @Option(names = "--outstanding", paramLabel = "N",
@@ -166,6 +168,7 @@ final class PlanOptions {
             requireWithin("--mtu", mtu, 1280, 65_536);
         }
         requireWithin("--retries", retries, 0, 10);
+        require(batchMs > 0 && batchMs <= 50, "--batch-ms takes a time above 0 and up to 50, not " + batchMs);
         for (int rate : rates) {
             require(rate > 0 && rate * rateSeconds <= Timeline.MOST_OPERATIONS, "an open loop has 1 to "
                 + Timeline.MOST_OPERATIONS + " operations: change --rates " + rate + " or --rate-seconds");
@@ -174,7 +177,8 @@ final class PlanOptions {
             OptionParser.is("--reads", reads, "yes", "no"), writesOnly, kills, killed, repeats, rounds, nanos(warm),
             nanos(warmCap), nanos(seconds), nanos(rateSeconds), nanos(snapshotSeconds), nanos(trimSeconds), from,
             dir.toAbsolutePath(), out.toAbsolutePath(),
-            jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.trim().split(" +")), hostsPlan(given), mtu, retries);
+            jvmOptions.isBlank() ? List.of() : List.of(jvmOptions.trim().split(" +")), hostsPlan(given), mtu, retries,
+            nanos(batchMs / 1e3));
     }
 
     private void fitToHosts(ParseResult given, List<Boolean> durable) {

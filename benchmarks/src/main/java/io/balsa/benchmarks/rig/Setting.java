@@ -12,24 +12,26 @@ import java.util.List;
  * @param shortTimeouts elections after 150 to 300 ms, or as near to that as the system allows; else its defaults
  * @param snapshots     whether a member can take snapshots, and keeps no log behind them; chosen at each of its starts
  * @param trimNs        the time between the snapshots of a node in a run that trims the logs; else 0
+ * @param batchNs       the least time between the batches of Balsa's leader; 0 for none
  */
-record Setting(Path dir, Path memory, boolean forced, boolean shortTimeouts, boolean snapshots, long trimNs) {
+record Setting(Path dir, Path memory, boolean forced, boolean shortTimeouts, boolean snapshots, long trimNs,
+               long batchNs) {
     /** How many arguments it is. */
-    static final int ARGUMENTS = 5;
+    static final int ARGUMENTS = 6;
 
     static Setting parse(List<String> arguments) {
         return new Setting(Path.of(arguments.get(0)), Path.of(arguments.get(1)),
             Boolean.parseBoolean(arguments.get(2)), Boolean.parseBoolean(arguments.get(3)), false,
-            Long.parseLong(arguments.get(4)));
+            Long.parseLong(arguments.get(4)), Long.parseLong(arguments.get(5)));
     }
 
     List<String> arguments() {
         return List.of(dir.toString(), memory.toString(), String.valueOf(forced), String.valueOf(shortTimeouts),
-            String.valueOf(trimNs));
+            String.valueOf(trimNs), String.valueOf(batchNs));
     }
 
     Setting withSnapshots() {
-        return new Setting(dir, memory, forced, shortTimeouts, true, trimNs);
+        return new Setting(dir, memory, forced, shortTimeouts, true, trimNs, batchNs);
     }
 
     boolean trims() {

@@ -22,7 +22,8 @@ final class Surroundings {
             System.getProperty("os.name"), System.getProperty("os.version"), System.getProperty("java.version"),
             disk.name(), disk.type(), ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
             + (plan.layout() == Layout.HOSTS ? network(plan) : "")
-            + (plan.mtu() > 0 ? ", off loopback with an MTU of " + plan.mtu() : "");
+            + (plan.mtu() > 0 ? ", off loopback with an MTU of " + plan.mtu() : "")
+            + (plan.systems().contains(Contender.BATCHED) ? ", batch interval " + plan.batchNs() / 1e6 + " ms" : "");
     }
 
     private static String network(Plan plan) throws IOException {

@@ -24,6 +24,8 @@
  * <li>{@code jgroupstyped} and {@code jgroupsstream} give jgroups-raft the records, codec, state machine and way of
  * waiting of those two. It is spared sessions and timeouts, and its replies are eight plain bytes. The column "same
  * work" compares these pairs, and {@code balsa} with {@code jgroups}.
+ * <li>The system {@code batched} is {@code balsa} with the {@code batchInterval} of {@code --batch-ms}. Compare their
+ * flushes and p99 with {@code rig --systems balsa,batched --rates 10000}.
  * <li>The system {@code client} calls {@code submitAsync} of one stream, with a client key. After each loop with one
  * write outstanding, a thread in the leader's process times {@code RaftNode.submit} for equally long.
  * <li>The report shows the kernel's count of disk flushes, as proof of forcing, and the cores that other processes and

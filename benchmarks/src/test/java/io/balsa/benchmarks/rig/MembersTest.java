@@ -32,7 +32,7 @@ final class MembersTest {
 
     @Test
     void aSettingReachesANodeProcess() {
-        final Setting setting = new Setting(Path.of("disk"), Path.of("memory"), true, false, false, TRIM_NS);
+        final Setting setting = new Setting(Path.of("disk"), Path.of("memory"), true, false, false, TRIM_NS, 7);
         assertEquals(setting, Setting.parse(setting.arguments()));
         assertEquals(Setting.ARGUMENTS, setting.arguments().size());
     }
@@ -66,7 +66,7 @@ final class MembersTest {
     @Test
     @Tag("system")
     void aFailedSnapshotFailsTheRun(@TempDir Path dir) throws Exception {
-        final Setting setting = new Setting(dir, dir, true, false, false, TRIM_NS);
+        final Setting setting = new Setting(dir, dir, true, false, false, TRIM_NS, 0);
         SnapshotRequests.make(setting, TRIM_NS);
         SnapshotRequests.requireServed(setting);
         SnapshotRequests.follow(0, setting, () -> {
@@ -81,7 +81,7 @@ final class MembersTest {
     void aTypedStreamIsAnsweredWhileEveryMemberTakesSnapshots(@TempDir Path disk, @TempDir Path memory)
         throws Exception {
         OwnPorts.claim();
-        final Setting setting = new Setting(disk, memory, true, false, false, TRIM_NS);
+        final Setting setting = new Setting(disk, memory, true, false, false, TRIM_NS, 0);
         try (Subject subject = Contender.STREAM.subject(Layout.JVM, setting)) {
             final Caller caller = new Caller(subject);
             subject.start(caller);

@@ -85,8 +85,9 @@ final class ReportTest {
     }
 
     @Test
-    void theMtuAndTheRetriesHaveBounds() {
-        for (String options : List.of("--mtu 0", "--mtu 1500 --layout hosts", "--retries 11")) {
+    void theMtuTheRetriesAndTheBatchIntervalHaveBounds() {
+        assertEquals(500_000, Plan.parse(List.of("--batch-ms", "0.5")).batchNs());
+        for (String options : List.of("--mtu 0", "--mtu 1500 --layout hosts", "--retries 11", "--batch-ms 0")) {
             assertThrows(IllegalArgumentException.class, () -> Plan.parse(List.of(options.split(" ", -1))), options);
         }
     }

@@ -8,6 +8,7 @@ public enum SystemColour {
     STREAM("#17b3b3"),
     SEALED("#8a8f12"),
     CALLS("#8fd6a8"),
+    BATCHED("#2f8f83"),
     CLIENT("#0d5c73"),
     FOLLOWER("#3ecf8e"),
     COUNTER("#b5cc2e"),
