@@ -37,7 +37,9 @@ import org.jspecify.annotations.NullMarked;
  *                          microseconds by default, since messages wait meanwhile. While commands are short it is
  *                          checked after up to 16 of them, and four times in a heartbeat interval at least. Their
  *                          callers are woken together, so a slow command among them can delay the answers before
- *                          it, by less than a heartbeat interval
+ *                          it, by less than a heartbeat interval. While entries are left over, a member with threads of
+ *                          its own stretches the default to four times the rest of its cycle, up to 10 ms and a quarter
+ *                          of a heartbeat interval. Any other value stays as it is
  * @param stateHashEvery    the members compare {@link StateMachine#stateHash() digests} of their states every so many
  *                          entries, and one that differs from a majority stops; equal on all members; 0: never;
  *                          1,024 by default

@@ -33,6 +33,7 @@ final class StreamWindow {
     private static final long MOST_HORIZON_NS = 750_000_000;
     /** A delay that lasts so many times its length, while the room shrinks, is a longer round trip. */
     private static final int STEADY_TRIPS = 4;
+    private static final int MAX_GAIN = 8;
 
     private final int size;
     private final Places places = new Places();
@@ -52,6 +53,7 @@ final class StreamWindow {
     private long timeoutNs;
     /** The places that were answered, each fading over the horizon. */
     private double completed;
+    private long firstAnswerNs = Long.MAX_VALUE;
     private long adjustedNs;
     private long calmFromNs;
     private long roundTripNs = Long.MAX_VALUE;
@@ -196,13 +198,24 @@ final class StreamWindow {
             steadyDelayNs = 0;
         }
         final boolean isCalm = nowNs >= calmFromNs;
-        final int next = Math.min(size, Math.max(isCalm ? CALM_PLACES : 1, (int) (completed + (isLate ? 0 : 0.5))));
+        firstAnswerNs = Math.min(firstAnswerNs, nowNs);
+        final double expected = isCalm ? completed * gain(nowNs - firstAnswerNs, delayNs, horizonNs) : completed;
+        final int next = Math.min(size, Math.max(isCalm ? CALM_PLACES : 1, (int) (expected + (isLate ? 0 : 0.5))));
         if (next != room) {
             room = next;
         }
         if (!isCalm || reserveNs != 0) {
             reserveNs = isCalm ? 0 : 3 * horizonNs;
         }
+    }
+
+    /**
+     * Returns the factor that extends a new stream's answers to a whole horizon; it falls to 1 as the stream ages. The
+     * room would otherwise take eight round trips to open. The delay bounds it, since it may grow with the room.
+     */
+    private static double gain(long ageNs, long delayNs, long horizonNs) {
+        final double seenShare = 1 - Math.exp((double) -ageNs / horizonNs);
+        return Math.min(MAX_GAIN, 1 / Math.max(seenShare, (double) delayNs / horizonNs));
     }
 
     /** A backlog shrinks with the room, and a round trip stays as it is. */

@@ -135,6 +135,25 @@ class StreamWindowTest {
     }
 
     @Test
+    void aNewStreamHasRoomForItsCallersAfterThreeRoundTrips() {
+        final Model model = new Model(1, 1_000);
+        model.roundTripNs = 20 * MS;
+        model.run(70 * MS, 10_000);
+        assertEquals(0, model.waiting.getFirst().size());
+    }
+
+    @Test
+    void newStreamsThatOverloadTheGroupAtOnceLeaveLessThanASecondOfWork() {
+        for (final int streams : List.of(1, 3, 16, 64)) {
+            final Model model = new Model(streams, MS);
+            while (model.nowNs < 2 * SECOND) {
+                model.run(MS, 50_000);
+                assertTrue(model.underWay.size() < 1_000, streams + " streams");
+            }
+        }
+    }
+
+    @Test
     void aCallerThatCannotWaitHasTheWholeWindow() {
         final StreamWindow window = new StreamWindow(StreamAgent.WINDOW);
         int taken = 0;

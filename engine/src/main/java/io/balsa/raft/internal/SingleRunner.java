@@ -1,5 +1,6 @@
 package io.balsa.raft.internal;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -39,6 +40,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     /** The watcher's interval on a node that applies nothing. */
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int RESERVE_BYTES = 256 << 10;
+    private static final Duration DEFAULT_APPLY_BUDGET = RaftConfig.of(0, List.of(0)).applyBudget();
 
     private final OffLoopVotes votes;
     private final ThreadPoolExecutor offLoop;
@@ -61,6 +63,9 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         offLoop = new ThreadPoolExecutor(OFF_LOOP_THREADS, OFF_LOOP_THREADS, 10, TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(), Thread.ofPlatform().name(name + "-snapshot-", 1).daemon().factory());
         offLoop.allowCoreThreadTimeOut(true); // most of the time there is nothing to do
+        if (config.applyBudget().equals(DEFAULT_APPLY_BUDGET)) { // a program's own choice is a bound
+            parts.state.applier.allowStretching();
+        }
         takeOverNs = config.heartbeatInterval().toNanos() / 2;
         first = new NodeThread(this, name + "-loop", () -> run(true));
         second = new NodeThread(this, name + "-watch", () -> run(false));

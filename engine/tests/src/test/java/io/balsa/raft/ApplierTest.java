@@ -175,6 +175,25 @@ class ApplierTest {
     }
 
     @Test
+    void theBudgetStretchesWithTheRestOfTheCycleWhileEntriesAreLeftOver() {
+        watched(new LoopOwner(), 100, index -> nowNs += MILLI_NS / 4).commitTo(70);
+        assertEquals(4, appliedAfter(MILLI_NS));
+        assertEquals(4, appliedAfter(MILLI_NS), "it stretches only where that is allowed");
+        applier.allowStretching();
+        assertEquals(4, appliedAfter(MILLI_NS / 10));
+        assertEquals(16, appliedAfter(MILLI_NS));
+        assertEquals(40, appliedAfter(1_000 * MILLI_NS));
+        assertEquals(2, appliedAfter(MILLI_NS));
+        applier.commitTo(100);
+        assertEquals(4, appliedAfter(1_000 * MILLI_NS), "a sleep is no part of a cycle");
+    }
+
+    private int appliedAfter(long restNs) {
+        nowNs += restNs;
+        return applier.doWork();
+    }
+
+    @Test
     void longCommandsAreTimedOneByOne() {
         assertEquals(4, watched(new LoopOwner(), 100, index -> nowNs += MILLI_NS / 4).doWork());
     }

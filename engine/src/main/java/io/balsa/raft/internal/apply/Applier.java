@@ -40,6 +40,7 @@ public final class Applier<R> {
     private static final int STUCK = 100;
     /** While the process runs, no call escapes the watcher for so many times what is slow. */
     private static final int UNSEEN = 4;
+    private static final long LONGEST_STRETCH_NS = 10_000_000;
 
     private final RaftLog log;
     private final Snapshots snapshots;
@@ -119,6 +120,11 @@ public final class Applier<R> {
             call.level = levelAt.applyAsInt(appliedIndex);
             checkIndex = checks.nextAfter(appliedIndex);
         });
+    }
+
+    /** Lets the budget grow with the rest of the cycle while entries are left over. For a loop of this member alone. */
+    public void allowStretching() {
+        stopwatch.stretchUpTo(Math.min(LONGEST_STRETCH_NS, slowNs / 2));
     }
 
     public void commitTo(long index) {
@@ -203,6 +209,7 @@ public final class Applier<R> {
                 done += steps;
             } while (hasWork() && stopwatch.hasTimeLeft());
             loopOwner.endBatch();
+            stopwatch.endBatch(appliedIndex < commitIndex);
             overrunNs = stopwatch.overrunNs();
         }
         return done;

@@ -8,15 +8,23 @@ import io.balsa.raft.internal.thread.LoopOwner;
  * Times the calls of the state machine in laps, since a reading of the clock costs more than a short command. A batch
  * begins with a lap of one call, and each quick lap doubles the next. A poll of the watcher ends a lap early, which
  * bounds the lap when commands turn slow. Without such a thread each call is a lap.
+ *
+ * <p>The budget can stretch while entries are left over. In a young JVM or on a busy processor the rest of a cycle
+ * takes many budgets, and accepts more commands than one budget applies.
  */
 final class Stopwatch {
     private static final int MOST_CALLS = 16;
     /** A lap is quick while the budget holds so many of it. */
     private static final int LAPS_IN_BUDGET = 8;
+    /** A stretched batch lasts so many times the rest of the cycle before it. */
+    private static final int STRETCH = 4;
 
     private final LongSupplier clock;
     private final LoopOwner loopOwner;
     private final long budgetNs;
+    private long longestNs;
+    private boolean hasLeftWork;
+    private long batchStartNs;
     private long deadlineNs;
     private long readNs;
     private int lapCalls;
@@ -27,12 +35,25 @@ final class Stopwatch {
         this.clock = clock;
         this.loopOwner = loopOwner;
         this.budgetNs = budgetNs;
+        longestNs = budgetNs;
+    }
+
+    void stretchUpTo(long limitNs) {
+        longestNs = Math.max(budgetNs, limitNs);
     }
 
     void beginBatch() {
+        final long lastEndNs = readNs;
         lapCalls = 1;
         beginLap();
-        deadlineNs = readNs + budgetNs;
+        batchStartNs = readNs;
+        deadlineNs = readNs + Math.clamp(hasLeftWork ? STRETCH * (readNs - lastEndNs) : 0, budgetNs, longestNs);
+        hasLeftWork = false;
+    }
+
+    /** With work left the loop stays awake, so the time until the next batch is the rest of a cycle. */
+    void endBatch(boolean leavesWork) {
+        hasLeftWork = leavesWork;
     }
 
     /** Gives the next call a lap of its own. */
@@ -67,7 +88,7 @@ final class Stopwatch {
 
     /** Returns by how much this batch has exceeded the budget. */
     long overrunNs() {
-        return Math.max(0, readNs - deadlineNs);
+        return Math.max(0, readNs - batchStartNs - budgetNs);
     }
 
     /** Whether the last lap of this batch was quick. */

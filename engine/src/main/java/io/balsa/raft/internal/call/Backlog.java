@@ -17,6 +17,7 @@ public final class Backlog {
     private static final int LEAST_WINDOW = 2;
     private static final int MOST_WINDOW = 1 << 30;
     private static final int LAPS_IN_ELECTION_TIMEOUT = 4;
+    private static final int GROWTH_FOR_ENTRY = 4;
 
     private final IntSupplier voters;
     private final long electionTimeoutNs;
@@ -33,6 +34,8 @@ public final class Backlog {
     private int members = 1;
     private int window = FIRST_WINDOW;
     private boolean wasFull;
+    /** Whether the window has kept an entry back since the last {@link #poll}. */
+    private boolean isHoldingBack;
 
     /** Begins with a machine that keeps up. */
     public Backlog(IntSupplier voters, long electionTimeoutNs) {
@@ -48,6 +51,10 @@ public final class Backlog {
 
     /** Notes what the last cycle has left unapplied. Called at the start of each cycle. */
     public void poll(long nowNs, long commitIndex, long applied) {
+        if (isHoldingBack && entryNs == 0 && applied > appliedIndex && applied < commitIndex) {
+            widenAtPace(nowNs, applied);
+        }
+        isHoldingBack = false;
         appliedIndex = applied;
         if (applied >= commitIndex) {
             onCaughtUp();
@@ -56,6 +63,16 @@ public final class Backlog {
             endLap(Math.ceilDiv(nowNs - lapStartNs, applied - lapIndex));
             beginLap(nowNs);
         }
+    }
+
+    /**
+     * Widens a full window towards the member's share at this lap's pace. Under a steady load the machine seldom
+     * catches up, and the window would stay as it is for two laps. A few quick entries widen it only a little.
+     */
+    private void widenAtPace(long nowNs, long applied) {
+        final long paceNs = Math.max(1, Math.ceilDiv(nowNs - lapStartNs, applied - lapIndex));
+        final long share = electionTimeoutNs / Math.max(1, voters.getAsInt()) / paceNs;
+        window = Math.clamp(Math.min(share, window + GROWTH_FOR_ENTRY * (applied - appliedIndex)), window, MOST_WINDOW);
     }
 
     /** A full window that the machine has worked off was too small, so it doubles in a round trip. */
@@ -116,6 +133,7 @@ public final class Backlog {
             return true;
         }
         wasFull = true;
+        isHoldingBack = true;
         return false;
     }
 

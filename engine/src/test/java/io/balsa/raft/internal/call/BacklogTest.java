@@ -49,6 +49,17 @@ class BacklogTest {
     }
 
     @Test
+    void aFullWindowGrowsToItsShareBeforeTheMachineCatchesUp() {
+        lags(10, MS / 10);
+        assertFalse(backlog.hasRoom(128), "it has held nothing back so far");
+        for (int window = 128; window < 1_200; window += 4) {
+            assertTrue(backlog.hasRoom(Math.min(window, 1_000) - 1));
+            assertFalse(backlog.hasRoom(Math.min(window, 1_000)));
+            lags(1, MS / 10);
+        }
+    }
+
+    @Test
     void theShareFollowsAChangeOfMembers() {
         lags(150, MS);
         voters = 5;
