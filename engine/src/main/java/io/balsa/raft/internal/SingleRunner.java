@@ -71,7 +71,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         second = new NodeThread(this, name + "-watch", () -> run(false));
         loop = first;
         idle = new LoopIdle(storage.log()::onProgress, transport.bell(), config.thrifty(), strategy);
-        futures = new FutureThreads(Thread.ofPlatform().name(name + "-future-", 1).daemon().factory());
+        futures = FutureThreads.forRuns(Thread.ofPlatform().name(name + "-future-", 1).daemon().factory());
     }
 
     /**

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>What is chained to a future may block, and then keeps its platform thread. So while tasks wait, one thread is
  * always on its way to the queue. Once a thread is busy for each processor, that one stands by until the queue stops
  * moving. There is no lock, since a virtual thread without a carrier could be first in line for it.
+ *
+ * <p>While tasks are quick, the guard of {@link QuickRuns} may stand in for the thread that is on its way.
  */
 public final class FutureThreads implements Executor {
     private static final long IDLE_SECONDS = 10;
@@ -30,10 +32,12 @@ public final class FutureThreads implements Executor {
     private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** A thread that waits for a socket counts as runnable, too, so the wait for such threads has a limit. */
     private static final int MOST_STALLS = 10;
+    private static final long GUARD_TICK_NS = 4 * STALL_NS;
 
     private final ThreadFactory factory;
     private final int processors;
     private final long stallNs;
+    private final QuickRuns quickRuns;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Runnable dispatch = this::dispatch;
     private final AtomicLong taken = new AtomicLong();
@@ -54,9 +58,20 @@ public final class FutureThreads implements Executor {
 
     /** @param stallNs how long the queue must stand still before more than {@code processors} threads run tasks */
     public FutureThreads(ThreadFactory factory, int processors, long stallNs) {
+        this(factory, processors, stallNs, new QuickRuns(0, () -> 0));
+    }
+
+    FutureThreads(ThreadFactory factory, int processors, long stallNs, QuickRuns quickRuns) {
         this.factory = factory;
         this.processors = processors;
         this.stallNs = stallNs;
+        this.quickRuns = quickRuns;
+    }
+
+    /** Returns a pool that wakes one thread for a run of tasks, as long as they are quick. */
+    public static FutureThreads forRuns(ThreadFactory factory) {
+        return new FutureThreads(factory, Runtime.getRuntime().availableProcessors(), STALL_NS,
+            new QuickRuns(GUARD_TICK_NS, System::nanoTime));
     }
 
     /**
@@ -83,6 +98,7 @@ public final class FutureThreads implements Executor {
                     task.run();
                 }
             } else if (living.get() > busy.get()) {
+                quickRuns.endSeries();
                 Thread.onSpinWait(); // one is about to be idle, or to end
             } else {
                 return;
@@ -122,7 +138,9 @@ public final class FutureThreads implements Executor {
     private void serve() {
         try {
             do {
-                runTasks();
+                if (runTasks() > 1 && isSpare() && quickRuns.standGuard() && !tasks.isEmpty()) {
+                    quickRuns.endSeries(); // a task may be blocking
+                }
             } while (awaitCall());
         } finally {
             living.decrementAndGet();
@@ -133,7 +151,13 @@ public final class FutureThreads implements Executor {
         }
     }
 
-    private void runTasks() {
+    /** Whether the calling thread has nothing to do, and another is free for the next call. */
+    private boolean isSpare() {
+        return !closed && tasks.isEmpty() && living.get() - busy.get() > 1;
+    }
+
+    /** Returns how many tasks it has run. */
+    private long runTasks() {
         try {
             standBy();
         } catch (OutOfMemoryError e) {
@@ -141,10 +165,15 @@ public final class FutureThreads implements Executor {
         }
         busy.incrementAndGet();
         called.set(false);
+        final long beganNs = quickRuns.begin();
+        long count = 0;
         try {
             for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
                 taken.incrementAndGet();
-                callThread(); // if that fails, this thread comes back for the rest
+                count++;
+                if (!quickRuns.isGuarded()) {
+                    callThread(); // if that fails, this thread comes back for the rest
+                }
                 task.run();
                 Thread.interrupted(); // one caller's mark must not reach the next
             }
@@ -152,6 +181,8 @@ public final class FutureThreads implements Executor {
             busy.decrementAndGet();
             LockSupport.unpark(standby);
         }
+        quickRuns.end(beganNs, count);
+        return count;
     }
 
     /** Waits while a thread is busy for each processor and the queue moves. */
@@ -203,6 +234,7 @@ public final class FutureThreads implements Executor {
         closed = true;
         final long deadlineNs = System.nanoTime() + timeoutNs;
         do {
+            quickRuns.endSeries();
             while (idle.offer(true)) {
                 // each offer wakes one
             }

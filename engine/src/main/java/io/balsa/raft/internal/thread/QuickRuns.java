@@ -1,0 +1,74 @@
+package io.balsa.raft.internal.thread;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets one thread of a pool run a burst of tasks alone, while tasks are quick. A run is what a thread takes until the
+ * queue is empty. Waking a second thread in case a task blocks costs more than most runs do. So after a series of quick
+ * runs, a spare thread stands guard on a timer instead.
+ *
+ * <p>A slow run ends the series. The guard leaves after a tick in which no quick run has ended, so the first task that
+ * blocks delays the others by two ticks at most. Any thread.
+ */
+final class QuickRuns {
+    /** So many quick runs in a row allow a guard. */
+    static final int SERIES = 16;
+
+    /** A quick task takes about as long as waking a thread for it, or less. */
+    private static final long QUICK_TASK_NS = 25_000;
+
+    private final long tickNs;
+    private final LongSupplier clock;
+    private final AtomicLong series = new AtomicLong();
+    private final AtomicReference<@Nullable Thread> guard = new AtomicReference<>();
+
+    /** With a tick of 0 there is never a guard. */
+    QuickRuns(long tickNs, LongSupplier clock) {
+        this.tickNs = tickNs;
+        this.clock = clock;
+    }
+
+    /** Returns the start of a run, for {@link #end}. */
+    long begin() {
+        return clock.getAsLong();
+    }
+
+    /** Notes a run. A single task wakes no second thread, so it is no reason for a guard. */
+    void end(long beganNs, long tasks) {
+        if (tasks > 0 && clock.getAsLong() - beganNs > (tasks + 1) * QUICK_TASK_NS) {
+            endSeries();
+        } else if (tasks > 1) {
+            series.incrementAndGet();
+        }
+    }
+
+    /** Returns whether a guard will look at the queue, so that the caller may leave tasks there. */
+    boolean isGuarded() {
+        return guard.get() != null && series.get() >= SERIES;
+    }
+
+    /** Stands guard if one is wanted, and returns whether it did. The caller must then look at the queue. */
+    boolean standGuard() {
+        if (tickNs == 0 || series.get() < SERIES || !guard.compareAndSet(null, Thread.currentThread())) {
+            return false;
+        }
+        long before = SERIES - 1;
+        for (long now = series.get(); now > before; now = series.get()) {
+            before = now;
+            LockSupport.parkNanos(this, tickNs);
+        }
+        guard.set(null);
+        return true;
+    }
+
+    /** Sends the guard back to its pool, until there is a new series. */
+    void endSeries() {
+        series.set(0);
+        LockSupport.unpark(guard.get());
+    }
+}
