@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -17,6 +19,7 @@ import java.util.function.Function;
 import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.spi.Causes;
+import org.agrona.BitUtil;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -42,13 +45,13 @@ public final class StreamAgent<R extends @Nullable Object> {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Route<R> route;
-    private final int window;
+    private final int headerBytes;
     private final int maxCommandBytes;
     private final StreamWindow limits;
     private final StreamSession session;
-    private final Queue<Command<R>> arrivals = new ConcurrentLinkedQueue<>();
-    /** The commands from {@link #firstUnanswered} to before {@link #next}, each at its sequence modulo the window. */
-    private final @Nullable Command<R>[] numbered;
+    private final Queue<Command> arrivals = new ConcurrentLinkedQueue<>();
+    /** The commands from {@link #firstUnanswered} to before {@link #next}, each at its sequence modulo the length. */
+    private final @Nullable Command[] numbered;
     private volatile boolean closed;
     private volatile boolean ended;
     private volatile Optional<String> failure = Optional.empty();
@@ -93,24 +96,111 @@ public final class StreamAgent<R extends @Nullable Object> {
         }
     }
 
-    private static final class Command<R extends @Nullable Object> {
+    /**
+     * Carries a stream's commands without a future for each attempt. The agent calls {@link #submit} only to repeat an
+     * applied command for the sake of its session.
+     *
+     * @param <R> the replies
+     */
+    public interface DirectRoute<R extends @Nullable Object> extends Route<R> {
+        /** Returns how many bytes the agent leaves free before each command, so that the route needs no copy. */
+        default int headerBytes() {
+            return 0;
+        }
+
+        /**
+         * Makes one attempt. Unless it is cancelled, the receiver gets one answer, at once or on the owner's thread.
+         *
+         * @param bytes the command behind {@link #headerBytes}, which the route may write. All attempts at a command
+         *              get the same array
+         */
+        Attempt send(CommandId id, byte[] bytes, Receiver<R> receiver);
+    }
+
+    /** One attempt at a command, as its route holds it. The agent forgets it when it is answered or cancelled. */
+    public interface Attempt {
+        /** Gives the attempt up. On the owner's thread. */
+        void cancel();
+    }
+
+    /**
+     * Takes the answer to an attempt.
+     *
+     * @param <R> the replies
+     */
+    public interface Receiver<R extends @Nullable Object> {
+        /** Takes the outcome, and the encoded length of its reply or 0. */
+        void receive(SubmitOutcome<R> outcome, int replyBytes);
+    }
+
+    /** The record of one command. It takes the route's answer, and is the task that completes the caller's future. */
+    private final class Command implements Receiver<R>, Runnable {
+        /** The command behind {@link #headerBytes}. */
         final byte[] bytes;
         final int places;
         final long timeoutNs;
         /** The timeout less the wait for room. */
         final long leftNs;
-        final CompletableFuture<SubmitOutcome<R>> outcome = new CompletableFuture<>();
+        final CompletableFuture<SubmitOutcome<R>> future = new CompletableFuture<>();
+        /** Completes the future; null where the thread that has the outcome does. */
+        final @Nullable Executor futures;
         long takenNs;
-        long deadlineNs;
+        boolean lacksAnswer;
         boolean isApplied;
-        @Nullable
-        CompletableFuture<SubmitOutcome<R>> attempt;
+        private @Nullable Attempt attempt;
+        /** The caller's outcome, which may still be on its way to the future. */
+        private @Nullable SubmitOutcome<R> told;
 
-        Command(byte[] bytes, int places, long timeoutNs, long leftNs) {
+        Command(byte[] bytes, int places, long timeoutNs, long leftNs, @Nullable Executor futures) {
             this.bytes = bytes;
             this.places = places;
             this.timeoutNs = timeoutNs;
             this.leftNs = leftNs;
+            this.futures = futures;
+        }
+
+        long deadlineNs() {
+            return takenNs + Math.min(leftNs, NEVER - takenNs);
+        }
+
+        /** A program that cancels its future leaves the command waited for, so a closed stream still sends it. */
+        boolean isWaitedFor() {
+            return told == null && (futures != null || !future.isDone());
+        }
+
+        @Override
+        public void receive(SubmitOutcome<R> outcome, int replyBytes) {
+            if (ended) {
+                return;
+            }
+            try {
+                onAnswer(this, outcome, replyBytes);
+            } catch (RuntimeException | Error e) { // the route also serves other callers
+                stopForLostAnswer(e);
+            }
+        }
+
+        /** Gives the caller its outcome. Returns false if it has one already. */
+        boolean tell(SubmitOutcome<R> outcome) {
+            if (!isWaitedFor()) {
+                return false;
+            }
+            told = outcome;
+            if (futures == null) {
+                run();
+            } else {
+                try {
+                    futures.execute(this);
+                } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+                    run();
+                }
+            }
+            return true;
+        }
+
+        @Override
+        public void run() {
+            future.complete(Objects.requireNonNull(told));
         }
     }
 
@@ -131,11 +221,13 @@ public final class StreamAgent<R extends @Nullable Object> {
             throw new IllegalArgumentException("window: 1 to " + WINDOW + " commands, not " + window);
         }
         this.route = Objects.requireNonNull(route, "route");
-        this.window = window;
+        headerBytes = route instanceof DirectRoute<R> direct ? direct.headerBytes() : 0;
         this.maxCommandBytes = maxCommandBytes;
         limits = new StreamWindow(window);
-        this.session = new StreamSession(route::openSession, route::submit, route::closeSession, session);
-        numbered = (Command<R>[]) new Command<?>[window];
+        this.session = new StreamSession(route::openSession,
+            (id, bytes) -> route.submit(id, Arrays.copyOfRange(bytes, headerBytes, bytes.length)),
+            route::closeSession, session);
+        numbered = (Command[]) new StreamAgent<?>.Command[BitUtil.findNextPositivePowerOfTwo(window)];
     }
 
     /**
@@ -151,11 +243,10 @@ public final class StreamAgent<R extends @Nullable Object> {
             @Override
             public CompletableFuture<SubmitOutcome<R>> submitAsync(C command, Duration timeout) {
                 final byte[] bytes = encoder.apply(Objects.requireNonNull(command, "command"));
-                final CompletableFuture<SubmitOutcome<R>> outcome = submit(bytes, timeout, mayWait.getAsBoolean());
-                final CompletableFuture<SubmitOutcome<R>> told =
-                    outcome.isDone() ? outcome : outcome.thenApplyAsync(Function.identity(), futures);
+                final CompletableFuture<SubmitOutcome<R>> outcome =
+                    submit(bytes, timeout, mayWait.getAsBoolean(), futures);
                 wake.run();
-                return told;
+                return outcome;
             }
 
             @Override
@@ -177,16 +268,18 @@ public final class StreamAgent<R extends @Nullable Object> {
      * @return completes on the owner's thread, as {@link CommandStream#submitAsync} describes
      */
     public CompletableFuture<SubmitOutcome<R>> submit(byte[] command, Duration timeout) {
-        return submit(command, timeout, false);
+        return submit(command, timeout, false, null);
     }
 
-    private CompletableFuture<SubmitOutcome<R>> submit(byte[] bytes, Duration timeout, boolean waitsForRoom) {
+    private CompletableFuture<SubmitOutcome<R>> submit(byte[] bytes, Duration timeout, boolean waitsForRoom,
+                                                       @Nullable Executor futures) {
         final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         long leftNs = timeoutNs;
         if (bytes.length > maxCommandBytes || closed) {
             return rejected(closed ? Reason.STOPPED : Reason.TOO_LARGE);
         }
-        final byte[] copy = bytes.clone();
+        final byte[] copy = new byte[headerBytes + bytes.length];
+        System.arraycopy(bytes, 0, copy, headerBytes, bytes.length);
         final int needed = limits.placesFor(bytes.length);
         if (!limits.take(needed, waitsForRoom && limits.holdsToRoom(timeoutNs))) {
             if (!waitsForRoom) {
@@ -203,12 +296,16 @@ public final class StreamAgent<R extends @Nullable Object> {
             }
             leftNs = Math.max(0, leftNs - (System.nanoTime() - startNs));
         }
-        final Command<R> command = new Command<>(copy, needed, timeoutNs, leftNs);
+        final Command command = new Command(copy, needed, timeoutNs, leftNs, futures);
         arrivals.add(command);
         if (ended) { // read after the add: either the end sees this command, or this thread sees the end
             rejectArrivals();
+            final SubmitOutcome<R> told = command.told;
+            if (told != null) { // the caller sees a rejection at once
+                command.future.complete(told);
+            }
         }
-        return command.outcome;
+        return command.future;
     }
 
     private CompletableFuture<SubmitOutcome<R>> rejected(Reason reason) {
@@ -299,18 +396,21 @@ public final class StreamAgent<R extends @Nullable Object> {
 
     private int number() {
         int taken = 0;
-        for (Command<R> command = arrivals.poll(); command != null; command = arrivals.poll()) {
+        for (Command command = arrivals.poll(); command != null; command = arrivals.poll()) {
             command.takenNs = cycleNs;
-            command.deadlineNs = cycleNs + Math.min(command.leftNs, NEVER - cycleNs);
-            timeoutDueNs = Math.min(timeoutDueNs, command.deadlineNs);
-            numbered[(int) (next++ % window)] = command;
+            timeoutDueNs = Math.min(timeoutDueNs, command.deadlineNs());
+            numbered[slotOf(next++)] = command;
             taken++;
         }
         return taken;
     }
 
-    private Command<R> at(long sequence) {
-        return Objects.requireNonNull(numbered[(int) (sequence % window)]);
+    private int slotOf(long sequence) {
+        return (int) sequence & (numbered.length - 1);
+    }
+
+    private Command at(long sequence) {
+        return Objects.requireNonNull(numbered[slotOf(sequence)]);
     }
 
     private int prepareSession() {
@@ -335,14 +435,33 @@ public final class StreamAgent<R extends @Nullable Object> {
         int sent = 0;
         while (!ended && cycleNs >= resumeNs && firstUnsent < Math.min(next, firstUnanswered + limits.mostSent())) {
             final long sequence = firstUnsent++;
-            final Command<R> command = at(sequence);
+            final Command command = at(sequence);
             if (!command.isApplied) {
-                command.attempt = route.submit(session.name(sequence, firstUnanswered), command.bytes);
-                whenAnswered(command.attempt, outcome -> onAnswer(command, outcome));
+                command.lacksAnswer = true;
+                final Attempt attempt = attempt(session.name(sequence, firstUnanswered), command);
+                command.attempt = command.lacksAnswer ? attempt : null; // the answer may have come at once
                 sent++;
             }
         }
         return sent;
+    }
+
+    private Attempt attempt(CommandId id, Command command) {
+        if (route instanceof DirectRoute<R> direct) {
+            return direct.send(id, command.bytes, command);
+        }
+        final CompletableFuture<SubmitOutcome<R>> request = route.submit(id, command.bytes);
+        whenAnswered(request, outcome -> onAnswer(command, outcome, route.replyBytes()));
+        return () -> request.completeExceptionally(new Cancelled());
+    }
+
+    /** Cancels a future without the stack trace that {@code cancel} makes for each. */
+    @SuppressWarnings("serial") // never serialized
+    private static final class Cancelled extends CancellationException {
+        @Override
+        public synchronized Throwable fillInStackTrace() {
+            return this;
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the action handles both kinds of result
@@ -355,7 +474,7 @@ public final class StreamAgent<R extends @Nullable Object> {
                 try {
                     action.accept(answer);
                 } catch (RuntimeException | Error e) { // the future would swallow it, and the stream stand still
-                    stop("the stream could not take an answer (" + e + "): read the state and open another stream");
+                    stopForLostAnswer(e);
                 }
             } else {
                 final Throwable refusal = thrown instanceof CompletionException ? thrown.getCause() : thrown;
@@ -365,17 +484,23 @@ public final class StreamAgent<R extends @Nullable Object> {
         });
     }
 
-    private void onAnswer(Command<R> command, SubmitOutcome<R> outcome) {
+    private void stopForLostAnswer(Throwable e) {
+        stop("the stream could not take an answer (" + e + "): read the state and open another stream");
+    }
+
+    private void onAnswer(Command command, SubmitOutcome<R> outcome, int replyBytes) {
+        command.lacksAnswer = false;
         command.attempt = null;
         if (outcome instanceof SubmitOutcome.Applied || isUnknown(outcome, Cause.REPLY_GONE)) {
-            onApplied(command, outcome);
+            onApplied(command, outcome, replyBytes);
         } else if (isUnknown(outcome, Cause.SESSION_EXPIRED)) {
             // Another session would not know which of the unanswered commands were applied.
             session.forget();
             end(Optional.of("the stream's session has expired: read the state and open another stream, and raise the"
                 + " SessionLimits if this happens often"), outcome);
         } else if (outcome instanceof SubmitOutcome.Rejected<R> no && no.reason() == Reason.TOO_LARGE) {
-            stop("a member refused a command of " + command.bytes.length + " bytes, which ends the stream: read the"
+            final int length = command.bytes.length - headerBytes;
+            stop("a member refused a command of " + length + " bytes, which ends the stream: read the"
                 + " state and open another stream, with shorter commands or a larger maxCommandBytes");
         } else {
             goBack(); // also after a rejection, since an earlier copy may be under way
@@ -386,18 +511,18 @@ public final class StreamAgent<R extends @Nullable Object> {
         return outcome instanceof SubmitOutcome.Unknown<?> unknown && unknown.cause() == cause;
     }
 
-    private void onApplied(Command<R> command, SubmitOutcome<R> outcome) {
+    private void onApplied(Command command, SubmitOutcome<R> outcome, int replyBytes) {
         command.isApplied = true;
         pauseNs = 0;
-        limits.onReply(route.replyBytes(), !(outcome instanceof SubmitOutcome.Applied));
+        limits.onReply(replyBytes, !(outcome instanceof SubmitOutcome.Applied));
         while (firstUnanswered < next && at(firstUnanswered).isApplied) {
-            final Command<R> first = at(firstUnanswered);
+            final Command first = at(firstUnanswered);
             session.onApplied(firstUnanswered, first.bytes);
-            numbered[(int) (firstUnanswered++ % window)] = null;
+            numbered[slotOf(firstUnanswered++)] = null;
             limits.onAnswered(first.places, first.takenNs, first.timeoutNs);
         }
         firstUnsent = Math.max(firstUnsent, firstUnanswered);
-        command.outcome.complete(outcome);
+        command.tell(outcome);
     }
 
     /** Gives up the attempts under way: the group passes over all that follow a missing command. */
@@ -408,11 +533,10 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     private void cancelAttempts(long first) {
-        final CancellationException cancelled = new CancellationException(); // cancel() makes a stack trace for each
         for (long sequence = first; sequence < firstUnsent; sequence++) {
-            final Command<R> command = at(sequence);
+            final Command command = at(sequence);
             if (command.attempt != null) {
-                command.attempt.completeExceptionally(cancelled);
+                command.attempt.cancel();
                 command.attempt = null;
             }
         }
@@ -428,10 +552,10 @@ public final class StreamAgent<R extends @Nullable Object> {
         int answered = 0;
         timeoutDueNs = NEVER;
         for (long sequence = firstUnanswered; sequence < next && !ended; sequence++) {
-            final Command<R> command = at(sequence);
-            if (command.deadlineNs > cycleNs) {
-                timeoutDueNs = Math.min(timeoutDueNs, command.deadlineNs);
-            } else if (command.outcome.complete(new SubmitOutcome.Unknown<>(Cause.TIMEOUT))) {
+            final Command command = at(sequence);
+            if (command.deadlineNs() > cycleNs) {
+                timeoutDueNs = Math.min(timeoutDueNs, command.deadlineNs());
+            } else if (command.tell(new SubmitOutcome.Unknown<>(Cause.TIMEOUT))) {
                 answered++;
             }
         }
@@ -440,7 +564,7 @@ public final class StreamAgent<R extends @Nullable Object> {
 
     private boolean isWaitedFor() {
         for (long sequence = firstUnanswered; sequence < next; sequence++) {
-            if (!at(sequence).outcome.isDone()) {
+            if (at(sequence).isWaitedFor()) {
                 return true;
             }
         }
@@ -458,18 +582,18 @@ public final class StreamAgent<R extends @Nullable Object> {
         session.end(cycleNs);
         limits.releaseFreed();
         while (firstUnanswered < next) {
-            final Command<R> command = at(firstUnanswered);
-            numbered[(int) (firstUnanswered++ % window)] = null;
+            final Command command = at(firstUnanswered);
+            numbered[slotOf(firstUnanswered++)] = null;
             limits.release(command.places);
-            command.outcome.complete(unanswered);
+            command.tell(unanswered);
         }
         rejectArrivals();
     }
 
     private void rejectArrivals() {
-        for (Command<R> command = arrivals.poll(); command != null; command = arrivals.poll()) {
+        for (Command command = arrivals.poll(); command != null; command = arrivals.poll()) {
             limits.release(command.places);
-            command.outcome.complete(new SubmitOutcome.Rejected<>(Reason.STOPPED));
+            command.tell(new SubmitOutcome.Rejected<>(Reason.STOPPED));
         }
     }
 }

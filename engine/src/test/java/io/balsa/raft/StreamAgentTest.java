@@ -338,6 +338,32 @@ class StreamAgentTest {
     }
 
     @Test
+    void aCallerKeepsItsFirstOutcomeWhileThePoolLags() {
+        final List<Runnable> pool = new ArrayList<>();
+        final CommandStream<byte[], Long> stream =
+            agent.forCallers(Function.identity(), () -> {}, pool::add, () -> false);
+        final CompletableFuture<SubmitOutcome<Long>> outcome = stream.submitAsync(new byte[1], Duration.ofMillis(1));
+        underWay(0, FOREVER);
+        passes(1);
+        attempts.getLast().complete(APPLIED);
+        assertFalse(outcome.isDone());
+        assertEquals(1, pool.size());
+        pool.getFirst().run();
+        assertEquals(new Unknown<Long>(Cause.TIMEOUT), outcome.getNow(null));
+    }
+
+    @Test
+    void aClosedStreamStillSendsACommandWhoseFutureWasCancelled() {
+        final CommandStream<byte[], Long> stream =
+            agent.forCallers(Function.identity(), () -> {}, Runnable::run, () -> false);
+        stream.submitAsync(new byte[1], FOREVER).cancel(false);
+        stream.close();
+        underWay(0, FOREVER);
+        assertEquals(List.of(id(1, 1)), ids);
+        assertFalse(agent.hasEnded());
+    }
+
+    @Test
     void aWindowOutOfRangeIsRefused() {
         assertEquals("window: 1 to 1024 commands, not 0",
             assertThrows(IllegalArgumentException.class, () -> new StreamAgent<>(route, 0, 1)).getMessage());

@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 import com.sun.management.ThreadMXBean;
 import io.balsa.node.LocalGroup;
+import io.balsa.raft.CommandStream;
 import io.balsa.raft.SubmitOutcome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,7 @@ class SubmitAllocationTest {
     private static final int COMMANDS = 2_000;
     /** Leaves room for the futures of {@code submitAsync}, and for the copy that a follower sends. */
     private static final long MOST_BYTES = 2_000;
+    private static final long MOST_STREAM_BYTES = 1_600;
     /** Four times what an idle group allocates. A window that load stretches past a second is not charged for it. */
     private static final long PERIODIC_BYTES_PER_MS = 256;
 
@@ -63,23 +66,32 @@ class SubmitAllocationTest {
             SteadyLeader.start(dir, member -> TypedNode.start(member, new Total()))) {
             final int leader = group.leaderId();
             for (final int id : new int[] {leader, (leader + 1) % 3}) {
-                // Classes that load and buffers that grow show in a few windows, a command's garbage in all.
-                final long[] bytes = new long[WINDOWS];
-                Arrays.setAll(bytes, window -> bytesForEach(group, id));
-                Arrays.sort(bytes);
-                assertTrue(bytes[WINDOWS / 2] <= MOST_BYTES, "member " + id + ": " + Arrays.toString(bytes));
+                final TypedNode<Command, Long> node = group.member(id);
+                assertAtMost(MOST_BYTES, "member " + id, group, command -> node.submitAsync(command, PATIENCE));
+                try (CommandStream<Command, Long> stream = node.stream()) {
+                    assertAtMost(MOST_STREAM_BYTES, "stream of member " + id, group,
+                        command -> stream.submitAsync(command, PATIENCE));
+                }
             }
             assertEquals(5 * submitted, group.member(0).submit(new Add("", 0), PATIENCE).orElseThrow());
         }
     }
 
-    private long bytesForEach(LocalGroup<TypedNode<Command, Long>> group, int id) {
+    private void assertAtMost(long most, String name, LocalGroup<TypedNode<Command, Long>> group,
+                              Function<Command, CompletableFuture<?>> way) {
+        // Classes that load and buffers that grow show in a few windows, a command's garbage in all.
+        final long[] bytes = new long[WINDOWS];
+        Arrays.setAll(bytes, window -> bytesForEach(group, way));
+        Arrays.sort(bytes);
+        assertTrue(bytes[WINDOWS / 2] <= most, name + ": " + Arrays.toString(bytes));
+    }
+
+    private long bytesForEach(LocalGroup<TypedNode<Command, Long>> group, Function<Command, CompletableFuture<?>> way) {
         submitted += COMMANDS;
-        final TypedNode<Command, Long> node = group.member(id);
         final CompletableFuture<?>[] outcomes = new CompletableFuture<?>[COMMANDS];
         final long startNs = System.nanoTime();
         final long before = THREADS.getTotalThreadAllocatedBytes();
-        Arrays.setAll(outcomes, place -> node.submitAsync(new Add("account-17", 5), PATIENCE));
+        Arrays.setAll(outcomes, place -> way.apply(new Add("account-17", 5)));
         for (final CompletableFuture<?> outcome : outcomes) {
             ((SubmitOutcome<?>) outcome.join()).orElseThrow();
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Carries the attempts of one {@link StreamAgent} to the ports. A command leaves at once while few batches are under
  * way; otherwise it waits for the next answer or for many more commands, and leaves with all that came meanwhile.
  */
-final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Route<R> {
+final class RemoteStream<R extends @Nullable Object> implements StreamAgent.DirectRoute<R> {
     private static final int FEW_BATCHES = 4;
     private static final int MOST_BATCHES = 8;
     /** So many commands are worth a request of their own, so the members work on them while the caller goes on. */
@@ -37,11 +37,31 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
     private final Queue<Attempt<R>> unsent = new ArrayDeque<>();
     private final List<Sent<R>> underWay = new ArrayList<>(MOST_BATCHES);
     private Endpoint lastMember;
-    private int replyBytes;
     private boolean hasWarnedOfReply;
 
-    private record Attempt<R extends @Nullable Object>(CommandId id, byte[] command,
-                                                       CompletableFuture<SubmitOutcome<R>> outcome) {
+    private static final class Attempt<R extends @Nullable Object> implements StreamAgent.Attempt {
+        private final CommandId id;
+        private final byte[] command;
+        private final StreamAgent.Receiver<R> receiver;
+        private boolean isDone;
+
+        Attempt(CommandId id, byte[] command, StreamAgent.Receiver<R> receiver) {
+            this.id = id;
+            this.command = command;
+            this.receiver = receiver;
+        }
+
+        void answer(SubmitOutcome<R> outcome, int replyBytes) {
+            if (!isDone) {
+                isDone = true;
+                receiver.receive(outcome, replyBytes);
+            }
+        }
+
+        @Override
+        public void cancel() {
+            isDone = true;
+        }
     }
 
     private record Sent<R extends @Nullable Object>(List<Attempt<R>> attempts, CompletableFuture<Response> response) {
@@ -97,15 +117,19 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
     }
 
     @Override
-    public int replyBytes() {
-        return replyBytes;
+    @SuppressWarnings("FutureReturnValueIgnored") // the action passes a cancellation on
+    public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command) {
+        final CompletableFuture<SubmitOutcome<R>> outcome = new CompletableFuture<>();
+        final StreamAgent.Attempt attempt = send(id, command, (answer, replyBytes) -> outcome.complete(answer));
+        outcome.whenComplete((answer, thrown) -> attempt.cancel());
+        return outcome;
     }
 
     @Override
-    public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command) {
-        final Attempt<R> attempt = new Attempt<>(id, command, new CompletableFuture<>());
+    public StreamAgent.Attempt send(CommandId id, byte[] bytes, StreamAgent.Receiver<R> receiver) {
+        final Attempt<R> attempt = new Attempt<>(id, bytes, receiver);
         unsent.add(attempt);
-        return attempt.outcome;
+        return attempt;
     }
 
     /** Runs the agent, and sends what it has handed over. Returns whether nothing is left to do for the stream. */
@@ -122,7 +146,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
 
     /** The agent gives up all attempts under way together, so the last of a batch stands for all. */
     private boolean isOver(Sent<R> batch) {
-        final boolean isOver = batch.attempts.getLast().outcome.isDone();
+        final boolean isOver = batch.attempts.getLast().isDone;
         if (isOver) {
             batch.response.cancel(false);
         }
@@ -135,7 +159,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
         final List<byte[]> commands = new ArrayList<>();
         for (int bytes = 0; bytes < BATCH_BYTES && !unsent.isEmpty();) {
             final Attempt<R> attempt = unsent.element();
-            if (!attempt.outcome.isDone()) {
+            if (!attempt.isDone) {
                 if (!attempts.isEmpty() && attempt.id.sequence() != attempts.getLast().id.sequence() + 1) {
                     break;
                 }
@@ -154,7 +178,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
     }
 
     private void onResponse(List<Attempt<R>> attempts, Response response) {
-        if (attempts.getLast().outcome.isDone()) {
+        if (attempts.getLast().isDone) {
             return;
         }
         final StreamMessages.Replies answered;
@@ -163,20 +187,21 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Rout
             MessageReader.require(answered.applied().size() <= attempts.size(), "number of replies");
         } catch (RaftException refusal) { // another member may have taken a copy, so the commands are not rejected
             agent.stop(String.valueOf(refusal.getMessage()));
-            attempts.getLast().outcome.cancel(false); // it may be the request that gives up the replies
+            // It may be the request that gives up the replies.
+            attempts.getLast().answer(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.STOPPED), 0);
             return;
         }
         final int count = answered.applied().size();
         lastMember = response.member();
         for (int i = 0; i < count; i++) {
-            replyBytes = answered.applied().get(i).value().length;
-            attempts.get(i).outcome.complete(outcome(answered.applied().get(i)));
+            final Reply reply = answered.applied().get(i);
+            attempts.get(i).answer(outcome(reply), reply.value().length);
         }
         if (count < attempts.size() && count > 0 && !answered.expired()) {
             agent.repeatFrom(attempts.get(count).id.sequence());
         } else if (count < attempts.size()) { // the agent gives up the later attempts by itself
-            attempts.get(count).outcome.complete(new SubmitOutcome.Unknown<>(
-                answered.expired() ? SubmitOutcome.Cause.SESSION_EXPIRED : SubmitOutcome.Cause.TIMEOUT));
+            attempts.get(count).answer(new SubmitOutcome.Unknown<>(
+                answered.expired() ? SubmitOutcome.Cause.SESSION_EXPIRED : SubmitOutcome.Cause.TIMEOUT), 0);
         }
     }
 

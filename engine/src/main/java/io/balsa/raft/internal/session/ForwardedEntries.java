@@ -265,8 +265,9 @@ public final class ForwardedEntries implements Rows.Table {
 
     /** A member's own session needs no record: only that member sends its commands, and none that waits in the log. */
     private boolean isOriginal(SessionEntry entry) {
-        return !entry.isCommand() || entry.origin() == entry.id().session()
-            || unapplied.add(entry.id(), core.lastIndex() + 1, core.currentTerm(), backlog.appliedIndex());
+        return !entry.isCommand() || entry.origin() == entry.session()
+            || unapplied.add(entry.session(), entry.sequence(), core.lastIndex() + 1, core.currentTerm(),
+                backlog.appliedIndex());
     }
 
     private boolean joinsCopies(int member) {

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Holds the replies of one session, by rising sequence. Nearly all arrive at the end and leave at the front, where
- * both take constant time.
+ * both take constant time. So does finding one among consecutive sequences, as a stream has them.
  */
 final class Replies {
     private static final int LEAST_CAPACITY = 2;
@@ -70,6 +70,10 @@ final class Replies {
     private int placeOf(long sequence) {
         if (first == end || slots[end - 1].sequence() < sequence) {
             return end;
+        }
+        final long withoutGaps = end - 1 - (slots[end - 1].sequence() - sequence);
+        if (withoutGaps >= first && withoutGaps < end && slots[(int) withoutGaps].sequence() == sequence) {
+            return (int) withoutGaps;
         }
         int low = first;
         int high = end - 1;

@@ -300,6 +300,18 @@ public final class SessionEntry {
         return new SessionLimits(intAt(SESSIONS), intAt(REPLIES));
     }
 
+    long session() {
+        return session;
+    }
+
+    long sequence() {
+        return sequence;
+    }
+
+    long firstUnanswered() {
+        return firstUnanswered;
+    }
+
     CommandId id() {
         return new CommandId(session, sequence, firstUnanswered);
     }

@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 
-import io.balsa.raft.CommandId;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
@@ -46,7 +45,10 @@ public class SessionMachine<R> implements StateMachine<R> {
     public static final class Answer {
         private long origin;
         private long ticket;
+        /** Null for a command that was just applied, until it is asked for: most members have no caller for it. */
         private SubmitOutcome<?> outcome;
+        private long index;
+        private Object reply;
         private int replyBytes;
         private SessionEntry entry;
 
@@ -66,6 +68,9 @@ public class SessionMachine<R> implements StateMachine<R> {
         }
 
         public SubmitOutcome<?> outcome() {
+            if (outcome == null) {
+                outcome = new SubmitOutcome.Applied<>(index, reply);
+            }
             return outcome;
         }
 
@@ -113,7 +118,11 @@ public class SessionMachine<R> implements StateMachine<R> {
 
     /** Applies an entry. A command that is passed over uses up its sequence, as if its reply were lost. */
     public Answer apply(long index, long term, SessionEntry entry, boolean passesOver) {
-        inUse = true;
+        if (!inUse) { // a volatile write costs a fence
+            inUse = true;
+        }
+        answer.index = index;
+        answer.reply = null;
         answer.replyBytes = 0;
         answer.entry = entry;
         final SubmitOutcome<?> outcome = entry.isCommand() ? applyCommand(index, term, entry, passesOver)
@@ -129,7 +138,8 @@ public class SessionMachine<R> implements StateMachine<R> {
             table.noteStream();
         }
         final SubmitOutcome<R> outcome = applyOnce(index, term, entry, passesOver);
-        table.noteForFeed(index, outcome instanceof SubmitOutcome.Applied<R> applied && applied.index() == index);
+        table.noteForFeed(index,
+            outcome == null || (outcome instanceof SubmitOutcome.Applied<R> applied && applied.index() == index));
         return outcome;
     }
 
@@ -157,31 +167,33 @@ public class SessionMachine<R> implements StateMachine<R> {
         return table.skipped() == null ? index -> false : table.skipped().copy()::contains;
     }
 
+    /** Returns null where the machine was given the command: {@link #answer} then holds its reply. */
     private SubmitOutcome<R> applyOnce(long index, long term, SessionEntry entry, boolean passesOver) {
-        final CommandId id = entry.id();
-        final SessionTable.Session session = table.use(id, index);
+        final long sequence = entry.sequence();
+        final SessionTable.Session session = table.use(entry.session(), entry.firstUnanswered(), index);
         if (session == null) {
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.SESSION_EXPIRED);
         }
-        if (id.sequence() < session.firstUnanswered()) {
+        if (sequence < session.firstUnanswered()) {
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
         }
-        final Reply earlier = session.reply(id.sequence());
+        final Reply earlier = session.reply(sequence);
         if (earlier != null) {
             return repeat(earlier);
         }
-        if (entry.isOrdered() && !session.hasAppliedAllBefore(id.sequence())) {
+        if (entry.isOrdered() && !session.hasAppliedAllBefore(sequence)) {
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.TIMEOUT); // another copy may yet be applied
         }
         if (passesOver) {
-            table.keep(session, new Reply(id.sequence(), index, Reply.LOST));
+            table.keep(session, new Reply(sequence, index, Reply.LOST));
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
         }
         final R reply = machine.apply(index, term, entry.buffer(), entry.commandOffset(), entry.commandLength());
         final byte[] bytes = reply == null ? null : encode(reply);
         answer.replyBytes = bytes == null ? 0 : bytes.length;
-        table.keep(session, new Reply(id.sequence(), index, bytes));
-        return new SubmitOutcome.Applied<>(index, reply);
+        table.keep(session, new Reply(sequence, index, bytes));
+        answer.reply = reply;
+        return null;
     }
 
     private byte[] encode(R reply) {

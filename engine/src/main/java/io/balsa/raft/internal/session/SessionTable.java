@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.balsa.raft.CommandId;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.StateMachine;
@@ -185,8 +184,8 @@ final class SessionTable {
     }
 
     /** Marks the command's session as used and discards the replies that it gives up. Null: there is no session. */
-    Session use(CommandId id, long index) {
-        final Session found = newest != null && newest.id == id.session() ? newest : sessions.get(id.session());
+    Session use(long id, long firstUnanswered, long index) {
+        final Session found = newest != null && newest.id == id ? newest : sessions.get(id);
         if (found == null) {
             return null;
         }
@@ -194,7 +193,7 @@ final class SessionTable {
         newest = session;
         sum -= session.digest();
         session.usedIndex = index;
-        session.firstUnanswered = Math.max(session.firstUnanswered, id.firstUnanswered());
+        session.firstUnanswered = Math.max(session.firstUnanswered, firstUnanswered);
         sum += session.digest();
         discardUpTo(session, session.firstUnanswered - 1);
         return session;

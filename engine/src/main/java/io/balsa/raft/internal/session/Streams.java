@@ -2,10 +2,8 @@ package io.balsa.raft.internal.session;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -112,16 +110,15 @@ public final class Streams {
         running.forEach(stream -> stream.stop(STOPPED));
     }
 
-    private final class OwnRoute<R> implements StreamAgent.Route<R> {
-        /** The attempts in the order in which they are answered. */
-        private final Queue<Submission<R>> attempts = new ArrayDeque<>();
+    private final class OwnRoute<R> implements StreamAgent.DirectRoute<R> {
         private final LevelWaits.Wait level = levels.waitFor(Levels.ORDERED_COMMANDS);
-        private int replyBytes;
+        /** The highest sequence that has had an attempt. Sequences go on from one session to the next. */
+        private long lastSequence;
 
         @Override
         public CompletableFuture<SubmitOutcome<Long>> openSession() {
             return switch (level.poll(cycleNs)) {
-                case REACHED -> submissions.attempt(Submission.ofSession(FOREVER));
+                case REACHED -> submissions.attempt(Submission.ofSession(FOREVER)).outcome;
                 case OPEN, MAY_RISE -> rejected(SubmitOutcome.Reason.NO_LEADER); // the stream asks again
                 case STAYS -> rejected(SubmitOutcome.Reason.NOT_UPGRADED);
             };
@@ -133,27 +130,25 @@ public final class Streams {
 
         @Override
         public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command) {
-            final Submission<R> attempt = Submission.inOrder(id, command, FOREVER);
-            dropEnded();
-            attempts.add(attempt);
+            return submissions.attempt(Submission.<R>inOrder(id, command, FOREVER)).outcome;
+        }
+
+        @Override
+        public int headerBytes() {
+            return SessionEntry.COMMAND_HEADER;
+        }
+
+        @Override
+        public StreamAgent.Attempt send(CommandId id, byte[] bytes, StreamAgent.Receiver<R> receiver) {
+            final Submission<R> attempt = submissions.blankAttempt();
+            attempt.carry(id, bytes, id.sequence() > lastSequence, receiver);
+            lastSequence = Math.max(lastSequence, id.sequence());
             return submissions.attempt(attempt);
         }
 
         @Override
-        public int replyBytes() {
-            dropEnded();
-            return replyBytes;
-        }
-
-        private void dropEnded() {
-            while (!attempts.isEmpty() && attempts.element().outcome.isDone()) {
-                replyBytes = attempts.remove().replyBytes;
-            }
-        }
-
-        @Override
         public CompletableFuture<SubmitOutcome<Long>> closeSession(long session) {
-            return submissions.attempt(Submission.ofClose(session, FOREVER));
+            return submissions.attempt(Submission.ofClose(session, FOREVER)).outcome;
         }
     }
 }

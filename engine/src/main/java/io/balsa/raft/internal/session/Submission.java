@@ -5,31 +5,44 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 import io.balsa.raft.CommandId;
+import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.internal.thread.Alarm;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.spi.Levels;
 
 /** One submitted command, or one request about a session or the feed. The mutable fields belong to the loop. */
-public final class Submission<T> {
-    private enum Stage { WAITING, SENT, WITHDRAWN }
+public final class Submission<T> implements StreamAgent.Attempt {
+    private static final int WAITING = 0;
+    private static final int SENT = 1;
+    private static final int WITHDRAWN = 2;
+    @SuppressWarnings("rawtypes") // a class literal has no type arguments
+    private static final AtomicIntegerFieldUpdater<Submission> STAGE =
+        AtomicIntegerFieldUpdater.newUpdater(Submission.class, "stage");
 
     /** That of its {@link SessionEntry}. */
     final byte operation;
     /** The command behind room for its header; null for the other requests. */
-    final byte[] command;
+    byte[] command;
     /** Null where the member's own session is to name the command. A request to close uses only its session. */
-    final CommandId id;
+    CommandId id;
     final long timeoutNs;
-    public final CompletableFuture<SubmitOutcome<T>> outcome = new CompletableFuture<>();
-    private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.WAITING);
+    /** Null for an attempt at a stream's command, which answers its {@link #receiver}. */
+    public final CompletableFuture<SubmitOutcome<T>> outcome;
+    /** Null once the attempt is answered or cancelled. */
+    private StreamAgent.Receiver<T> receiver;
+    private SubmitOutcome<T> received;
+    private boolean isFirstAttempt;
+    /** Changes once for a request, from {@link #WAITING}. */
+    private volatile int stage;
     /** The thread in {@link #await}, or null. It parks by itself, which costs less than waiting in the future. */
     private volatile Thread waiter;
 
@@ -69,10 +82,16 @@ public final class Submission<T> {
     Submission<?> nextCopy;
 
     private Submission(byte operation, CommandId id, byte[] command, Duration timeout) {
+        this(operation, id, command, TimeUnit.NANOSECONDS.convert(timeout), new CompletableFuture<>());
+    }
+
+    private Submission(byte operation, CommandId id, byte[] command, long timeoutNs,
+                       CompletableFuture<SubmitOutcome<T>> outcome) {
         this.operation = operation;
         this.id = id;
         this.command = command;
-        timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
+        this.timeoutNs = timeoutNs;
+        this.outcome = outcome;
     }
 
     public static Submission<Long> ofSession(Duration timeout) {
@@ -102,6 +121,62 @@ public final class Submission<T> {
             timeout);
     }
 
+    /** Returns a blank attempt for this member's streams, which {@link #carry} fills in. Loop only. */
+    static <R> Submission<R> ofStream() {
+        return new Submission<>(SessionEntry.ORDERED, null, null, Long.MAX_VALUE, null);
+    }
+
+    /**
+     * Makes a blank attempt that of a command, until it is answered or cancelled.
+     *
+     * @param unnamed the command behind room for its header. Each attempt writes its own, so later ones take a copy
+     */
+    void carry(CommandId itsId, byte[] unnamed, boolean isFirst, StreamAgent.Receiver<T> itsReceiver) {
+        id = itsId;
+        command = isFirst ? unnamed : unnamed.clone();
+        isFirstAttempt = isFirst;
+        receiver = itsReceiver;
+    }
+
+    /**
+     * Makes a stream's attempt blank again, once its entry has answered it. Returns false for other submissions, and
+     * for one that still waits in the queue to be sent again.
+     */
+    boolean blank() {
+        if (outcome != null || sentBytes < entryLength()) {
+            return false;
+        }
+        id = null;
+        command = null;
+        entry = null;
+        received = null;
+        routeBytes = 0;
+        attempts = 0;
+        copies = 0;
+        mayBeInSnapshot = false;
+        replyBytes = 0;
+        STAGE.lazySet(this, WAITING);
+        return true;
+    }
+
+    @Override
+    public void cancel() {
+        receiver = null;
+    }
+
+    /** Whether it is answered or cancelled. */
+    boolean isDone() {
+        return outcome == null ? receiver == null : outcome.isDone();
+    }
+
+    /** Returns its answer, or null if it waits or was cancelled. */
+    SubmitOutcome<T> result() {
+        if (outcome == null) {
+            return received;
+        }
+        return outcome.state() == Future.State.SUCCESS ? outcome.resultNow() : null;
+    }
+
     /** The level that must be committed before it is sent. The route itself waits for that of sessions. */
     int level() {
         return switch (operation) {
@@ -112,9 +187,12 @@ public final class Submission<T> {
         };
     }
 
-    /** Whether it is a command that its caller has named, and may repeat. */
+    /**
+     * Whether it is a command that its caller has named, so that the entry of a copy may answer it. A stream cancels
+     * its first attempt before it makes a copy, so the ticket is enough to find that one.
+     */
     boolean isNamed() {
-        return command != null && id != null;
+        return command != null && id != null && !isFirstAttempt;
     }
 
     boolean usesOwnSession() {
@@ -132,24 +210,35 @@ public final class Submission<T> {
 
     /** Returns whether it may be sent. From the first true on it cannot be rejected. */
     boolean claimForSending() {
-        return !outcome.isDone() && stage.compareAndExchange(Stage.WAITING, Stage.SENT) != Stage.WITHDRAWN;
+        return !isDone() && leaveWaitingFor(SENT) == SENT;
+    }
+
+    /** Returns the stage that holds for good: this one, unless another came first. */
+    private int leaveWaitingFor(int next) {
+        return stage == WAITING && STAGE.compareAndSet(this, WAITING, next) ? next : stage;
     }
 
     boolean isSent() {
-        return stage.get() == Stage.SENT;
+        return stage == SENT;
     }
 
     /** Ends the wait, unless there is an outcome already. Any thread. */
     void abandon(SubmitOutcome.Reason ifUnsent, SubmitOutcome.Cause ifSent) {
-        outcome.complete(stage.compareAndExchange(Stage.WAITING, Stage.WITHDRAWN) == Stage.SENT
+        answer(leaveWaitingFor(WITHDRAWN) == SENT
             ? new SubmitOutcome.Unknown<>(ifSent) : new SubmitOutcome.Rejected<>(ifUnsent));
-        wakeWaiter();
     }
 
     @SuppressWarnings("unchecked") // the ticket ties the answer to this submission's entry
     void answer(SubmitOutcome<?> answer) {
-        outcome.complete((SubmitOutcome<T>) answer);
-        wakeWaiter();
+        if (outcome != null) {
+            outcome.complete((SubmitOutcome<T>) answer);
+            wakeWaiter();
+        } else if (receiver != null) {
+            final StreamAgent.Receiver<T> waiting = receiver;
+            receiver = null;
+            received = (SubmitOutcome<T>) answer;
+            waiting.receive(received, replyBytes);
+        }
     }
 
     private void wakeWaiter() {

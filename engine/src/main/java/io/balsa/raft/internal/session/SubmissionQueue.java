@@ -1,6 +1,5 @@
 package io.balsa.raft.internal.session;
 
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -55,9 +54,10 @@ final class SubmissionQueue {
     /** Adds a submission's outcome to the metrics. */
     void count(Submission<?> submission) {
         // A caller of the agent may have cancelled it. A stream repeats the attempts that fail.
-        if (submission.outcome.state() == Future.State.SUCCESS && (!submission.isOfStream
-            || (submission.command != null && submission.outcome.resultNow() instanceof SubmitOutcome.Applied))) {
-            meters.submitted(submission.outcome.resultNow());
+        final SubmitOutcome<?> result = submission.result();
+        if (result != null && (!submission.isOfStream
+            || (submission.command != null && result instanceof SubmitOutcome.Applied))) {
+            meters.submitted(result);
         }
     }
 

@@ -3,7 +3,6 @@ package io.balsa.raft.internal.session;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -53,6 +52,11 @@ public final class Submissions {
     private final Queue<Submission<?>> unsent = new ArrayDeque<>();
     /** The tickets of the own session's commands from the first pending one on: the group may keep their replies. */
     private final LongArrayQueue ownTickets = new LongArrayQueue();
+    /**
+     * The attempts that streams can use again, at most as many as were under way. Each heartbeat drops them, so an idle
+     * member holds none, and few reach the old generation, where storing a reference costs more.
+     */
+    private final Queue<Submission<?>> blanks = new ArrayDeque<>();
     private long lastTicket;
     private long ownSession = NO_SESSION;
     /** The request for the member's own session while it is under way, else null. */
@@ -100,11 +104,17 @@ public final class Submissions {
         return submission.await(alarm, () -> obstacle(submission));
     }
 
-    /** Begins an attempt of one of this member's streams, also during an orderly stop. Returns its outcome. */
-    <T> CompletableFuture<SubmitOutcome<T>> attempt(Submission<T> submission) {
+    /** Begins an attempt of one of this member's streams, also during an orderly stop, and returns it. */
+    <T> Submission<T> attempt(Submission<T> submission) {
         submission.isOfStream = true;
         admit(submission, cycleNs);
-        return submission.outcome;
+        return submission;
+    }
+
+    /** Returns a blank attempt for a stream's command. */
+    @SuppressWarnings("unchecked") // a blank attempt holds nothing of its type
+    <T> Submission<T> blankAttempt() {
+        return blanks.isEmpty() ? Submission.ofStream() : (Submission<T>) blanks.remove();
     }
 
     /** How many replies one session of this member may make the group keep. Any thread. */
@@ -366,6 +376,7 @@ public final class Submissions {
 
     /** Ends the submissions whose time is over, and repeats those that may be lost. Called once a heartbeat. */
     public void checkTimers(long nowNs, long appliedIndex) {
+        blanks.clear();
         if (pending.isEmpty() && held.isEmpty() && early.isEmpty()) {
             return;
         }
@@ -377,7 +388,7 @@ public final class Submissions {
             opening = null;
         }
         pending.removeIf(submission -> isOver(submission, nowNs));
-        unsent.removeIf(submission -> submission.outcome.isDone());
+        unsent.removeIf(submission -> submission.isDone());
         final long settledBytes = route.settledBytes();
         final long overdueNs = resendNs + route.roundTripNs();
         pending.forEach(submission -> {
@@ -396,7 +407,7 @@ public final class Submissions {
     }
 
     private boolean isOver(Submission<?> submission, long nowNs) {
-        if (!submission.outcome.isDone() && nowNs - submission.takenNs < submission.timeoutNs) {
+        if (!submission.isDone() && nowNs - submission.takenNs < submission.timeoutNs) {
             return false;
         }
         if (submission.copies > 0) {
@@ -445,6 +456,9 @@ public final class Submissions {
         } else {
             submission.replyBytes = answer.replyBytes();
             finish(submission, answer.outcome());
+            if (submission.blank()) {
+                blanks.add(submission);
+            }
         }
     }
 

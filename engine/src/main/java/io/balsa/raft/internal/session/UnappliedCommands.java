@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.session;
 
+import java.util.Arrays;
+
 import io.balsa.raft.CommandId;
 import io.balsa.raft.spi.StateHash;
 import org.agrona.collections.Long2LongHashMap;
@@ -8,31 +10,71 @@ import org.agrona.collections.LongArrayQueue;
 /**
  * Remembers the ids of the commands that this leader has appended in its term and not applied yet, so that it appends
  * no copy of them. It keeps hashes: a command that is taken for a copy by mistake is sent again, like a lost one.
+ *
+ * <p>A command whose sequence exceeds all that wait in its session is an original. Such commands only join a queue, and
+ * enter the hash table when a possible copy has to be looked up.
  */
 final class UnappliedCommands {
     private static final long ABSENT = 0;
+    /** Sessions that share a slot only cause more look-ups. */
+    private static final int SLOTS = 64;
 
     private final Long2LongHashMap indexes = new Long2LongHashMap(ABSENT);
     /** The keys of {@link #indexes}, by rising index. */
     private final LongArrayQueue keys = new LongArrayQueue();
+    /** The index and then the key of each command behind those of {@link #keys}. */
+    private final LongArrayQueue unhashed = new LongArrayQueue();
+    /** No waiting command of a slot's sessions has a higher sequence, or a higher index. */
+    private final long[] highestSequences = new long[SLOTS];
+    private final long[] highestIndexes = new long[SLOTS];
     private long term;
 
     /** Returns the hash of a command's session and sequence. It is odd, unlike the empty value of Agrona's queue. */
     static long keyOf(CommandId id) {
-        return StateHash.of(id.session(), id.sequence()) | 1;
+        return keyOf(id.session(), id.sequence());
+    }
+
+    private static long keyOf(long session, long sequence) {
+        return StateHash.of(session, sequence) | 1;
     }
 
     /** Notes that a command is about to be appended at this index. Returns false if its original waits already. */
-    boolean add(CommandId id, long index, long itsTerm, long appliedIndex) {
+    boolean add(long session, long sequence, long index, long itsTerm, long appliedIndex) {
         if (itsTerm != term) { // another leader may have replaced the entries
             term = itsTerm;
             indexes.clear();
             keys.clear();
+            unhashed.clear();
+            Arrays.fill(highestIndexes, 0);
         }
+        forgetUpTo(appliedIndex);
+        final int slot = (int) (session >>> 1) & (SLOTS - 1); // nearly all ids are odd
+        final boolean isHighest = highestIndexes[slot] <= appliedIndex || sequence > highestSequences[slot];
+        highestIndexes[slot] = index;
+        if (isHighest) {
+            highestSequences[slot] = sequence;
+            unhashed.addLong(index);
+            unhashed.addLong(keyOf(session, sequence));
+            return true;
+        }
+        while (!unhashed.isEmpty()) {
+            final long itsIndex = unhashed.removeLong();
+            putIfAbsent(unhashed.removeLong(), itsIndex);
+        }
+        return putIfAbsent(keyOf(session, sequence), index);
+    }
+
+    private void forgetUpTo(long appliedIndex) {
         while (!keys.isEmpty() && indexes.get(keys.peekLong()) <= appliedIndex) {
             indexes.remove(keys.removeLong());
         }
-        final long key = keyOf(id);
+        while (!unhashed.isEmpty() && unhashed.peekLong() <= appliedIndex) {
+            unhashed.removeLong();
+            unhashed.removeLong();
+        }
+    }
+
+    private boolean putIfAbsent(long key, long index) {
         return indexes.putIfAbsent(key, index) == ABSENT && keys.offerLong(key);
     }
 }

@@ -33,5 +33,8 @@
  * Otherwise it has no effect, and the stream goes back to its first unanswered command: alone and after a pause, with
  * one more under way for each answer. Only proof that a command was applied moves the stream on, and it never changes
  * its session. {@code StreamAgent} holds these rules without a thread, for members and clients alike.
+ *
+ * <p>A stream's command has one record, one copy of its bytes and one future. A reused {@code Submission} carries each
+ * attempt and answers that record directly, so streams share the backlog and the repetitions of all other commands.
  */
 package io.balsa.raft.internal.session;

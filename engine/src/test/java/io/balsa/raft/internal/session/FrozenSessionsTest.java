@@ -55,7 +55,7 @@ class FrozenSessionsTest {
     }
 
     private static void answer(SessionTable table, CommandId id, int index) {
-        final SessionTable.Session session = table.use(id, index);
+        final SessionTable.Session session = table.use(id.session(), id.firstUnanswered(), index);
         if (session != null) {
             table.keep(session, new Reply(id.sequence(), index, new byte[] {(byte) index}));
         }

@@ -1,0 +1,41 @@
+package io.balsa.raft.internal.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+
+import io.balsa.raft.CommandId;
+import org.junit.jupiter.api.Test;
+
+class UnappliedCommandsTest {
+    @Test
+    void aCopyIsFoundExactlyWhileItsOriginalWaitsInThisTerm() {
+        final Random random = new Random(1);
+        final UnappliedCommands unapplied = new UnappliedCommands();
+        final Map<CommandId, Long> model = new HashMap<>();
+        final long[] sessions = {1, 3, 1 + (1 << 20), -1}; // two share a slot
+        final long[] highest = {10, 10, 30, 10};
+        long term = 1;
+        long last = 0;
+        long applied = 0;
+        for (int step = 0; step < 50_000; step++) {
+            if (random.nextInt(500) == 0) {
+                term++;
+                last = applied;
+                model.clear();
+            } else if (random.nextInt(10) == 0) {
+                applied = random.nextLong(applied, last + 1);
+            }
+            final int client = random.nextInt(sessions.length);
+            final long sequence = random.nextInt(8) == 0 ? highest[client] - random.nextInt(10) : ++highest[client];
+            final CommandId id = new CommandId(sessions[client], sequence);
+            final boolean isOriginal = model.getOrDefault(id, 0L) <= applied;
+            assertEquals(isOriginal, unapplied.add(id.session(), sequence, last + 1, term, applied), id::toString);
+            if (isOriginal) {
+                model.put(id, ++last);
+            }
+        }
+    }
+}
