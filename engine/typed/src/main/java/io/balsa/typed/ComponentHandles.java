@@ -142,7 +142,12 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
 
     @Nullable
     Object view(@Nullable Object value) {
-        return value == null ? shape.absent() : shape.view(value);
+        final Object view = value == null ? shape.absent() : shape.view(value);
+        // A list that is also a set gets the view of a set. Reflection refuses that, and the check then uses a copy.
+        if (view != null && !type.isInstance(view)) {
+            throw new IllegalArgumentException("the view of " + field.getName() + " is no " + type.getSimpleName());
+        }
+        return view;
     }
 
     boolean isSame(long remade, long given) {

@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
@@ -48,6 +49,20 @@ class CompiledRecordTest {
 
     record Chains(List<Chain> all) {}
 
+    record Tagged(List<String> tags) {
+        Tagged {
+            tags = new UniqueList(tags);
+        }
+    }
+
+    private static final class UniqueList extends ArrayList<String> implements Set<String> {
+        private static final long serialVersionUID = 1L;
+
+        UniqueList(List<String> elements) {
+            super(elements.stream().distinct().toList());
+        }
+    }
+
     @Test
     void everyKindOfComponentHasTheSameBytesAndErrors() {
         final BothCodecs<All> both = new BothCodecs<>(All.class);
@@ -80,6 +95,11 @@ class CompiledRecordTest {
         sorting.sorted().add(1);
         assertContains("Changing.sorted would not", both.write(sorting));
         assertEquals(List.of(2, 3, 1), sorting.sorted());
+    }
+
+    @Test
+    void aListThatIsAlsoASetIsWritten() {
+        assertContains("9f6161ff", new BothCodecs<>(Tagged.class).write(new Tagged(List.of("a"))));
     }
 
     @Test
