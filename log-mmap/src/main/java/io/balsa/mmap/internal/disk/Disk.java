@@ -58,6 +58,11 @@ public interface Disk {
         return false;
     }
 
+    /** Returns whether {@link #dropPages} works although {@link #isCached} must not be called. */
+    default boolean isCacheHidden() {
+        return false;
+    }
+
     /** Returns whether the page cache holds a place of a mapped file; false where {@link #dropPages} does nothing. */
     default boolean isCached(MappedByteBuffer mapped, int at) {
         return false;

@@ -37,6 +37,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public boolean isCacheHidden() {
+        return disk.isCacheHidden();
+    }
+
+    @Override
     public boolean isCached(MappedByteBuffer mapped, int at) {
         return disk.isCached(mapped, at);
     }

@@ -60,6 +60,11 @@ public class RealDisk implements Disk {
     }
 
     @Override
+    public boolean isCacheHidden() {
+        return linux && !CallFilter.IS_ABSENT;
+    }
+
+    @Override
     public boolean isCached(MappedByteBuffer mapped, int at) {
         return linux && ChronicleLibrary.isCached(mapped, at);
     }

@@ -19,8 +19,8 @@ import org.agrona.BitUtil;
 final class PagesAhead {
     /** The number of forces from one look to the next. */
     static final int LOOK_FORCES = 32;
-    /** As above, where a drop has had no effect: on tmpfs, or while a reader maps the pages. */
-    private static final int RARE_LOOK_FORCES = 1024;
+    /** As above, where the cache is hidden, or a drop has had no effect: on tmpfs, or on a reader's mapping. */
+    static final int RARE_LOOK_FORCES = 1024;
 
     /** Where pages have 4 KiB. The kernel drops only the folios that lie wholly within a range. */
     private static final int LARGEST_FOLIO = 2 << 20;
@@ -53,7 +53,8 @@ final class PagesAhead {
     }
 
     /**
-     * Drops the cache from the folio in which the records end, if a reader has been there. All records are durable.
+     * Drops the cache from the folio in which the records end, if a reader has been there. Where the cache is hidden,
+     * one may always have been. All records are durable.
      *
      * @param mapping  the address of the appender's mapping
      * @param lastWord where the last record begins
@@ -63,18 +64,31 @@ final class PagesAhead {
         // The library clears 8 bytes behind a record.
         final int ownEnd = Math.max(storedTo + Long.BYTES, zerosEnd.getAsInt());
         final int probe = BitUtil.align(ownEnd, LARGEST_PAGE);
+        if (disk.isCacheHidden()) {
+            forcesLeft = RARE_LOOK_FORCES;
+            if (ownEnd == storedTo + Long.BYTES) {
+                drop(mapping, lastWord, storedTo, ownEnd);
+            } else if (probe < mapped.capacity()) {
+                disk.dropPages(file, mapping, probe, mapped.capacity()); // the zeros would have to be read again
+            }
+            return;
+        }
         final boolean isRead = isForeign(probe);
         forcesLeft = LOOK_FORCES;
         if (isRead || wasRead) {
-            final int from = Math.max(SegmentSpace.BEGIN, storedTo / LARGEST_FOLIO * LARGEST_FOLIO);
-            disk.dropPages(file, mapping, from, mapped.capacity());
-            // The writer's own read of a missing page could start the read-ahead again.
-            disk.loadPages(mapping, lastWord, ownEnd);
+            drop(mapping, lastWord, storedTo, ownEnd);
             if (isRead && wasRead && isForeign(probe)) {
                 forcesLeft = RARE_LOOK_FORCES;
             }
         }
         wasRead = isRead;
+    }
+
+    private void drop(long mapping, int lastWord, int storedTo, int ownEnd) {
+        final int from = Math.max(SegmentSpace.BEGIN, storedTo / LARGEST_FOLIO * LARGEST_FOLIO);
+        disk.dropPages(file, mapping, from, mapped.capacity());
+        // The writer's own read of a missing page could start the read-ahead again.
+        disk.loadPages(mapping, lastWord, ownEnd);
     }
 
     private boolean isForeign(int page) {

@@ -44,6 +44,12 @@ class PagesAheadTest {
         final AtomicInteger drops = new AtomicInteger();
         volatile boolean isRead;
         volatile boolean isPinned;
+        volatile boolean isHidden;
+
+        @Override
+        public boolean isCacheHidden() {
+            return isHidden;
+        }
 
         @Override
         public void zero(FileChannel channel, ByteBuffer zeros, long position) throws IOException {
@@ -115,6 +121,19 @@ class PagesAheadTest {
             cache.isRead = true;
             commitUntilLook(storage, 4);
             assertEquals(2, cache.drops.get(), "one more for the folios that were busy");
+        }
+    }
+
+    @Test
+    void aHiddenCacheIsNeverAskedAndRarelyDropped() {
+        final ModelledCache cache = new ModelledCache();
+        cache.isHidden = true;
+        try (MmapStorage storage = open(16 << 20, cache, false)) {
+            commitUntilLook(storage, 2);
+            assertEquals(1, cache.drops.get());
+            commitUntilLook(storage, PagesAhead.RARE_LOOK_FORCES / PagesAhead.LOOK_FORCES);
+            assertEquals(2, cache.drops.get());
+            assertEquals(0, cache.looks.get());
         }
     }
 
