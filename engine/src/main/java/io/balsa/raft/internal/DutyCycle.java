@@ -157,7 +157,8 @@ public final class DutyCycle {
         }
         tellLevel();
         forces.noteReads(parts.reads.count(), parts.inbox.heartbeats(), nowNs);
-        if (!interval.isHolding() && !forces.plan(isIdle(), nowNs)) {
+        // Each cycle plans anew: one that lost the loop in a slow call has left its plan behind.
+        if (!forces.plan(isIdle() && !interval.isHolding(), nowNs) && !interval.isHolding()) {
             log.endBatch(); // behind the messages: waking the log thread takes time, and may take this core
         }
         parts.events.members(parts.configurations, core.commitIndex());
