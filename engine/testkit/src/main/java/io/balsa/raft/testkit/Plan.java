@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -86,9 +87,9 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
             meanChangeNs, link);
     }
 
-    SimWorld.Setup setup() {
-        return new SimWorld.Setup(members.size() + newcomers, members.size(), this::configOf, maxCommandBytes,
-            controlFrame, appendFrame,
+    SimWorld.Setup setup(UnaryOperator<RaftConfig> settings) {
+        return new SimWorld.Setup(members.size() + newcomers, members.size(), node -> settings.apply(configOf(node)),
+            maxCommandBytes, controlFrame, appendFrame,
             controlWindow, appendWindow, tickNs, pendingBytes, durability);
     }
 

@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Codec;
@@ -53,16 +55,21 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     }
 
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed, boolean mayHaveLink) {
-        this(simulation, seed, transcribed, mayHaveLink, Optional.empty());
+        this(simulation, seed, transcribed, mayHaveLink, Optional.empty(), UnaryOperator.identity());
+    }
+
+    /** Makes a group whose members change the settings that the seed has drawn. */
+    SimCluster(Simulation<R> simulation, long seed, UnaryOperator<RaftConfig> settings) {
+        this(simulation, seed, false, true, Optional.empty(), settings);
     }
 
     /** Makes one of several groups on hosts. The caller takes it through the steps of {@link #run}. */
     SimCluster(Simulation<R> simulation, SimHosting hosting, boolean transcribed) {
-        this(simulation, hosting.plan().seed(), transcribed, false, Optional.of(hosting));
+        this(simulation, hosting.plan().seed(), transcribed, false, Optional.of(hosting), UnaryOperator.identity());
     }
 
     private SimCluster(Simulation<R> simulation, long seed, boolean transcribed, boolean mayHaveLink,
-                       Optional<SimHosting> hosting) {
+                       Optional<SimHosting> hosting, UnaryOperator<RaftConfig> settings) {
         this.hosting = hosting;
         this.simulation = simulation;
         final SplittableRandom random = new SplittableRandom(seed);
@@ -71,7 +78,8 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         final Plan adapted = simulation.commands() instanceof SimWorkload.Source source ? source.adapt(drawn) : drawn;
         this.plan = isOverloaded() ? adapted.roomy() : adapted;
         this.transcript = new Transcript(transcribed);
-        this.world = new SimWorld<>(plan.setup(), simulation.machine(), random, plan.faults(), transcript, this);
+        this.world =
+            new SimWorld<>(plan.setup(settings), simulation.machine(), random, plan.faults(), transcript, this);
         this.schedule = world.schedule();
         this.nodes = world.nodes();
         this.committed = world.committed();

@@ -91,6 +91,10 @@ public final class SimLog implements RaftLog {
     private long pendingBytes;
     private long roomGranted;
     private boolean forcing;
+    private boolean holdsBatches;
+    private boolean inBatch;
+    /** How many of the last pending operations wait for the end of their batch. */
+    private int held;
     private LogEntry report;
     private LogEntry inScratch;
     private boolean appended;
@@ -262,8 +266,35 @@ public final class SimLog implements RaftLog {
         enqueue(new Reset(base));
     }
 
+    /** Keeps an open batch from the disk, which matters where a batch outlasts its cycle. */
+    void holdBatches() {
+        holdsBatches = true;
+    }
+
+    @Override
+    public void beginBatch() {
+        inBatch = holdsBatches;
+    }
+
+    @Override
+    public void endBatch() {
+        inBatch = false;
+        if (held > 0) {
+            held = 0;
+            planForce();
+        }
+    }
+
     private void enqueue(Operation operation) {
         pending.add(operation);
+        if (inBatch) {
+            held++;
+        } else {
+            planForce();
+        }
+    }
+
+    private void planForce() {
         if (!forcing && failure == null) {
             forcing = true;
             // the log's thread takes a moment to notice, and takes what has gathered by then
@@ -273,7 +304,8 @@ public final class SimLog implements RaftLog {
 
     private void beginForce() {
         // what one duty cycle appends need not be forced together: the log's thread takes what is there when it looks
-        final int taken = random.nextBoolean() ? pending.size() : 1 + random.nextInt(pending.size());
+        final int ready = pending.size() - held;
+        final int taken = random.nextBoolean() ? ready : 1 + random.nextInt(ready);
         beingForced.addAll(pending.subList(0, taken));
         pending.subList(0, taken).clear();
         schedule.after(disk.drawLogForceTime(), this::endForce);
@@ -304,7 +336,7 @@ public final class SimLog implements RaftLog {
             }
         }
         beingForced.clear();
-        forcing = !pending.isEmpty();
+        forcing = pending.size() > held;
         if (forcing) {
             beginForce();
         }
