@@ -71,6 +71,7 @@ public final class StreamAgent<R extends @Nullable Object> {
      * the futures whose outcomes it no longer needs.
      *
      * @param <R> the replies
+     * @hidden
      */
     public interface Route<R extends @Nullable Object> {
         /** Asks for a session, as {@link RaftNode#openSession} does. {@code NOT_UPGRADED} ends the stream. */
@@ -101,6 +102,7 @@ public final class StreamAgent<R extends @Nullable Object> {
      * applied command for the sake of its session.
      *
      * @param <R> the replies
+     * @hidden
      */
     public interface DirectRoute<R extends @Nullable Object> extends Route<R> {
         /** Returns how many bytes the agent leaves free before each command, so that the route needs no copy. */
@@ -117,7 +119,11 @@ public final class StreamAgent<R extends @Nullable Object> {
         Attempt send(CommandId id, byte[] bytes, Receiver<R> receiver);
     }
 
-    /** One attempt at a command, as its route holds it. The agent forgets it when it is answered or cancelled. */
+    /**
+     * One attempt at a command, as its route holds it. The agent forgets it when it is answered or cancelled.
+     *
+     * @hidden
+     */
     public interface Attempt {
         /** Gives the attempt up. On the owner's thread. */
         void cancel();
@@ -127,6 +133,7 @@ public final class StreamAgent<R extends @Nullable Object> {
      * Takes the answer to an attempt.
      *
      * @param <R> the replies
+     * @hidden
      */
     public interface Receiver<R extends @Nullable Object> {
         /** Takes the outcome, and the encoded length of its reply or 0. */
