@@ -132,6 +132,11 @@ public final class SimDisk implements CommittedLog.Disk {
      * @param hold called with nanoseconds that the process spends waiting for a vote to be forced
      */
     Storage open(KillSwitch killSwitch, Runnable wake, LongConsumer hold) {
+        return open(killSwitch, wake, hold, false);
+    }
+
+    /** Opens the disk as above, and with {@code holdsBatches} gives the process a {@link BatchingLog}. */
+    Storage open(KillSwitch killSwitch, Runnable wake, LongConsumer hold, boolean holdsBatches) {
         if (damaged) {
             throw new LogCorruptException("a record of n" + nodeId + "'s log is damaged; replace the disk");
         }
@@ -141,8 +146,8 @@ public final class SimDisk implements CommittedLog.Disk {
         final VoteStore votes = new Votes(killSwitch, hold);
         final Storage.Identity identity = new Storage.Identity(clusterId, nodeId, storeId, standing, durability);
         openLog = log;
-        return new Opened(identity, boot, votes, log, new ProcessSnapshots(this, killSwitch),
-            isFounding(), this);
+        return new Opened(identity, boot, votes, holdsBatches ? new BatchingLog(log) : log,
+            new ProcessSnapshots(this, killSwitch), isFounding(), this);
     }
 
     /** Whether it is still the directory that was made to found the group. */

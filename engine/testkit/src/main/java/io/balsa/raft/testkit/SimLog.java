@@ -91,7 +91,6 @@ public final class SimLog implements RaftLog {
     private long pendingBytes;
     private long roomGranted;
     private boolean forcing;
-    private boolean holdsBatches;
     private boolean inBatch;
     /** How many of the last pending operations wait for the end of their batch. */
     private int held;
@@ -266,18 +265,12 @@ public final class SimLog implements RaftLog {
         enqueue(new Reset(base));
     }
 
-    /** Keeps an open batch from the disk, which matters where a batch outlasts its cycle. */
-    void holdBatches() {
-        holdsBatches = true;
+    /** Keeps further operations from the disk until {@link #release}. */
+    void hold() {
+        inBatch = true;
     }
 
-    @Override
-    public void beginBatch() {
-        inBatch = holdsBatches;
-    }
-
-    @Override
-    public void endBatch() {
+    void release() {
         inBatch = false;
         if (held > 0) {
             held = 0;

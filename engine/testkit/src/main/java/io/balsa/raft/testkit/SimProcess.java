@@ -64,11 +64,9 @@ final class SimProcess<R> implements StateMachine<R> {
         this.killSwitch = new KillSwitch(() -> world.story().mayDie(node));
         this.machine = world.newMachine(node.disk(), killSwitch);
         this.progress = new NodeProgress(node.id(), node.disk());
-        final Storage storage = node.disk().open(killSwitch, this::wake, this::hold);
+        final Storage storage =
+            node.disk().open(killSwitch, this::wake, this::hold, node.config().batchInterval().isPositive());
         this.log = node.disk().openLog();
-        if (node.config().batchInterval().isPositive()) {
-            log.holdBatches();
-        }
         this.transport = world.connect(node.id(), killSwitch, this::wake);
         this.slowCalls = new SlowCalls(world, node, this::runOffLoop, this::wake);
         this.agent = new RaftAgent<>(node.config().toBuilder().unsafeRecovery(node.disk().recoversUnsafely()).build(),
