@@ -223,7 +223,7 @@ public final class PowerCut extends PlainDisk {
             final Path target = to.resolve(path.getFileName());
             if (takesNew && isNow) {
                 if (Files.isSymbolicLink(path)) {
-                    Files.createSymbolicLink(target, Files.readSymbolicLink(path));
+                    Files.createSymbolicLink(/* link= */ target, /* target= */ Files.readSymbolicLink(path));
                 } else if (Files.isDirectory(path)) {
                     leave(path, target, keepsNewName, bytesLeft);
                 } else {
