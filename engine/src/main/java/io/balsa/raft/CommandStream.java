@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,14 @@ public interface CommandStream<C, R extends @Nullable Object> extends AutoClosea
 
     /** Returns why the stream has ended, in one line; empty while it runs, and where {@link #close} has ended it. */
     Optional<String> failure();
+
+    /**
+     * Returns the {@link #failure} as an exception. Where a port's refusal or the end of its client has ended a remote
+     * stream, that is a {@code ClientException}, which tells the kind.
+     */
+    default Optional<RaftException> failureCause() {
+        return failure().map(RaftException::new);
+    }
 
     /**
      * Rejects new commands, and returns at once. The stream goes on until each earlier command has an outcome; those

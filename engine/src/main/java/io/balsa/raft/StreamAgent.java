@@ -19,6 +19,7 @@ import java.util.function.Function;
 import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.RaftException;
 import org.agrona.BitUtil;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ public final class StreamAgent<R extends @Nullable Object> {
     private final @Nullable Command[] numbered;
     private volatile boolean closed;
     private volatile boolean ended;
-    private volatile Optional<String> failure = Optional.empty();
+    private volatile Optional<RaftException> failure = Optional.empty();
 
     private long firstUnanswered = 1;
     private long firstUnsent = 1;
@@ -258,6 +259,11 @@ public final class StreamAgent<R extends @Nullable Object> {
 
             @Override
             public Optional<String> failure() {
+                return StreamAgent.this.failure();
+            }
+
+            @Override
+            public Optional<RaftException> failureCause() {
                 return failure;
             }
 
@@ -327,6 +333,13 @@ public final class StreamAgent<R extends @Nullable Object> {
     /** Closes the stream for a reason that its callers do not know, and makes that its failure. Owner's thread. */
     public void close(String reason) {
         if (!closed) {
+            close(new RaftException(reason));
+        }
+    }
+
+    /** As {@link #close(String)}, with the {@link CommandStream#failureCause}. */
+    public void close(RaftException reason) {
+        if (!closed) {
             failure = Optional.of(reason);
             closed = true;
         }
@@ -347,7 +360,7 @@ public final class StreamAgent<R extends @Nullable Object> {
 
     /** As {@link CommandStream#failure}. Any thread. */
     public Optional<String> failure() {
-        return failure;
+        return failure.map(RaftException::getMessage);
     }
 
     /**
@@ -388,6 +401,11 @@ public final class StreamAgent<R extends @Nullable Object> {
 
     /** Ends the stream at once: its unanswered commands are {@code Unknown}. On the owner's thread; idempotent. */
     public void stop(String reason) {
+        stop(new RaftException(reason));
+    }
+
+    /** As {@link #stop(String)}, with the {@link CommandStream#failureCause}. */
+    public void stop(RaftException reason) {
         end(Optional.of(reason), new SubmitOutcome.Unknown<>(Cause.STOPPED));
     }
 
@@ -429,8 +447,8 @@ public final class StreamAgent<R extends @Nullable Object> {
             if (session.onPrepared(outcome)) {
                 pauseNs = 0;
             } else if (outcome instanceof SubmitOutcome.Rejected<?> no && no.reason() == Reason.NOT_UPGRADED) {
-                end(Optional.of("a stream needs a group of level 5: run this version on all members, then ask for"
-                    + " Change.upgrade() or `member upgrade`"), new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
+                fail("a stream needs a group of level 5: run this version on all members, then ask for"
+                    + " Change.upgrade() or `member upgrade`", new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
             } else {
                 pause();
             }
@@ -485,7 +503,11 @@ public final class StreamAgent<R extends @Nullable Object> {
                 }
             } else {
                 final Throwable refusal = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-                stop(refusal == null || refusal.getMessage() == null ? Causes.of(thrown) : refusal.getMessage());
+                if (refusal == null || refusal.getMessage() == null) {
+                    stop(Causes.of(thrown));
+                } else {
+                    stop(refusal instanceof RaftException own ? own : new RaftException(refusal.getMessage(), refusal));
+                }
             }
             return true;
         });
@@ -503,8 +525,8 @@ public final class StreamAgent<R extends @Nullable Object> {
         } else if (isUnknown(outcome, Cause.SESSION_EXPIRED)) {
             // Another session would not know which of the unanswered commands were applied.
             session.forget();
-            end(Optional.of("the stream's session has expired: read the state and open another stream, and raise the"
-                + " SessionLimits if this happens often"), outcome);
+            fail("the stream's session has expired: read the state and open another stream, and raise the"
+                + " SessionLimits if this happens often", outcome);
         } else if (outcome instanceof SubmitOutcome.Rejected<R> no && no.reason() == Reason.TOO_LARGE) {
             final int length = command.bytes.length - headerBytes;
             stop("a member refused a command of " + length + " bytes, which ends the stream: read the"
@@ -578,7 +600,11 @@ public final class StreamAgent<R extends @Nullable Object> {
         return false;
     }
 
-    private void end(Optional<String> reason, SubmitOutcome<R> unanswered) {
+    private void fail(String reason, SubmitOutcome<R> unanswered) {
+        end(Optional.of(new RaftException(reason)), unanswered);
+    }
+
+    private void end(Optional<RaftException> reason, SubmitOutcome<R> unanswered) {
         if (ended) {
             return;
         }

@@ -21,7 +21,6 @@ import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -95,7 +94,7 @@ public final class Admin {
     /**
      * Has one member write a snapshot, and returns the index of its last entry.
      *
-     * @throws RaftException when the member cannot write one; it says why
+     * @throws ClientException when the member cannot write one; it says why
      */
     public long takeSnapshot(String address, Duration timeout) {
         return calls.takeSnapshot(Endpoint.parse(address), timeout);
@@ -109,7 +108,7 @@ public final class Admin {
      *
      * @param timeout how long the member may take to catch up and to write the snapshot
      * @return is fetched while it is read, which throws as these calls do. Close it before the client
-     * @throws RaftException when the member cannot write or read its snapshot, or sends four backups already
+     * @throws ClientException when the member cannot write or read its snapshot, or sends four backups already
      */
     public OpenSnapshot backup(Duration timeout) {
         return calls.backup(Optional.empty(), timeout);

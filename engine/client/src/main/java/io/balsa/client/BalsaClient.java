@@ -26,7 +26,6 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.StreamAgent;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.MachineCodecs;
-import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.TransportException;
 import org.jspecify.annotations.NullMarked;
@@ -136,7 +135,7 @@ public final class BalsaClient implements AutoCloseable {
      * Calls with one name return the same client until that is closed. Closing it leaves the other groups' clients
      * open; closing the client that {@link Builder#open} returned closes them all.
      *
-     * @throws RaftException when they are all closed
+     * @throws ClientException when they are all closed
      */
     public BalsaClient group(String name) {
         return groups.computeIfAbsent(name, any -> new BalsaClient(link, false, groups, checked("group", name)));
@@ -147,7 +146,7 @@ public final class BalsaClient implements AutoCloseable {
      * that a port cannot decode ends the stream, and so does the loss of the right {@code submit}.
      *
      * @param timeout how long the group may take to give the stream its session
-     * @throws RaftException when the time runs out, the ports refuse, or the group lacks its upgrade
+     * @throws ClientException when the time runs out, the ports refuse, or the group lacks its upgrade
      */
     public <C, R extends @Nullable Object> CommandStream<C, R> stream(Codec<C> commands, Codec<R> replies,
                                                                       Duration timeout) {
@@ -168,7 +167,7 @@ public final class BalsaClient implements AutoCloseable {
      * all that this client has been answered before.
      *
      * @return null where the member's function returned null
-     * @throws RaftException when the time runs out, the ports refuse, or the function throws
+     * @throws ClientException when the time runs out, the ports refuse, or the function throws
      */
     public <Q, A> @Nullable A query(Query<Q, A> query, Q question, Reading reading, Duration timeout) {
         return look(query, question, reading, timeout).value();
@@ -211,7 +210,7 @@ public final class BalsaClient implements AutoCloseable {
      * is empty. One member's {@link Feed.Gone} counts once all have said so, or the others stay silent.
      *
      * @param maxBytes how much of the log one batch covers, up to 1 MiB; a longer command comes alone
-     * @throws RaftException when the ports refuse, or none has answered two seconds after {@code timeout}
+     * @throws ClientException when the ports refuse, or none has answered two seconds after {@code timeout}
      */
     public Feed<byte[]> feed(Feed.Position position, int maxBytes, Duration timeout) {
         Objects.requireNonNull(position, "position");

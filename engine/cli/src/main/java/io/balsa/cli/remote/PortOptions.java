@@ -13,6 +13,7 @@ import io.balsa.cli.UsageException;
 import io.balsa.client.Admin;
 import io.balsa.client.AdminException;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.ClientException;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage;
@@ -74,8 +75,10 @@ final class PortOptions implements GroupOptions {
         } catch (IllegalArgumentException | UsageException e) {
             throw new UsageException(withGroup(e));
         } catch (AdminException e) {
-            throw new AdminException(withGroup(e), e.isRefusal());
-        } catch (RaftException e) { // a subclass is about this host's files or sockets
+            throw new AdminException(e.kind(), withGroup(e), e.isRefusal());
+        } catch (ClientException e) {
+            throw new ClientException(e.kind(), withGroup(e), e);
+        } catch (RaftException e) { // another subclass is about this host's files or sockets
             throw e.getClass() == RaftException.class ? new RaftException(withGroup(e), e) : e;
         }
     }

@@ -9,6 +9,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
+import io.balsa.client.ClientException;
+import io.balsa.client.ClientException.Kind;
 import io.balsa.raft.Feed;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs one client without a thread: its queries, streams and feed. Its owner calls it from one thread at a time, and
  * calls {@link #doWork} after each other call, each answer and each command of a stream, and at {@link #dueNs}. Its
- * futures complete within those calls; they fail with a {@link RaftException}. Cancelling one ends its request.
+ * futures complete within those calls; they fail with a {@link ClientException}. Cancelling one ends its request.
  */
 public final class ClientAgent {
     /** A request for the feed may take this much longer than the caller waits for entries. */
@@ -76,7 +78,7 @@ public final class ClientAgent {
     @SuppressWarnings("FutureReturnValueIgnored") // the action only counts
     private CompletableFuture<Response> askAwaited(PortOperation operation, byte[] body, long timeoutNs) {
         if (closing != null) {
-            return CompletableFuture.failedFuture(new RaftException(closing.why));
+            return CompletableFuture.failedFuture(new ClientException(Kind.CLOSED, closing.why));
         }
         final CompletableFuture<Response> asked = requester.ask(operation, body, timeoutNs);
         awaited++;
@@ -124,7 +126,7 @@ public final class ClientAgent {
         final long nowNs = timers.nowNs();
         for (int place = streams.size() - 1; place >= 0; place--) {
             if (closing != null) {
-                streams.get(place).agent().close(closing.why);
+                streams.get(place).agent().close(new ClientException(Kind.CLOSED, closing.why));
             }
             if (streams.get(place).doWork(nowNs)) {
                 streams.remove(place);
@@ -157,7 +159,7 @@ public final class ClientAgent {
 
     /** Ends all streams and requests, and those that follow, for this reason. */
     public void end(String why) {
-        List.copyOf(streams).forEach(stream -> stream.agent().stop(why));
+        List.copyOf(streams).forEach(stream -> stream.agent().stop(new ClientException(Kind.CLOSED, why)));
         requester.end(why);
     }
 }

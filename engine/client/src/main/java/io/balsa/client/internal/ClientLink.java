@@ -14,7 +14,8 @@ import java.util.function.Function;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
-import io.balsa.raft.spi.RaftException;
+import io.balsa.client.ClientException;
+import io.balsa.client.ClientException.Kind;
 import io.balsa.raft.spi.Threads;
 
 /** Holds what the clients of several groups share: a link, a thread for their timers, and a pool for their futures. */
@@ -46,10 +47,10 @@ public final class ClientLink {
         timer = Thread.ofPlatform().daemon().name(name + "-client-timer").start(this::keepTime);
     }
 
-    /** Starts the client of a group. Throws {@link RaftException} once {@link #closeAll} has begun. */
+    /** Starts the client of a group. Throws {@link ClientException} once {@link #closeAll} has begun. */
     public synchronized ClientRunner open(String group) {
         if (closing) {
-            throw new RaftException(CLOSED + "; open another for group " + group);
+            throw new ClientException(Kind.CLOSED, CLOSED + "; open another for group " + group);
         }
         final ClientRunner runner = new ClientRunner(link, addresses, group, pool, timer);
         runners.add(runner);

@@ -18,6 +18,8 @@ import java.util.function.Function;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
+import io.balsa.client.ClientException;
+import io.balsa.client.ClientException.Kind;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.TransportException;
@@ -87,17 +89,18 @@ public final class ClientRunner {
         return told;
     }
 
-    /** Waits for a future of {@link #call}, which ends by its own timeout. Throws {@link RaftException}. */
+    /** Waits for a future of {@link #call}, which ends by its own timeout. Throws {@link ClientException}. */
     public static <T extends @Nullable Object> T await(CompletableFuture<T> outcome) {
         try {
             return outcome.get();
         } catch (InterruptedException e) {
             outcome.cancel(false);
             Thread.currentThread().interrupt();
-            throw new RaftException("the caller was interrupted before the group answered", e);
+            throw new ClientException(Kind.INTERRUPTED, "the caller was interrupted before the group answered", e);
         } catch (ExecutionException e) { // anew, for the caller's stack
-            throw new RaftException(e.getCause() instanceof RaftException refusal
-                ? String.valueOf(refusal.getMessage()) : Causes.of(e.getCause()), e.getCause());
+            final Throwable cause = e.getCause();
+            throw new ClientException(cause instanceof ClientException failed ? failed.kind() : Kind.FAILED,
+                cause instanceof RaftException ? String.valueOf(cause.getMessage()) : Causes.of(cause), cause);
         }
     }
 

@@ -58,4 +58,13 @@ public record PortAnswer(Result result, long clusterId, int electionTimeoutMs, R
         return new PortAnswer(new Result(STATUSES[fields.status()], fields.index(), in.data()), fields.clusterId(),
             fields.electionTimeoutMs(), ROLES[fields.role()], leader);
     }
+
+    /** Returns whether a message is readable, and its result {@link Result#provesNoEffect}. */
+    static boolean provesNoEffect(byte[] bytes) {
+        try {
+            return decode(bytes).result.provesNoEffect();
+        } catch (MalformedException unreadable) {
+            return false;
+        }
+    }
 }

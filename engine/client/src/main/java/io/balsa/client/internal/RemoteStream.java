@@ -186,7 +186,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
             answered = StreamMessages.readReplies(response.orElseThrow());
             MessageReader.require(answered.applied().size() <= attempts.size(), "number of replies");
         } catch (RaftException refusal) { // another member may have taken a copy, so the commands are not rejected
-            agent.stop(String.valueOf(refusal.getMessage()));
+            agent.stop(refusal);
             // It may be the request that gives up the replies.
             attempts.getLast().answer(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.STOPPED), 0);
             return;

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
+import io.balsa.client.ClientException.Kind;
 import io.balsa.client.shared.Failover;
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +105,7 @@ public final class Requester {
     public void end(String why) {
         if (ended == null) {
             ended = why;
-            List.copyOf(calls).forEach(call -> call.finish(call.asked, Result.elsewhere(why)));
+            List.copyOf(calls).forEach(call -> call.finish(call.asked, Result.elsewhere(why), Kind.CLOSED));
             rollCaller.end();
         }
     }
@@ -112,13 +113,13 @@ public final class Requester {
     @SuppressWarnings("FutureReturnValueIgnored") // the action only tidies up
     private CompletableFuture<Response> begin(Call call) {
         if (ended != null) {
-            call.finish(call.asked, Result.elsewhere(ended));
+            call.finish(call.asked, Result.elsewhere(ended), Kind.CLOSED);
         } else if (call.body.length > Result.MAX_BODY) {
             call.finish(call.asked, Result.refused("a request of " + call.body.length + " bytes is too long: at most "
                 + Result.MAX_BODY + " reach a port of group " + group));
         } else if (calls.size() >= MOST_CALLS && !call.operation.equals(PortOperation.SUBMIT)) {
             call.finish(call.asked, Result.refused(MOST_CALLS + " requests of this client are under way for group "
-                + group + "; wait for their answers"));
+                + group + "; wait for their answers"), Kind.OVERLOADED);
         } else {
             calls.add(call);
             call.response.whenComplete((response, cancelled) -> call.release());
@@ -185,6 +186,8 @@ public final class Requester {
         private long askedNs;
         private int waits;
         private int overloads;
+        /** The copies that were given to the wire, less those that a port has provably refused. */
+        private int unrefused;
         private long pausedUntilNs;
         /** The attempts since the last answer of any port. */
         private int unanswered;
@@ -310,6 +313,7 @@ public final class Requester {
         private void transmit(Failover.Attempt<Endpoint> turn, Ticket ticket, Runnable endWait) {
             final PortRequest request = new PortRequest(operation.number(), group, clusterId, seenIndex, body, ticket);
             final Sent sent = new Sent(turn);
+            unrefused++;
             sent.attempt = wire.send(asked, request.encode(), answer -> {
                 endWait.run();
                 onAnswer(sent.turn, answer);
@@ -333,6 +337,9 @@ public final class Requester {
             final Optional<Endpoint> leader =
                 answer.namesGroup() ? ports.onMember(member, answer, nowNs) : Optional.empty();
             final Result result = answer.result();
+            if (result.status() != Result.Status.DONE && PortAnswer.provesNoEffect(bytes)) {
+                unrefused--;
+            }
             silences += unanswered > 1 ? 1 : 0;
             unanswered = 0;
             switch (result.status()) {
@@ -340,8 +347,8 @@ public final class Requester {
                     seenIndex = Math.max(seenIndex, result.index());
                     finish(member, result);
                 }
-                case REFUSED ->
-                    finish(member, Result.refused(member + " refuses for group " + group + ": " + result.why()));
+                case REFUSED -> finish(member,
+                    Result.refused(member + " refuses for group " + group + ": " + result.why()), result.kind());
                 case NOT_HERE, GONE -> {
                     unable.add(member);
                     if (lastRefusal == null || lastRefusal.result().status() != Result.Status.GONE) {
@@ -395,27 +402,32 @@ public final class Requester {
             final Optional<RollCaller.Wait> atWork =
                 owed.stream().filter(wait -> wait.vouchedNs(timers.nowNs()) > 0).findFirst();
             if (atWork.isPresent()) {
-                unserved(atWork.get().port(), within,
+                unserved(atWork.get().port(), Kind.TIMEOUT, within,
                     " is still at work on it: it is overloaded, or the request is slow; allow more time");
             } else if (refusal == null) {
                 finish(asked, Result.elsewhere("no port of " + (only.isPresent() ? List.of(asked) : ports.all())
                     + " answered" + within + " for group " + group + "; check that members serve there, that they know"
                     + " this client's key, and that they have room for one more client"));
             } else if (refusal.result().status() != Result.Status.ELSEWHERE) {
-                finish(refusal.member(), refusal.result());
+                final boolean isFinal = only.isPresent() || noneIsLeft(refusal.result().status());
+                finish(refusal.member(), refusal.result(), isFinal ? refusal.kind() : Kind.TIMEOUT);
             } else {
-                unserved(refusal.member(), within, " says: " + refusal.result().why());
+                unserved(refusal.member(), refusal.kind(), within, " says: " + refusal.result().why());
             }
         }
 
-        private void unserved(Endpoint member, String within, String why) {
+        private void unserved(Endpoint member, Kind kind, String within, String why) {
             finish(member,
-                Result.elsewhere("no member of " + group + " served the request" + within + "; " + member + why));
+                Result.elsewhere("no member of " + group + " served the request" + within + "; " + member + why), kind);
         }
 
         private void finish(Endpoint member, Result result) {
+            finish(member, result, result.kind());
+        }
+
+        private void finish(Endpoint member, Result result, Kind kind) {
             release();
-            response.complete(new Response(member, result));
+            response.complete(new Response(member, result, kind, unrefused > 0));
         }
 
         private void release() {

@@ -2,7 +2,13 @@ package io.balsa.client.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 import io.balsa.aeron.RequestLink;
+import io.balsa.client.ClientException.Kind;
+import io.balsa.raft.SubmitOutcome.Reason;
 
 /**
  * Says what became of an operation at one member.
@@ -17,6 +23,13 @@ public record Result(Status status, long index, byte[] body) {
     private static final int MAX_LINE = 1000;
     /** Part of the messages: older clients know no further status, and show the line. */
     private static final String OVERLOADED = "it is overloaded: ";
+    /** The lines without that prefix by which ports report overload; those of commit fcb8a450 have no others. */
+    private static final Pattern OTHER_OVERLOAD = Pattern.compile("too many \\w+ are under way at its port"
+        + "|\\d+ consumers wait at its port|it is overloaded|it [a-z ]+: (OVERLOADED|Rejected\\[reason=OVERLOADED])");
+    /** Part of the messages: ports of all versions begin the refusal for a missing right so. */
+    private static final Pattern FORBIDDEN = Pattern.compile("key \\S+ lacks the right ");
+    /** Part of the messages: the name of a {@link Reason} follows. */
+    private static final String REJECTED = "it rejects the call as ";
 
     /** Tells the client how to go on. The order is part of the messages. */
     public enum Status {
@@ -74,7 +87,34 @@ public record Result(Status status, long index, byte[] body) {
     }
 
     boolean isOverloaded() {
-        return status == Status.ELSEWHERE && why().startsWith(OVERLOADED);
+        return status == Status.ELSEWHERE && (why().startsWith(OVERLOADED) || OTHER_OVERLOAD.matcher(why()).matches());
+    }
+
+    /** Returns how a call fails that ends with this result of a port. */
+    Kind kind() {
+        return switch (status) {
+            case ELSEWHERE -> isOverloaded() ? Kind.OVERLOADED : Kind.TIMEOUT;
+            case NOT_HERE -> Kind.NOT_SERVED;
+            case REFUSED -> FORBIDDEN.matcher(why()).lookingAt() ? Kind.FORBIDDEN : Kind.FAILED;
+            case DONE, GONE -> Kind.FAILED;
+        };
+    }
+
+    /** Returns the result for a call on a session that the member has rejected. The client gives up if that lasts. */
+    static Result rejected(Reason reason, boolean lasts) {
+        return reason == Reason.OVERLOADED ? overloaded("too many commands wait")
+            : because(lasts ? Status.REFUSED : Status.ELSEWHERE, REJECTED + reason.name());
+    }
+
+    /** Returns the reason of {@link #rejected}, also from a line that quotes that result at its end. */
+    Optional<Reason> rejection() {
+        final String line = why();
+        return Stream.of(Reason.values()).filter(reason -> line.endsWith(REJECTED + reason.name())).findFirst();
+    }
+
+    /** Returns whether this answer to a call on a session proves that its copy of the request has no effect. */
+    boolean provesNoEffect() {
+        return status == Status.ELSEWHERE ? isOverloaded() || rejection().isPresent() : status != Status.DONE;
     }
 
     private static Result because(Status status, String why) {

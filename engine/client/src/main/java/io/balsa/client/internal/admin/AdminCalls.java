@@ -9,6 +9,8 @@ import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.AdminException;
+import io.balsa.client.ClientException;
+import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.PortOperation;
 import io.balsa.client.internal.Response;
 import io.balsa.client.internal.admin.JobAnswer.Verdict;
@@ -17,7 +19,6 @@ import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.spi.RaftException;
 
 /** Carries out the calls of {@link io.balsa.client.Admin}, each as a sequence of requests. */
 public final class AdminCalls {
@@ -145,8 +146,8 @@ public final class AdminCalls {
             Collections.min(List.of(timeout, SILENCE_TIMEOUT))));
         if (open.snapshot().index() < readIndex) { // the member has restarted in between
             open.close();
-            throw new RaftException("the snapshot of " + read.member() + " ends at entry " + open.snapshot().index()
-                + ", before the acknowledged entry " + readIndex + "; ask again");
+            throw new ClientException(Kind.FAILED, "the snapshot of " + read.member() + " ends at entry "
+                + open.snapshot().index() + ", before the acknowledged entry " + readIndex + "; ask again");
         }
         return open;
     }

@@ -6,17 +6,20 @@ import java.util.concurrent.TimeUnit;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.AdminException;
+import io.balsa.client.ClientException;
+import io.balsa.client.ClientException.Kind;
 import io.balsa.client.internal.PortOperation;
 import io.balsa.client.internal.Response;
 import io.balsa.client.internal.Result;
 import io.balsa.client.internal.admin.JobAnswer.Verdict;
-import io.balsa.raft.spi.RaftException;
 
 /** Makes the requests of one call of administration, within the time of that call. */
 final class TimedCall {
     private final AdminLine line;
     private final long startNs;
     private final long timeoutNs;
+    /** Why the latest job is undecided. */
+    private Kind undecided = Kind.TIMEOUT;
 
     TimedCall(AdminLine line, Duration timeout) {
         this.line = line;
@@ -42,7 +45,8 @@ final class TimedCall {
     /** Returns the reply, or throws why there is none. */
     static byte[] reply(Response response) {
         if (!response.isDone()) {
-            throw new AdminException(response.result().why(), response.result().status() != Result.Status.ELSEWHERE);
+            throw new AdminException(response.kind(), response.result().why(),
+                response.result().status() != Result.Status.ELSEWHERE);
         }
         return response.result().body();
     }
@@ -50,18 +54,20 @@ final class TimedCall {
     /**
      * Waits for a job. It is undecided once the time is over, or the member is silent for {@code requestTimeout}.
      *
-     * @throws RaftException when the port refuses the request, or the job fails
+     * @throws ClientException when the port refuses the request, or the job fails
      */
     JobAnswer job(Endpoint member, PortOperation operation, JobRequest request, Duration requestTimeout) {
         for (boolean heard = false;; heard = true) {
             final Response response = ask(Optional.of(member), operation, request.encode(), requestTimeout);
             if (response.result().status() == Result.Status.ELSEWHERE) {
+                undecided = response.kind();
                 return JobAnswer.because(Verdict.UNDECIDED, !heard || hasTime() ? response.result().why()
                     : member + " is still at work after " + timeoutNs / 1_000_000 + " ms; allow more time");
             }
             final JobAnswer answer = JobAnswer.decode(reply(response));
             if (answer.verdict() == Verdict.FAILED) {
-                throw new RaftException(member + " says: " + answer.why());
+                throw new ClientException(answer.why().equals(AdminHandler.BUSY) ? Kind.OVERLOADED : Kind.FAILED,
+                    member + " says: " + answer.why());
             }
             if (answer.verdict() != Verdict.PENDING) {
                 return answer;
@@ -73,7 +79,8 @@ final class TimedCall {
     JobAnswer complete(Endpoint member, PortOperation operation, JobRequest request, Duration requestTimeout) {
         final JobAnswer answer = job(member, operation, request, requestTimeout);
         if (answer.verdict() != Verdict.DONE) {
-            throw new AdminException(answer.why(), answer.verdict() == Verdict.REFUSED);
+            final boolean isRefused = answer.verdict() == Verdict.REFUSED;
+            throw new AdminException(isRefused ? Kind.FAILED : undecided, answer.why(), isRefused);
         }
         return answer;
     }

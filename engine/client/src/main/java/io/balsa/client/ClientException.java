@@ -1,0 +1,50 @@
+package io.balsa.client;
+
+import java.util.Objects;
+
+import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Reports why a call of a {@link BalsaClient} failed. Programs decide by its {@link #kind}, as messages may change. */
+@NullMarked
+public class ClientException extends RaftException {
+    private static final long serialVersionUID = 1L;
+
+    private final Kind kind;
+
+    /** Tells the failures apart that call for different measures. */
+    public enum Kind {
+        /** A port or the client itself has too much work. Pause, and ask less often. */
+        OVERLOADED,
+        /** The time ran out: the ports are silent or lack the key, the group has no leader, or the call is slow. */
+        TIMEOUT,
+        /** The client's key lacks the right, or is for other groups. */
+        FORBIDDEN,
+        /** The client is closed, or has stopped by itself. Open another. */
+        CLOSED,
+        /** The calling thread was interrupted, and still has its mark. */
+        INTERRUPTED,
+        /** The ports lack the group or the query, are too old for the call, or serve a group that was restored. */
+        NOT_SERVED,
+        /** Any other failure, such as a message that is unreadable or too long, or a query that throws. */
+        FAILED
+    }
+
+    /** Takes one line that says what happened, and what to do. */
+    public ClientException(Kind kind, String message) {
+        super(message);
+        this.kind = Objects.requireNonNull(kind, "kind");
+    }
+
+    /** Takes the cause, and one line that says what happened and what to do. */
+    public ClientException(Kind kind, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        this.kind = Objects.requireNonNull(kind, "kind");
+    }
+
+    /** Returns the kind of the failure. */
+    public Kind kind() {
+        return kind;
+    }
+}
