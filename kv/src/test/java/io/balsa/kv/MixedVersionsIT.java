@@ -2,11 +2,14 @@ package io.balsa.kv;
 
 import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -25,6 +28,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.harness.Child;
 import io.balsa.harness.Exit;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
@@ -126,6 +130,23 @@ class MixedVersionsIT {
             assertFormerRefuses(0);
             letFormerRebuild(0);
             leads(0);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fcb8a450", "5df88623"})
+    @DisplayName("links that connect back and today's links answer each other")
+    void linksAnswerEachOther(String commit) throws Exception {
+        buildTheFormerVersion(commit);
+        final Launch launch = Jvm.withFlags(EchoLinks.class).with(dir);
+        final List<String> withFormerJar = launch.words().stream()
+            .map(word -> word.equals(Jvm.CLASS_PATH) ? former + File.pathSeparator + word : word).toList();
+        assertNotEquals(launch.words(), withFormerJar);
+        try (Child todays = launch.errorsTo(Redirect.INHERIT).start();
+             Child older = Launch.of(withFormerJar).errorsTo(Redirect.INHERIT).start()) {
+            todays.send(older.output().readLine());
+            older.send(todays.output().readLine());
+            assertEquals("true true", todays.output().readLine() + " " + older.output().readLine());
         }
     }
 

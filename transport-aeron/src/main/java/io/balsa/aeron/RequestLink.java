@@ -17,15 +17,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 
 import io.aeron.exceptions.AeronException;
 import io.balsa.aeron.internal.ClientSecret;
 import io.balsa.aeron.internal.TransportThreads;
 import io.balsa.aeron.internal.address.AddressLookup;
 import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.buffer.Channel;
 import io.balsa.aeron.internal.buffer.SocketBuffers;
 import io.balsa.aeron.internal.driver.ConnectionCap;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.aeron.internal.driver.Origin;
 import io.balsa.aeron.internal.link.KeyWatch;
 import io.balsa.aeron.internal.link.LinkDirectory;
 import io.balsa.aeron.internal.link.LinkFrame;
@@ -47,7 +50,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Carries requests and answers over Aeron UDP outside Raft, such as those between workers and a service. Each link has
  * an address, a media driver and one platform thread of its own; it may ask any other link, and answers if it was given
- * a handler.
+ * a handler. An answer returns to the address that its question came from, so an asker may be behind a firewall or NAT.
  *
  * <p>A question may be lost, and so may its answer; then the asker's time runs out, and it may ask again: handlers must
  * tolerate duplicates. Questions of one link to another keep their order while the connection lasts.
@@ -74,7 +77,6 @@ public final class RequestLink implements AutoCloseable {
     /** How long the media driver may be left alone. */
     private static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LOOK_AT_TIMEOUTS_NS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long REST_NS = TimeUnit.SECONDS.toNanos(30);
     /** The longest pause between two parts of a transfer that goes on. */
     private static final long TRANSFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -84,12 +86,13 @@ public final class RequestLink implements AutoCloseable {
     private final EmbeddedAeron aeron;
     private final AddressLookup.NameService names;
     private final long giveUpNs;
+    private final long restPeriodNs;
     private final LinkStreams streams;
     private final Optional<KeyWatch> keys;
     private final Endpoint address;
     private final FrameCounters counters = new FrameCounters();
     private final Map<Route, LinkPeer> peers = new HashMap<>();
-    /** The clients that have left a port since the last look. */
+    /** The askers that have left since the last look. */
     private final Set<Route> gone = new HashSet<>();
     private final Map<Long, Question> questions = new TreeMap<>();
     private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
@@ -102,18 +105,24 @@ public final class RequestLink implements AutoCloseable {
     private volatile long transferredNs = System.nanoTime() - TRANSFER_PAUSE_NS;
     /** The same for each link that this one asks, by the address as the caller wrote it. */
     private final Map<Endpoint, Long> transferredWithNs = new ConcurrentHashMap<>();
+    /** The links of older versions that hear this one, and whose answers do not arrive. */
+    private volatile Set<Endpoint> oneWay = Set.of();
     private volatile boolean running = true;
     private volatile boolean ended;
     private volatile Optional<String> failure = Optional.empty();
 
     private RequestLink(LinkDirectory directory, LinkRole role, BufferPlan plan, EmbeddedAeron aeron,
-                        InetSocketAddress own, AddressLookup.NameService names, long giveUpNs) {
+                        InetSocketAddress own, AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
         this.directory = directory;
         this.role = role;
-        this.plan = plan.leavingRoomFor(role.gates().overhead());
+        this.plan = plan;
         this.aeron = aeron;
         this.names = names;
-        this.giveUpNs = giveUpNs;
+        giveUpNs = tuning.giveUpNs();
+        restPeriodNs = tuning.restNs();
+        if (tuning.hasReturnPaths()) {
+            aeron.sockets().serveLink(!role.isPort());
+        }
         if (role.isPort()) {
             aeron.capConnections(role.limits().connections(), role.limits().bufferBytes());
         }
@@ -185,9 +194,10 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Opens a link that asks client ports, on any free port of the host. A port that lacks the key gives no answer.
+     * Opens a link that asks client ports, on any host. A port that lacks the key gives no answer.
      *
-     * @param key empty for ports without keys
+     * @param host where the link listens, on any free port, for the answers of ports of older versions
+     * @param key  empty for ports without keys
      * @throws TransportException when the buffers find no room
      */
     public static RequestLink openAsClient(String host, Path base, Optional<ClientKey> key) {
@@ -230,7 +240,7 @@ public final class RequestLink implements AutoCloseable {
                                     AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
         final EmbeddedAeron aeron = directory.launch(plan, role, tuning);
         try {
-            final RequestLink link = new RequestLink(directory, role, plan, aeron, own, names, tuning.giveUpNs());
+            final RequestLink link = new RequestLink(directory, role, plan, aeron, own, names, tuning);
             link.thread.start();
             return link;
         } catch (RuntimeException | Error e) {
@@ -277,6 +287,18 @@ public final class RequestLink implements AutoCloseable {
             answer.completeExceptionally(closed());
         }
         return answer;
+    }
+
+    /**
+     * Says why another link's answers cannot arrive and what to do, where that is known. Any thread.
+     *
+     * @hidden
+     */
+    public Optional<String> obstacle(Endpoint whom) {
+        return !oneWay.contains(whom) ? Optional.empty()
+            : Optional.of(whom + " hears this process, but its answers do not arrive: it has an older version, which "
+                + "sends them to UDP " + address + " here, where a firewall, a NAT or that address may keep them out; "
+                + "upgrade it, or let them in");
     }
 
     /**
@@ -348,7 +370,7 @@ public final class RequestLink implements AutoCloseable {
 
     private void loop() {
         long timeoutsNs = System.nanoTime();
-        long restNs = timeoutsNs + REST_NS;
+        long restNs = timeoutsNs + restPeriodNs;
         while (running) {
             final long nowNs = System.nanoTime();
             int work = sendAll(nowNs);
@@ -363,8 +385,9 @@ public final class RequestLink implements AutoCloseable {
                 aeron.tellNews(nowNs);
             }
             if (nowNs - restNs >= 0) {
-                restNs = nowNs + REST_NS;
-                peers.values().removeIf(LinkPeer::restsIfIdle);
+                restNs = nowNs + restPeriodNs;
+                final Set<Route> awaited = awaitedRoutes();
+                peers.entrySet().removeIf(peer -> !awaited.contains(peer.getKey()) && peer.getValue().restsIfIdle());
                 transferredWithNs.values().removeIf(seenNs -> nowNs - seenNs >= TRANSFER_PAUSE_NS);
             }
             if (work == 0 && outgoing.isEmpty()) {
@@ -383,7 +406,20 @@ public final class RequestLink implements AutoCloseable {
         admitted = current;
     }
 
+    /** Returns the routes of the open questions, whose sockets must stay open for the answers. */
+    private Set<Route> awaitedRoutes() {
+        return questions.values().stream().map(this::routeOf).collect(Collectors.toSet());
+    }
+
+    private Route routeOf(Question question) {
+        return new Route(streams.own(), question.whom, Origin.NO_PATH);
+    }
+
     private void releaseGone() {
+        if (gone.isEmpty()) {
+            return;
+        }
+        gone.removeAll(awaitedRoutes());
         for (final Route route : gone) {
             Optional.ofNullable(peers.remove(route)).ifPresent(LinkPeer::close);
         }
@@ -406,7 +442,7 @@ public final class RequestLink implements AutoCloseable {
                 case Question question -> {
                     questions.put(++nextId, question);
                     sweepAtDeadlineOf(question);
-                    peer(new Route(streams.own(), question.whom))
+                    peer(routeOf(question))
                         .addQuestion(nextId, address.port(), question.bytes, question.answer, nowNs);
                 }
                 case Answer answer -> enqueue(answer, nowNs);
@@ -443,7 +479,15 @@ public final class RequestLink implements AutoCloseable {
     private LinkPeer peer(Route route) {
         return peers.computeIfAbsent(route, added -> new LinkPeer(
             new AddressLookup(added.whom, names, Optional.empty(), System.nanoTime()),
-            new Outbound(aeron, added.stream.id(), true, counters), plan, giveUpNs));
+            new Outbound(aeron, added.stream.id(), true, counters), to -> channel(added, to), giveUpNs));
+    }
+
+    /** A link that listens on loopback may ask other hosts too, and needs short datagrams for them. */
+    private Channel channel(Route route, InetSocketAddress to) {
+        final BufferPlan fitting =
+            aeron.sockets().flows.isOnThisHost(to) ? plan : plan.offHost(AeronConfig.DEFAULT_MTU);
+        return aeron.sockets().along(route.pathId, route.stream.id(),
+            fitting.leavingRoomFor(role.gates().overhead()).controlChannel(to));
     }
 
     private void sweepAtDeadlineOf(Question question) {
@@ -457,6 +501,10 @@ public final class RequestLink implements AutoCloseable {
             return;
         }
         sweepNs = nowNs + LONGEST_SLEEP_NS;
+        if (!questions.isEmpty() || !oneWay.isEmpty()) {
+            oneWay = peers.entrySet().stream().filter(peer -> peer.getValue().isOneWay())
+                .map(peer -> peer.getKey().whom).collect(Collectors.toSet());
+        }
         for (final Iterator<Question> all = questions.values().iterator(); all.hasNext();) {
             final Question question = all.next();
             if (question.answer.isDone()) {
@@ -464,7 +512,8 @@ public final class RequestLink implements AutoCloseable {
             } else if (nowNs - question.deadlineNs >= 0) {
                 all.remove();
                 question.answer.completeExceptionally(new TimeoutException(
-                    "no answer from " + question.whom + " within " + question.timeout.toMillis() + " ms"));
+                    "no answer from " + question.whom + " within " + question.timeout.toMillis() + " ms"
+                        + obstacle(question.whom).map("; "::concat).orElse("")));
             } else {
                 sweepAtDeadlineOf(question);
             }
@@ -496,7 +545,7 @@ public final class RequestLink implements AutoCloseable {
         }
 
         @Override
-        public void onMessage(LinkStream stream, Endpoint sender, long id, int flags, byte[] message) {
+        public void onMessage(LinkStream stream, Origin sender, long id, int flags, byte[] message) {
             if ((flags & LinkFrame.ANSWER) == 0) {
                 final Route route = new Route(stream, sender);
                 gone.remove(route); // it has connected again
@@ -513,15 +562,16 @@ public final class RequestLink implements AutoCloseable {
         }
 
         @Override
-        public void onGone(LinkStream stream, Endpoint sender) {
-            if (role.isPort()) { // otherwise short-lived clients would leave a socket each for a minute
-                gone.add(new Route(stream, sender));
-            }
+        public void onGone(LinkStream stream, Origin sender) {
+            gone.add(new Route(stream, sender)); // otherwise short-lived askers would leave a log each for a minute
         }
     }
 
     /** Names a peer. Answers go back on the stream of their question, and so under its key. */
-    private record Route(LinkStream stream, Endpoint whom) {
+    private record Route(LinkStream stream, Endpoint whom, long pathId) {
+        Route(LinkStream stream, Origin sender) {
+            this(stream, sender.address(), sender.pathId());
+        }
     }
 
     /** On its way from any thread to the loop. */

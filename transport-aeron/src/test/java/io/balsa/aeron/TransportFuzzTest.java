@@ -35,7 +35,8 @@ class TransportFuzzTest {
             if (frames.isEmpty()) {
                 return false;
             }
-            final LinkAssembly assembly = new LinkAssembly(new Endpoint("host", LinkFrame.port(frames.getFirst(), 0)));
+            final Endpoint unused = new Endpoint("host", LinkFrame.port(frames.getFirst(), 0)); // checks the port
+            final LinkAssembly assembly = new LinkAssembly();
             final int delivered = frames.stream().flatMap(frame -> take(assembly, frame).stream())
                 .mapToInt(whole -> whole.length).sum();
             assertTrue(delivered < input.length);
@@ -55,7 +56,7 @@ class TransportFuzzTest {
     }
 
     private static Optional<byte[]> assembled(int length) {
-        final LinkAssembly assembly = new LinkAssembly(new Endpoint("host", 9));
+        final LinkAssembly assembly = new LinkAssembly();
         final byte[] message = new byte[length];
         Optional<byte[]> whole = Optional.empty();
         for (int at = 0; at < length; at += 1_000) {

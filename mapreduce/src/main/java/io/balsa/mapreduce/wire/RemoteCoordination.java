@@ -120,7 +120,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         link.close();
     }
 
-    /** Who asks on this machine's loopback is answered there; else on any address. */
+    /** Returns where the link listens for coordinators of older versions, which connect back to it. */
     private static String bindFor(Endpoint coordinator) {
         final String host = coordinator.host();
         return host.equals("localhost") || host.startsWith("127.") ? "127.0.0.1" : host.equals("::1") ? host
@@ -232,6 +232,11 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
         private synchronized String unavailable() {
             final List<Endpoint> addresses = known.all();
             final String length = limit.toMillis() < 1_000 ? limit.toMillis() + " ms" : limit.toSeconds() + " s";
+            final Optional<String> obstacle =
+                addresses.stream().flatMap(each -> link.obstacle(each).stream()).findFirst();
+            if (obstacle.isPresent()) {
+                return "no leader of the coordinators has answered for " + length + "; " + obstacle.get();
+            }
             return failover.wasRefused()
                 ? "none of the coordinators " + addresses + " leads, for " + length
                     + "; is a majority of them running, and can they reach each other?"

@@ -55,7 +55,8 @@ final class StatusPoll {
             }
         }
         final List<StatusAnswer> all = new ArrayList<>(answers.values());
-        silent.forEach(address -> all.add(new StatusAnswer.Unreachable(address + " does not answer")));
+        silent.forEach(address -> all
+            .add(new StatusAnswer.Unreachable(link.obstacle(address).orElse(address + " does not answer"))));
         return all;
     }
 

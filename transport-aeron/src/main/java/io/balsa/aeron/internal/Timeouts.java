@@ -12,6 +12,8 @@ public final class Timeouts {
     public static final long UNANSWERED_NS = TimeUnit.SECONDS.toNanos(5);
     /** How long a link waits for a message that makes no progress. The asker then asks again. */
     public static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(3);
+    /** A link closes a connection that it has not used for one whole period of this length. */
+    public static final long REST_NS = TimeUnit.SECONDS.toNanos(30);
 
     private Timeouts() {
     }

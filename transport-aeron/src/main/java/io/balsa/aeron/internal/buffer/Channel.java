@@ -7,11 +7,20 @@ import io.balsa.aeron.internal.Endpoints;
 /**
  * Describes the publications of one stream to one port.
  *
- * @param term   the length of their terms, unless a {@code TermChange} has lengthened them
- * @param unsent how many bytes may wait to be sent
- * @param mtu    the longest datagram
+ * @param term       the length of their terms, unless a {@code TermChange} has lengthened them
+ * @param unsent     how many bytes may wait to be sent
+ * @param mtu        the longest datagram
+ * @param parameters the end of their URI
  */
-public record Channel(InetSocketAddress address, int term, int unsent, int mtu) {
+public record Channel(InetSocketAddress address, int term, int unsent, int mtu, String parameters) {
+    public Channel(InetSocketAddress address, int term, int unsent, int mtu) {
+        this(address, term, unsent, mtu, "");
+    }
+
+    public Channel with(String moreParameters) {
+        return new Channel(address, term, unsent, mtu, parameters + moreParameters);
+    }
+
     /** Names a publication whose pages are reserved at once. */
     public String uri() {
         return uri(term) + "|sparse=false";
@@ -24,7 +33,7 @@ public record Channel(InetSocketAddress address, int term, int unsent, int mtu) 
 
     private String uri(int termLength) {
         return Endpoints.channel(address) + "|term-length=" + termLength + "|pub-wnd="
-            + publicationWindow(termLength) + "|mtu=" + mtu;
+            + publicationWindow(termLength) + "|mtu=" + mtu + parameters;
     }
 
     public int publicationWindow(int termLength) {

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.protocol.SetupFlyweight;
+import io.balsa.aeron.internal.buffer.Channel;
 import io.balsa.aeron.internal.buffer.ClientRoom;
 import io.balsa.aeron.internal.flow.Flows;
 import io.balsa.aeron.internal.seal.Gates;
@@ -28,6 +29,12 @@ public final class DriverSockets {
     /** One for each peer that does not answer; mostly none. */
     public final List<Watcher> watching = new ArrayList<>();
     private Optional<ConnectionCap> cap = Optional.empty();
+    private boolean servesLink;
+    private boolean asks;
+    private Optional<LinkSocket> link = Optional.empty();
+    /** The tag 1 is that of a link's subscriptions. */
+    private long lastTag = 1;
+    private int handedOver;
     private long batch;
     private boolean trustsBell;
     private boolean hasMore;
@@ -50,13 +57,44 @@ public final class DriverSockets {
     }
 
     void installIn(MediaDriver.Context driver) {
-        driver.receiveChannelEndpointSupplier(
-            (channel, dispatcher, status, context) -> new ListeningSocket(this, channel, dispatcher, status, context));
-        driver.sendChannelEndpointSupplier(
-            (channel, status, context) -> new SendingSocket(this, channel, status, context));
+        driver.receiveChannelEndpointSupplier((channel, dispatcher, status, context) -> {
+            if (!servesLink) {
+                return new ListeningSocket(this, channel, dispatcher, status, context);
+            }
+            link = Optional.of(new LinkSocket(this, asks, channel, dispatcher, status, context));
+            return link.get();
+        });
+        driver.sendChannelEndpointSupplier((channel, status, context) -> link.isPresent()
+            ? link.get().sendingSocket(channel, status) : new SendingSocket(this, channel, status, context));
         // Asking more often is useless: a sender ignores a repeated NAK for this long.
         driver.unicastFeedbackDelayGenerator(bell.nakDelays(driver.retransmitUnicastLingerNs()));
         flows.installIn(driver);
+    }
+
+    /**
+     * Makes the driver's only listening socket a {@link LinkSocket}; called before the first subscription.
+     *
+     * @param alsoAsks false for a link that only answers
+     */
+    public void serveLink(boolean alsoAsks) {
+        servesLink = true;
+        asks = alsoAsks;
+    }
+
+    /** Returns the sender of an image, if it takes answers the way that its questions come. */
+    public Optional<Origin> origin(int sessionId, int streamId) {
+        return link.flatMap(socket -> socket.paths.origin(flows.receiving(sessionId, streamId)));
+    }
+
+    /** Returns a channel whose datagrams take the path of an {@link Origin}, if that has one. */
+    public Channel along(long pathId, int streamId, Channel channel) {
+        return pathId == Origin.NO_PATH ? channel
+            : channel.with(ReturnSocket.parameters(new ReturnPaths.Name(streamId, pathId), ++lastTag));
+    }
+
+    /** Returns whether a link of an older version is at this address, and its connection for answers is missing. */
+    public boolean missesConnectionOf(InetSocketAddress port) {
+        return link.isPresent() && link.get().missesConnectionOf(port);
     }
 
     /** Admits only so many senders from now on, and only while they have room. */
@@ -75,6 +113,7 @@ public final class DriverSockets {
 
     void beginBatch() {
         batch++;
+        handedOver = 0;
         bell.releaseClosed();
         trustsBell = bell.hasJustLooked(System.nanoTime());
     }
@@ -96,6 +135,16 @@ public final class DriverSockets {
         final boolean had = hasMore;
         hasMore = false;
         return had;
+    }
+
+    /** Counts a datagram that one socket has passed to another, which Aeron does not count as work. */
+    void onHandedOver() {
+        handedOver++;
+    }
+
+    /** Returns that count for this batch. */
+    int handedOver() {
+        return handedOver;
     }
 
     boolean losesNext(InetSocketAddress to) {

@@ -164,7 +164,7 @@ public final class EmbeddedAeron implements AutoCloseable {
                 done = driverInvoker.invoke();
                 work += done;
             }
-            work += sockets.flows.repair(clock.nanoTime());
+            work += sockets.handedOver() + sockets.flows.repair(clock.nanoTime());
             sockets.offload.flush();
             if (!driverInvoker.isRunning() || client.isClosed()) {
                 throw dead(errors.last());
@@ -325,6 +325,16 @@ public final class EmbeddedAeron implements AutoCloseable {
         /** How long a link keeps messages that their receiver does not take. */
         default long giveUpNs() {
             return Timeouts.GIVE_UP_NS;
+        }
+
+        /** How often a link closes the connections that it has not used since the last time. */
+        default long restNs() {
+            return Timeouts.REST_NS;
+        }
+
+        /** False makes a link ask and answer as older versions do, by a connection for each direction. */
+        default boolean hasReturnPaths() {
+            return true;
         }
 
         default Space space() {

@@ -26,11 +26,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /** Receives on one port through a {@link Gate}, and adds a {@link Report} to each status message of its images. */
-final class ListeningSocket extends ReceiveChannelEndpoint {
+sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
     private static final int STATUS_LENGTH = StatusMessageFlyweight.HEADER_LENGTH + Report.LENGTH;
 
-    private final DriverSockets sockets;
-    private final Gate gate;
+    final DriverSockets sockets;
+    final Gate gate;
     private final SocketReader reader;
     private final NanoClock clock;
     private final SocketOverflow overflow;
@@ -80,12 +80,22 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
         }
         final int taken = super.onDataPacket(header, buffer, length, source, transportIndex);
         if (flow != null && taken > 0) {
-            flow.follow(source);
+            follow(flow, source);
             if (header.reservedValue() > 0) {
                 onNumbered(flow, header, length, clock.nanoTime());
             }
         }
         return taken;
+    }
+
+    /** Notes the latest source of an image. */
+    void follow(ReceiveFlow image, InetSocketAddress source) {
+        image.follow(source);
+    }
+
+    /** Returns the port at which the present datagram has arrived. */
+    int receivingPort() {
+        return port;
     }
 
     private static boolean framesFitATerm(UnsafeBuffer datagram, int length) {
@@ -110,7 +120,7 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
 
     private void onNumbered(ReceiveFlow flow, DataHeaderFlyweight header, int length, long nowNs) {
         if (flow.onDatagram(header.reservedValue(), nowNs)) {
-            overflow.onLoss(port, nowNs);
+            overflow.onLoss(receivingPort(), nowNs);
         }
         final boolean isOneWholeFrame = header.flags() == DataHeaderFlyweight.BEGIN_AND_END_FLAGS
             && length - header.frameLength() < DataHeaderFlyweight.HEADER_LENGTH;
@@ -133,13 +143,22 @@ final class ListeningSocket extends ReceiveChannelEndpoint {
     private void sendReply(ReceiveFlow flow, ByteBuffer buffer) {
         if (reply.headerType() == HeaderFlyweight.HDR_TYPE_SM) {
             status.putBytes(0, reply, 0, StatusMessageFlyweight.HEADER_LENGTH);
-            status.frameLength(STATUS_LENGTH);
+            status.frameLength(STATUS_LENGTH).flags((short) (status.flags() | statusFlags(flow)));
             flow.writeReport(status, StatusMessageFlyweight.HEADER_LENGTH, sockets.longestTerm(), clock.nanoTime());
-            sendTo(statusBytes.clear(), flow.sender());
+            replyTo(flow, statusBytes.clear());
         } else if (reply.headerType() != HeaderFlyweight.HDR_TYPE_NAK
             || flow.admitsNak(reply.length(), clock.nanoTime())) {
-            sendTo(buffer, flow.sender());
+            replyTo(flow, buffer);
         }
+    }
+
+    /** Returns the flags that the status messages of an image have beside Aeron's. */
+    short statusFlags(ReceiveFlow image) {
+        return 0;
+    }
+
+    void replyTo(ReceiveFlow image, ByteBuffer datagram) {
+        sendTo(datagram, image.sender());
     }
 
     @Override

@@ -21,7 +21,7 @@ import org.agrona.concurrent.status.AtomicCounter;
  * Sends the publications for one port through a {@link Gate}, when their {@link SendFlow}s allow it. A refused datagram
  * looks to Aeron like a full socket: it stays in the log, and is offered again in the next turn.
  */
-final class SendingSocket extends SendChannelEndpoint {
+sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, ReturnSocket {
     private final DriverSockets sockets;
     private final Gate gate;
     private final SocketReader reader;
@@ -71,11 +71,22 @@ final class SendingSocket extends SendChannelEndpoint {
 
     @Override
     public InetSocketAddress receive(ByteBuffer buffer) {
-        final InetSocketAddress source = sockets.receive(reader, buffer);
-        if (source != null && leavesHost) {
-            sockets.expectMore(); // all reports are read before a datagram is taken for lost
+        final InetSocketAddress source = read(buffer);
+        if (source != null) {
+            onReply();
         }
         return source;
+    }
+
+    /** Returns the source of the next datagram that the gate admits, or null. */
+    final InetSocketAddress read(ByteBuffer buffer) {
+        return sockets.receive(reader, buffer);
+    }
+
+    final void onReply() {
+        if (leavesHost) {
+            sockets.expectMore(); // all reports are read before a datagram is taken for lost
+        }
     }
 
     @Override
@@ -93,11 +104,11 @@ final class SendingSocket extends SendChannelEndpoint {
     public int send(ByteBuffer buffer) {
         final SendFlow flow = leavesHost ? flowOfData(buffer) : null;
         if (flow == null) {
-            return gate.send(buffer, connectAddress);
+            return transmit(buffer);
         }
         // The turn's own time is too old here: the system may have run other threads during the last send.
         final long nowNs = context.nanoClock().nanoTime();
-        final int sent = flow.admits(header, nowNs) ? gate.send(buffer, connectAddress) : 0;
+        final int sent = flow.admits(header, nowNs) ? transmit(buffer) : 0;
         if (sent > 0) {
             flow.onSent(header, sent, nowNs);
             sockets.expectMore();
@@ -108,6 +119,11 @@ final class SendingSocket extends SendChannelEndpoint {
     @Override
     public int send(ByteBuffer buffer, InetSocketAddress to) {
         throw new UnsupportedOperationException("Aeron's response channels would bypass the gate");
+    }
+
+    /** Sends a datagram now, and returns its length, or 0 if the caller has to keep it. */
+    int transmit(ByteBuffer datagram) {
+        return gate.send(datagram, connectAddress);
     }
 
     /** Returns null for Aeron's heartbeats and setup messages. */

@@ -1,6 +1,7 @@
 package io.balsa.aeron.internal.flow;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.function.Predicate;
 
 import io.aeron.driver.Configuration;
@@ -94,6 +95,14 @@ public final class Flows {
     /** Returns the flow of an image, or null if there is no such image. */
     public ReceiveFlow receiving(int sessionId, int streamId) {
         return receiving.get(Hashing.compoundKey(sessionId, streamId));
+    }
+
+    public boolean receivesAny(Predicate<ReceiveFlow> test) {
+        return receiving.values().stream().anyMatch(test);
+    }
+
+    public boolean isOnThisHost(InetSocketAddress address) {
+        return isOnThisHost.test(address.getAddress());
     }
 
     public int images() {

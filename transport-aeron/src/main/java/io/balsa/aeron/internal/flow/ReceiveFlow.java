@@ -23,6 +23,7 @@ public final class ReceiveFlow implements CongestionControl {
     private final boolean isOnThisHost;
     private final NakPace nakPace;
     private InetSocketAddress sender;
+    private Runnable onClose = () -> {};
     private long newestNs;
     private long reportedNs;
     private long nakNs;
@@ -68,6 +69,11 @@ public final class ReceiveFlow implements CongestionControl {
 
     public InetSocketAddress sender() {
         return sender;
+    }
+
+    /** Sets the one action that runs when the driver frees the image. */
+    public void whenClosed(Runnable action) {
+        onClose = action;
     }
 
     @Override
@@ -133,5 +139,6 @@ public final class ReceiveFlow implements CongestionControl {
     @Override
     public void close() {
         flows.remove(key, this);
+        onClose.run();
     }
 }

@@ -2,7 +2,6 @@ package io.balsa.aeron.internal.link;
 
 import java.util.Optional;
 
-import io.balsa.aeron.Endpoint;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -11,19 +10,9 @@ public final class LinkAssembly {
     /** A longer buffer is given up after its message. */
     private static final int KEPT_BYTES = 16 << 10;
 
-    private final Endpoint sender;
     private ExpandableArrayBuffer whole = new ExpandableArrayBuffer();
     private int length;
     private boolean begun;
-
-    public LinkAssembly(Endpoint sender) {
-        this.sender = sender;
-    }
-
-    /** Where the sender receives. */
-    Endpoint sender() {
-        return sender;
-    }
 
     /** Returns the length of the incomplete message. */
     int heldBytes() {

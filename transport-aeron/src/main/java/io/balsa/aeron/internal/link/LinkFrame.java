@@ -9,9 +9,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * What stands before each part of a message of {@code RequestLink}.
  * <pre>  0              8       12             16
  *        | request id   | flags | port, reply  | part ...        little-endian </pre>
- * The id is the asker's, and comes back with the answer. The port is where the sender receives; its host is the one
- * that its datagrams come from. Parts of one message follow each other within one session of Aeron, which keeps their
- * order, so the first and the last need a mark and the others nothing.
+ * The id is the asker's, and comes back with the answer. The port is where the sender listens, at the host that its
+ * datagrams come from; answers go there if either end has an older version. Parts of one message follow each other
+ * within one session of Aeron, which keeps their order, so only the first and the last need a mark.
  */
 public final class LinkFrame {
     public static final int HEADER = 16;

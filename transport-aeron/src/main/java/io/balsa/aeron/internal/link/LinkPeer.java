@@ -1,9 +1,12 @@
 package io.balsa.aeron.internal.link;
 
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.function.Function;
 
 import io.balsa.aeron.internal.address.AddressLookup;
 import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.buffer.Channel;
 import io.balsa.aeron.internal.stream.Outbound;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -18,7 +21,7 @@ public final class LinkPeer {
 
     private final AddressLookup lookup;
     private final Outbound outbound;
-    private final BufferPlan plan;
+    private final Function<InetSocketAddress, Channel> channels;
     private final long giveUpNs;
     private final ArrayDeque<Part> parts = new ArrayDeque<>();
     private final ArrayDeque<Sent> sentQuestions = new ArrayDeque<>();
@@ -41,10 +44,11 @@ public final class LinkPeer {
     private record Sent(PendingAnswer pending, long endBytes) {
     }
 
-    public LinkPeer(AddressLookup lookup, Outbound outbound, BufferPlan plan, long giveUpNs) {
+    public LinkPeer(AddressLookup lookup, Outbound outbound, Function<InetSocketAddress, Channel> channels,
+                    long giveUpNs) {
         this.lookup = lookup;
         this.outbound = outbound;
-        this.plan = plan;
+        this.channels = channels;
         this.giveUpNs = giveUpNs;
     }
 
@@ -79,7 +83,7 @@ public final class LinkPeer {
      * @return how much was done
      */
     public int flush(long nowNs) {
-        lookup.poll(nowNs).ifPresent(address -> outbound.channel(plan.controlChannel(address), nowNs));
+        lookup.poll(nowNs).ifPresent(address -> outbound.channel(channels.apply(address), nowNs));
         int work = outbound.open(nowNs);
         if (!parts.isEmpty()) {
             outbound.renewIfUnanswered(true, nowNs);
@@ -170,6 +174,11 @@ public final class LinkPeer {
         undelivered = outbound.undeliveredBytes();
         followDelivery(nowNs);
         return undelivered > PART && undelivered < before;
+    }
+
+    /** See {@link Outbound#isOneWay}. */
+    public boolean isOneWay() {
+        return outbound.isOneWay();
     }
 
     /** Whether {@link #flush} has something to do soon though nothing is added. */

@@ -15,7 +15,9 @@ import io.aeron.logbuffer.Header;
 import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.internal.buffer.BufferPlan;
+import io.balsa.aeron.internal.driver.DriverSockets;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.aeron.internal.driver.Origin;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -29,6 +31,7 @@ public final class LinkStream {
     private static final int LONGEST_FRAME = BufferPlan.CONTROL_TERM / 8;
 
     private final Aeron client;
+    private final DriverSockets sockets;
     private final int id;
     private final long registration;
     private final Listener listener;
@@ -43,10 +46,10 @@ public final class LinkStream {
         /** Returns whether a message of several parts, of which so many bytes have come, may go on. */
         boolean onPart(long id, int held, int length);
 
-        void onMessage(LinkStream stream, Endpoint sender, long id, int flags, byte[] message);
+        void onMessage(LinkStream stream, Origin sender, long id, int flags, byte[] message);
 
         /** Called within the driver's turn when the last connection of a sender has ended. */
-        void onGone(LinkStream stream, Endpoint sender);
+        void onGone(LinkStream stream, Origin sender);
     }
 
     LinkStream(EmbeddedAeron aeron, String channel, int id, ClientGrant grant, Listener listener) {
@@ -54,6 +57,7 @@ public final class LinkStream {
         this.grant = grant;
         this.listener = listener;
         client = aeron.client();
+        sockets = aeron.sockets();
         registration = client.asyncAddSubscription(channel, id, aeron::onImage, this::onGone);
     }
 
@@ -99,7 +103,7 @@ public final class LinkStream {
     long heldBytes() {
         long bytes = 0;
         for (final Connection connection : connections.values()) {
-            bytes += connection.assembly == null ? 0 : connection.assembly.heldBytes();
+            bytes += connection.assembly.heldBytes();
         }
         return bytes;
     }
@@ -119,14 +123,14 @@ public final class LinkStream {
 
     private void onGone(Image image) {
         final Connection gone = connections.remove(image.correlationId());
-        if (gone != null && gone.assembly != null && !hears(gone.assembly.sender())) {
-            listener.onGone(this, gone.assembly.sender());
+        if (gone != null && gone.sender != null && !hears(gone.sender)) {
+            listener.onGone(this, gone.sender);
         }
     }
 
-    private boolean hears(Endpoint sender) {
+    private boolean hears(Origin sender) {
         for (final Connection connection : connections.values()) {
-            if (connection.assembly != null && connection.assembly.sender().equals(sender)) {
+            if (sender.equals(connection.sender)) {
                 return true;
             }
         }
@@ -142,15 +146,17 @@ public final class LinkStream {
         private final String host;
         private final ImageFragmentAssembler fragments = new ImageFragmentAssembler(this::onFrame);
         private final List<Arrived> arrived = new ArrayList<>();
+        private final LinkAssembly assembly = new LinkAssembly();
         private long frameBytes;
         private boolean isRejected;
-        /** Null until the first frame has named the sender's port. */
-        private LinkAssembly assembly;
+        /** For a sender without a path, null until the first frame has named its port. */
+        private Origin sender;
 
         /** Aeron's name of a source is no {@link Endpoint}: it has IPv6 without brackets, and its port may be 0. */
         Connection(Image image) {
             this.image = image;
             host = image.sourceIdentity().substring(0, image.sourceIdentity().lastIndexOf(':'));
+            sender = sockets.origin(image.sessionId(), id).orElse(null);
         }
 
         /** Calls the listener after the poll, so that its failures end the link and a sender's do not. */
@@ -163,7 +169,7 @@ public final class LinkStream {
             }
             for (int i = 0; i < arrived.size(); i++) {
                 final Arrived next = arrived.get(i);
-                listener.onMessage(LinkStream.this, assembly.sender(), next.id, next.flags, next.message);
+                listener.onMessage(LinkStream.this, sender, next.id, next.flags, next.message);
             }
             arrived.clear();
             return work;
@@ -190,8 +196,8 @@ public final class LinkStream {
             if (!LinkFrame.isWellFormed(buffer, offset, length)) {
                 return;
             }
-            if (assembly == null) {
-                assembly = new LinkAssembly(new Endpoint(host, LinkFrame.port(buffer, offset)));
+            if (sender == null) {
+                sender = new Origin(new Endpoint(host, LinkFrame.port(buffer, offset)), Origin.NO_PATH);
             }
             final int flags = LinkFrame.flags(buffer, offset);
             if ((flags & LinkFrame.END) == 0

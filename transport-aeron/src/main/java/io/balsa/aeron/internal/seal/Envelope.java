@@ -20,7 +20,7 @@ final class Envelope {
     static final int CONFIRM = 3;
     /** From the sending socket of a publication to a listening port. */
     static final int DATA = 4;
-    /** The way back: flow control, and requests to send again. */
+    /** The way back: flow control, requests to send again, and a link's answers. */
     static final int REPLY = 5;
 
     static final int PREFIX = 8;

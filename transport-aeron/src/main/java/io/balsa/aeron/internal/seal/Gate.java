@@ -19,6 +19,11 @@ public interface Gate {
      */
     boolean admit(ByteBuffer received, InetSocketAddress from);
 
+    /** Returns whether a handshake has shown that a holder of a key receives at this address. */
+    default boolean hasProved(InetSocketAddress address) {
+        return false;
+    }
+
     /** Writes to the socket. */
     @FunctionalInterface
     interface Wire {

@@ -49,6 +49,12 @@ final class HandshakeKey {
         return stream == StreamIds.NONE || stream == StreamIds.of(opened, 0, opened.position());
     }
 
+    /** Returns whether a holder of this key may read the remaining bytes. */
+    boolean mayRead(ByteBuffer datagram) {
+        return !isRevoked && (stream == StreamIds.NONE
+            || stream == StreamIds.of(datagram, datagram.position(), datagram.remaining()));
+    }
+
     /** Ends all sessions under this key, for good. */
     void revoke() {
         isRevoked = true;

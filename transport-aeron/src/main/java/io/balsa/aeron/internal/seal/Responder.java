@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Opens what a listening port receives, and seals Aeron's replies. It keeps state only for a sender that has answered a
- * fresh challenge with the key, so that neither strangers nor recordings take memory.
+ * Opens what a listening port receives, and seals all that it sends. It keeps state only for a sender that has answered
+ * a fresh challenge with the key, so that neither strangers nor recordings take memory.
  */
 final class Responder implements Gate {
     static final long CHALLENGE_LIFE_NS = TimeUnit.SECONDS.toNanos(5);
@@ -57,7 +57,8 @@ final class Responder implements Gate {
     public int send(ByteBuffer datagram, InetSocketAddress to) {
         final Sender sender = byAddress.get(to);
         if (sender != null) {
-            return reply(sender, datagram);
+            // A NAT may have given this address to the holder of another key.
+            return sender.session.mayCarry(datagram) ? reply(sender, datagram) : datagram.remaining();
         }
         return acceptsUnsealed ? wire.write(datagram, to) : datagram.remaining();
     }
@@ -84,6 +85,11 @@ final class Responder implements Gate {
             default -> context.drops().add(DropReason.DAMAGED, from);
         }
         return false;
+    }
+
+    @Override
+    public boolean hasProved(InetSocketAddress address) {
+        return byAddress.containsKey(address);
     }
 
     int sessions() {

@@ -41,6 +41,8 @@ final class Session {
     private final long budget;
     private long counter;
     private long spent;
+    /** What the other end has spent of its key, as far as it has arrived. */
+    private long opened;
     private long failedTags;
 
     /** Holds one datagram in both forms during a call. The sessions of one thread share it. */
@@ -67,7 +69,12 @@ final class Session {
     }
 
     boolean needsRenewal() {
-        return spent >= budget / 2;
+        return Math.max(spent, opened) >= budget / 2;
+    }
+
+    /** Returns whether the other end's key entitles it to the remaining bytes. */
+    boolean mayCarry(ByteBuffer datagram) {
+        return key.mayRead(datagram);
     }
 
     boolean canSeal() {
@@ -119,6 +126,7 @@ final class Session {
             throw unusable(e);
         }
         accepted[slot] = number;
+        opened += Math.max(length - Envelope.OVERHEAD, LEAST_CHARGE);
         received.clear().put(plain, 0, length - Envelope.OVERHEAD);
         final boolean endsHandshake = sends == Envelope.DATA && received.position() == 0;
         return endsHandshake || key.covers(received) ? Optional.empty() : Optional.of(DropReason.DAMAGED);

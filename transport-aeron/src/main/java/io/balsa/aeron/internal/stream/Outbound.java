@@ -8,6 +8,7 @@ import io.aeron.Publication;
 import io.aeron.exceptions.RegistrationException;
 import io.balsa.aeron.internal.Timeouts;
 import io.balsa.aeron.internal.buffer.Channel;
+import io.balsa.aeron.internal.driver.DriverSockets;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.aeron.internal.flow.Flows;
 import io.balsa.aeron.internal.flow.SendFlow;
@@ -27,6 +28,7 @@ public final class Outbound {
     private static final long ANSWERED = Long.MIN_VALUE;
 
     private final Aeron client;
+    private final DriverSockets sockets;
     private final Flows flows;
     private final TermChange termChange;
     private final int streamId;
@@ -50,7 +52,8 @@ public final class Outbound {
      */
     public Outbound(EmbeddedAeron aeron, int streamId, boolean onDemand, FrameCounters counters) {
         client = aeron.client();
-        flows = aeron.sockets().flows;
+        sockets = aeron.sockets();
+        flows = sockets.flows;
         termChange = new TermChange(client, flows, streamId, aeron.nowNs());
         this.streamId = streamId;
         this.onDemand = onDemand;
@@ -90,6 +93,11 @@ public final class Outbound {
     /** Whether the peer, or whoever has its address now, receives what is offered. */
     public boolean isAnswered() {
         return publication != null && publication.isConnected();
+    }
+
+    /** Returns whether a link of an older version receives what is offered, and has not connected back. */
+    public boolean isOneWay() {
+        return isAnswered() && sockets.missesConnectionOf(channel.address());
     }
 
     /**

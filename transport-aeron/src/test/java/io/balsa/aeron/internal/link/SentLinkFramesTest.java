@@ -10,7 +10,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.SentLinkFrames;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -39,7 +38,7 @@ class SentLinkFramesTest {
     }
 
     private static byte[] message(List<String> frames, int kind) {
-        final LinkAssembly assembly = new LinkAssembly(new Endpoint("127.0.0.1", SentLinkFrames.PORT));
+        final LinkAssembly assembly = new LinkAssembly();
         Optional<byte[]> message = Optional.empty();
         for (final String line : frames) {
             final UnsafeBuffer frame = new UnsafeBuffer(HexFormat.of().parseHex(line.split(" ", 2)[1]));

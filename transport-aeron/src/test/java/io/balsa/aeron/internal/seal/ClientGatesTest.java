@@ -53,6 +53,33 @@ final class ClientGatesTest {
     }
 
     @Test
+    void aReplyOnAnotherStreamIsRefused() {
+        final Gates client = gates(PortName.Directory.OF_CLIENTS);
+        client.admit(BOB, secret(ADA));
+        connect(port, client);
+        send(ADA);
+        listener.send(frame(STATUS, BOB), SENDER);
+        settle();
+        assertEquals(List.of(), delivered);
+        assertEquals(1, port.status().damaged());
+    }
+
+    @Test
+    void anAddressThatHasPassedToAnotherKeyGetsNoAnswerOfTheFormer() {
+        connect(gates(PortName.Directory.OF_CLIENTS, ADA), port);
+        send(ADA);
+        sender = gates(PortName.Directory.OF_CLIENTS, BOB).sendingTo(PORT, this::write);
+        send(BOB);
+        listener.send(frame(DATA, ADA), SENDER);
+        assertEquals(0, inFlight.size());
+        listener.send(frame(DATA, BOB), SENDER);
+        port.revoke(BOB);
+        listener.send(frame(DATA, BOB), SENDER);
+        settle();
+        assertEquals(List.of(ADA, BOB, BOB), delivered);
+    }
+
+    @Test
     void answersToOneAddressAreSealedEachUnderItsKey() {
         final Gates client = gates(PortName.Directory.OF_CLIENTS, ADA);
         connect(port, client);

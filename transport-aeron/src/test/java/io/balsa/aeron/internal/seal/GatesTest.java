@@ -192,6 +192,18 @@ class GatesTest {
     }
 
     @Test
+    void keysAreRenewedInTimeWhenMostDatagramsReturn() {
+        for (int i = 0; i < DATAGRAMS_PER_KEY; i++) {
+            beat(1);
+            for (int more = 0; more < 3; more++) {
+                pair.responder.send(ByteBuffer.allocate(1), GatePair.SENDER);
+            }
+            pair.settle();
+        }
+        assertEquals(5 * DATAGRAMS_PER_KEY, pair.delivered.size());
+    }
+
+    @Test
     void aKeyThatCannotBeRenewedFallsSilent() {
         pair.exchange("a");
         pair.socketTakes = datagram -> GatePair.kind(datagram) != Envelope.HELLO;

@@ -1,0 +1,90 @@
+package io.balsa.aeron.internal.driver;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+
+import io.aeron.driver.DriverConductorProxy;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.protocol.StatusMessageFlyweight;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+
+/**
+ * Sends a link's questions to one port, and passes the answers that return from there to the {@link LinkSocket}, which
+ * has the subscription. Both directions so share one pair of addresses, and one session of the gate.
+ */
+final class AskingSocket extends SendingSocket {
+    /** Fewer than a report covers, since reports leave between turns. */
+    private static final int ANSWERS_PER_TURN = 16;
+
+    private final LinkSocket link;
+    private final long pathId;
+    private int port;
+    private boolean connectsBack;
+
+    AskingSocket(DriverSockets sockets, LinkSocket link, long pathId, UdpChannel channel, AtomicCounter status,
+                 MediaDriver.Context driver) {
+        super(sockets, channel, status, driver);
+        this.link = link;
+        this.pathId = pathId;
+    }
+
+    long pathId() {
+        return pathId;
+    }
+
+    int port() {
+        return port;
+    }
+
+    /** Returns whether the other end has an older version, and so answers by a connection of its own. */
+    boolean connectsBack() {
+        return connectsBack;
+    }
+
+    @Override
+    public void openChannel() {
+        super.openChannel();
+        port = receiveDatagramChannel.socket().getLocalPort();
+        link.asking.put(udpChannel.remoteData(), this);
+    }
+
+    @Override
+    public void close() {
+        link.asking.remove(udpChannel.remoteData(), this);
+        super.close();
+    }
+
+    @Override
+    public InetSocketAddress receive(ByteBuffer buffer) {
+        for (int i = 0; i < ANSWERS_PER_TURN; i++) {
+            final InetSocketAddress source = read(buffer);
+            if (source == null) {
+                return null;
+            }
+            if (!link.takeReturned(this, buffer, source)) {
+                onReply();
+                return source;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void onStatusMessage(StatusMessageFlyweight status, UnsafeBuffer buffer, int length,
+                                InetSocketAddress source, DriverConductorProxy conductor) {
+        if ((status.flags() & StatusMessageFlyweight.SEND_SETUP_FLAG) == 0) {
+            connectsBack = (status.flags() & ReturnFrames.RETURNS_ANSWERS) == 0;
+        }
+        super.onStatusMessage(status, buffer, length, source, conductor);
+    }
+
+    @Override
+    int transmit(ByteBuffer datagram) {
+        final int length = datagram.remaining();
+        // An image of answers outlives this socket for a moment, and still reports.
+        return sendDatagramChannel.isOpen() && super.transmit(ReturnFrames.withPathId(datagram, pathId)) > 0 ? length
+            : 0;
+    }
+}
