@@ -2,6 +2,8 @@ package io.balsa.benchmarks.hosts;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
 
@@ -10,13 +12,13 @@ import io.balsa.harness.Launch;
 
 /** Talks to a process that prints "ready", answers each line with a line, and ends with its input. */
 public final class Responder implements AutoCloseable {
-    static final String READY = "ready";
+    public static final String READY = "ready";
 
     private final String name;
     private final Child process;
 
     /** Starts the process and waits until it is ready. */
-    Responder(String name, List<String> command) throws IOException {
+    public Responder(String name, List<String> command) throws IOException {
         this.name = name;
         process = Launch.of(command).errorsTo(Redirect.INHERIT).start();
         final String firstLine = readLine();
@@ -42,7 +44,8 @@ public final class Responder implements AutoCloseable {
         }
     }
 
-    synchronized String ask(String request) throws IOException {
+    /** Sends a line, and returns the one that answers it. */
+    public synchronized String ask(String request) throws IOException {
         process.send(request);
         return readLine();
     }
@@ -53,6 +56,16 @@ public final class Responder implements AutoCloseable {
             throw new IOException(name + " has ended");
         }
         return line;
+    }
+
+    /** Ends its input, and lets it end by itself. */
+    void finish() {
+        try (process) {
+            process.endInput();
+            process.output().transferTo(Writer.nullWriter());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     long pid() {

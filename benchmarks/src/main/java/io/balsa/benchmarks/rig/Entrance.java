@@ -2,7 +2,9 @@ package io.balsa.benchmarks.rig;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
+import io.balsa.client.ClientException;
 import io.balsa.raft.SubmitOutcome;
 
 /** Makes calls to a {@link SlowGroup} in one {@link Way}. Any thread may use it. */
@@ -17,6 +19,13 @@ interface Entrance {
                 case SubmitOutcome.Rejected<Long> rejected -> REFUSED;
                 case SubmitOutcome.Unknown<Long> unknown -> UNKNOWN;
             };
+        }
+
+        /** Counts a failed query as refused if the client reports overload. */
+        static Ending of(Throwable thrown) {
+            final Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+            return cause instanceof ClientException failure && failure.kind() == ClientException.Kind.OVERLOADED
+                ? REFUSED : UNKNOWN;
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import io.balsa.client.BalsaClient;
 import io.balsa.harness.report.Table;
 import io.balsa.raft.CommandStream;
+import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 
 /** Opens many remote streams at once, gives each its share of the commands, and counts timeouts and elections. */
@@ -52,9 +53,9 @@ final class ManyStreams {
     }
 
     private static Row measure(OverloadPlan.Streams plan, int streams, boolean hasKeys) {
-        try (SlowGroup group = new SlowGroup(hasKeys)) {
+        try (SlowGroup group = new SlowGroup(hasKeys, Long.BYTES)) {
             Overload.warmUp(group.entrance(Way.STREAM, 1), plan, OverloadPlan.OUTSTANDING);
-            final List<BalsaClient> clients = group.openClients(Math.min(plan.clients, streams));
+            final List<BalsaClient> clients = group.callers().open(Math.min(plan.clients, streams));
             final List<Figures> rounds = new ArrayList<>();
             while (rounds.size() < plan.rounds) {
                 rounds.add(round(plan, group, clients, streams));
@@ -89,7 +90,7 @@ final class ManyStreams {
     /** After a refusal the stream's further commands count as refused, since each might wait a whole timeout. */
     private static List<Entrance.Ending> send(OverloadPlan plan, BalsaClient client, int commands) {
         final List<Entrance.Ending> endings = new ArrayList<>();
-        try (CommandStream<Long, Long> stream = SlowGroup.openStream(client, plan.timeout())) {
+        try (CommandStream<Long, Long> stream = client.stream(Codec.LONG, Codec.LONG, plan.timeout())) {
             final List<CompletableFuture<Entrance.Ending>> sent = new ArrayList<>();
             while (sent.size() < commands
                 && (sent.isEmpty() || sent.getLast().getNow(Entrance.Ending.UNKNOWN) != Entrance.Ending.REFUSED)) {

@@ -44,7 +44,7 @@ final class NodeProcess {
         }
     }
 
-    private static void endWithInput() {
+    static void endWithInput() {
         try {
             while (System.in.read() >= 0) {
                 Thread.onSpinWait();

@@ -2,6 +2,7 @@ package io.balsa.benchmarks.rig;
 
 import static io.balsa.benchmarks.rig.OverloadPlan.duration;
 
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,18 +13,18 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
+import io.balsa.benchmarks.hosts.Throttle;
 import io.balsa.harness.report.Spread;
 import io.balsa.harness.report.Table;
 import io.balsa.raft.spi.RaftException;
+import org.agrona.CloseHelper;
 
 /** Measures what a group completes when it is offered several times what it can serve, and how soon it recovers. */
 final class Overload implements AutoCloseable {
-    static final Table<Row> TABLE = new Table<Row>()
-        .text("way", Row::way)
-        .text("keys", row -> row.hasKeys() ? "yes" : "no")
-        .text("closed loop, a second", row -> Spread.of(row.closedLoops(), Double::doubleValue).format("%,.0f"))
+    static final Table<Row> TABLE = bestRates()
         .text("load", row -> String.valueOf(row.times()).replaceAll("\\.0$", "") + " x")
         .spread("offered", "%.1f", row -> row.all(Figures::offered))
         .spread("completed in time", "%.2f", row -> row.all(Figures::completed))
@@ -40,9 +41,11 @@ final class Overload implements AutoCloseable {
 
     private final OverloadPlan.Loads plan;
     private final Way way;
-    private final SlowGroup group;
+    private final LoadedGroup group;
     private final Arrivals arrivals;
     private final LightProbe probe;
+    /** Is null while the callers run freely. */
+    private Throttle throttle;
 
     /**
      * Holds the figures of one load. Rates are multiples of the best one.
@@ -70,10 +73,10 @@ final class Overload implements AutoCloseable {
         }
     }
 
-    private Overload(OverloadPlan.Loads plan, Way way, boolean hasKeys) {
+    private Overload(OverloadPlan.Loads plan, Way way, LoadedGroup group) {
         this.plan = plan;
         this.way = way;
-        group = new SlowGroup(hasKeys);
+        this.group = group;
         try {
             final Entrance entrance = group.entrance(way, plan.clients);
             final Entrance apart = group.entrance(way, 1);
@@ -85,22 +88,38 @@ final class Overload implements AutoCloseable {
                 () -> SlowGroup.parkUntil(System.nanoTime() + PROBE_PAUSE_NS), System::nanoTime);
             warmUp(entrance, plan, plan.outstanding);
             System.err.printf(Locale.ROOT, "%s: the usual latency is %.1f ms%n", way, probe.calibrate() / 1e6);
+            if (plan.isThrottled()) {
+                throttle = new Throttle(ProcessHandle.current().pid(), plan.runMs);
+            }
         } catch (RuntimeException e) {
             group.close();
             throw e;
         }
     }
 
-    /** Prints each load on standard error, and the table on standard output. */
-    static void run(OverloadPlan.Loads plan) {
-        System.out.println(TABLE.header());
+    private static Table<Row> bestRates() {
+        return new Table<Row>()
+            .text("way", Row::way)
+            .text("keys", row -> row.hasKeys() ? "yes" : "no")
+            .text("closed loop, a second", row -> Spread.of(row.closedLoops(), Double::doubleValue).format("%,.0f"))
+            .number("best rate", "%,.0f", row -> Collections.max(row.closedLoops()));
+    }
+
+    /**
+     * Prints each load on standard error, and the table on standard output.
+     *
+     * @param groups starts a group, with keys or without
+     */
+    static void run(OverloadPlan.Loads plan, Function<Boolean, LoadedGroup> groups) {
+        final Table<Row> table = plan.times.isEmpty() ? bestRates() : TABLE;
+        System.out.println(table.header());
         try {
             for (Way way : plan.ways) {
                 for (boolean hasKeys : plan.keys()) {
-                    measure(plan, way, hasKeys).forEach(row -> System.out.println(TABLE.line(row)));
+                    measure(plan, way, hasKeys, groups).forEach(row -> System.out.println(table.line(row)));
                 }
             }
-        } catch (RaftException | IllegalStateException e) {
+        } catch (RaftException | IllegalStateException | UncheckedIOException e) {
             System.err.println("rig: " + e.getMessage());
             System.exit(1);
         }
@@ -113,14 +132,18 @@ final class Overload implements AutoCloseable {
     }
 
     /** Returns a row for each load. A group that fails to recover is replaced, with its backlog. */
-    private static List<Row> measure(OverloadPlan.Loads plan, Way way, boolean hasKeys) {
+    private static List<Row> measure(OverloadPlan.Loads plan, Way way, boolean hasKeys,
+                                     Function<Boolean, LoadedGroup> groups) {
         final List<Double> closedLoops = new ArrayList<>();
         final Map<Double, List<Figures>> found = new LinkedHashMap<>();
         final int loads = plan.rounds * plan.times.size();
-        for (int load = 0; load < loads;) {
-            try (Overload overload = new Overload(plan, way, hasKeys)) {
+        for (int load = 0; closedLoops.isEmpty() || load < loads;) {
+            try (Overload overload = new Overload(plan, way, groups.apply(hasKeys))) {
                 while (closedLoops.size() < plan.rounds) {
                     closedLoops.add(overload.closedLoop());
+                }
+                if (loads == 0) {
+                    return List.of(new Row(way, hasKeys, closedLoops, 0, List.of()));
                 }
                 Figures figures;
                 do {
@@ -167,6 +190,6 @@ final class Overload implements AutoCloseable {
 
     @Override
     public void close() {
-        group.close();
+        CloseHelper.closeAll(throttle, group);
     }
 }

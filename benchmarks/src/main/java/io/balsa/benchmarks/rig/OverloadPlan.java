@@ -6,6 +6,8 @@ import static io.balsa.benchmarks.rig.OptionParser.requireWithin;
 import java.time.Duration;
 import java.util.List;
 
+import io.balsa.benchmarks.hosts.Link;
+import io.balsa.benchmarks.hosts.Throttle;
 import picocli.CommandLine.Option;
 
 /** Holds the options that {@link Overload} and {@link ManyStreams} share. */
@@ -15,6 +17,7 @@ abstract sealed class OverloadPlan {
 
     private static final int MOST = 1_000_000;
     private static final int MOST_CLIENTS = 250;
+    private static final int MAX_CALL_BYTES = 64 << 10;
 
     @Option(names = "--keys", paramLabel = "no|yes", description = "yes: with a cluster key and a client key")
     List<String> keyWords = List.of("no", "yes");
@@ -34,7 +37,8 @@ abstract sealed class OverloadPlan {
         @Option(names = "--ways", paramLabel = "NAME", description = "submit, at each member in turn; stream, one of "
             + "each remote client; query, remote ones at the leader")
         List<Way> ways = List.of(Way.values());
-        @Option(names = "--times", paramLabel = "X", description = "the loads, as multiples of the best rate")
+        @Option(names = "--times", paramLabel = "X", description = "the loads, as multiples of the best rate; "
+            + "with '', only that rate is measured")
         List<Double> times = List.of(2.0, 10.0);
         @Option(names = "--outstanding", paramLabel = "N", description = "calls under way in the closed loop")
         int outstanding = OUTSTANDING;
@@ -42,6 +46,14 @@ abstract sealed class OverloadPlan {
         double windowSeconds = 1.5;
         @Option(names = "--recovery-cap", paramLabel = "S", description = "the longest wait for the usual latency")
         double recoveryCapSeconds = 8;
+        @Option(names = "--size", paramLabel = "BYTES", description = "of a command or question")
+        int callBytes = Long.BYTES;
+        @Option(names = "--link", paramLabel = "LINK", description = "such as 2mbit+20ms, between the host of the "
+            + "clients and that of the group; needs root, and leaves out submit and --keys no")
+        String link;
+        @Option(names = "--throttle", paramLabel = "MS", description = "the clients get a process of their own, which "
+            + "runs for so many ms in 100 after the warm-up; leaves out submit")
+        Integer runMs;
 
         Loads() {
             super(4, 1000, 1);
@@ -51,11 +63,32 @@ abstract sealed class OverloadPlan {
         void check() {
             super.check();
             ways = distinct("--ways", ways);
-            times = distinct("--times", times);
+            times = times.stream().distinct().toList();
             times.forEach(load -> requireWithin("--times", load, 0.01, 1000));
             requireWithin("--outstanding", outstanding, 1, MOST);
             requireTime("--seconds", windowSeconds);
             requireTime("--recovery-cap", recoveryCapSeconds);
+            requireWithin("--size", callBytes, Long.BYTES, MAX_CALL_BYTES);
+            if (runMs != null) {
+                requireWithin("--throttle", runMs, 1, Throttle.PERIOD_MS);
+            }
+            if (link != null) {
+                Link.parse(link);
+                require(keyWords.contains("yes"), "--link needs --keys yes: a port without keys stays on loopback");
+                keyWords = List.of("yes");
+            }
+            if (hasCallerProcess()) {
+                ways = ways.stream().filter(way -> way != Way.SUBMIT).toList();
+                require(!ways.isEmpty(), "--link and --throttle act on remote clients: add stream or query to --ways");
+            }
+        }
+
+        boolean hasCallerProcess() {
+            return link != null || runMs != null;
+        }
+
+        boolean isThrottled() {
+            return runMs != null && runMs < Throttle.PERIOD_MS;
         }
     }
 

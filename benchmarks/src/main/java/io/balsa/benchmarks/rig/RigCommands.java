@@ -96,7 +96,10 @@ public final class RigCommands {
         showDefaultValues = true)
     Benchmark overload(@Mixin OverloadPlan.Loads plan) {
         plan.check();
-        return () -> Overload.run(plan);
+        if (plan.hasCallerProcess()) {
+            return () -> System.exit(CallerProcess.run(plan, words.subList(1, words.size())));
+        }
+        return () -> Overload.run(plan, hasKeys -> new SlowGroup(hasKeys, plan.callBytes));
     }
 
     @Command(description = "Timeouts and elections with many streams at once.", showDefaultValues = true)

@@ -2,9 +2,9 @@ package io.balsa.benchmarks.rig;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -14,16 +14,13 @@ import io.balsa.aeron.ClientKeys;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.benchmarks.NodeLogs;
 import io.balsa.benchmarks.Scratch;
-import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientPort;
 import io.balsa.client.Query;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
-import io.balsa.raft.CommandStream;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
@@ -33,10 +30,9 @@ import org.agrona.CloseHelper;
  * Runs three members with client ports, and their clients, in this JVM. Each command and each query says how long the
  * machine is to take. The machine parks for that time, so three of them fit on two cores.
  */
-final class SlowGroup implements AutoCloseable {
-    private static final String NAME = "overload";
-    private static final Query<Long, Long> WORK = new Query<>("work", Codec.LONG, Codec.LONG);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+final class SlowGroup implements LoadedGroup {
+    static final String NAME = "overload";
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final boolean hasKeys;
     private final ClusterKey clusterKey = ClusterKey.generate();
@@ -47,7 +43,8 @@ final class SlowGroup implements AutoCloseable {
     private final AtomicLong queried = new AtomicLong();
     private final List<RaftNode<Long>> nodes = new ArrayList<>();
     private final List<ClientPort> ports = new ArrayList<>();
-    private final List<BalsaClient> clients = new CopyOnWriteArrayList<>();
+    private final Codec<Long> calls;
+    private final RemoteCallers callers;
     private final Scratch scratch = new Scratch();
     private LocalGroup<RaftNode<Long>> members;
 
@@ -66,8 +63,10 @@ final class SlowGroup implements AutoCloseable {
     }
 
     /** Starts the group, and waits until each member has had a command applied. */
-    SlowGroup(boolean hasKeys) {
+    SlowGroup(boolean hasKeys, int callBytes) {
         this.hasKeys = hasKeys;
+        calls = callsOf(callBytes);
+        callers = new RemoteCallers(addresses, hasKeys ? Optional.of(clientKey) : Optional.empty(), callBytes);
         NodeLogs.warningsOnly();
         try {
             members = LocalGroup.start(Subject.NODES, scratch.resolve("group"), this::start);
@@ -91,7 +90,7 @@ final class SlowGroup implements AutoCloseable {
         nodes.add(node);
         applied.add(count);
         final ClientPort.Builder port =
-            ClientPort.on(address).serve(node, Codec.LONG, Codec.LONG).answer(node, WORK, ns -> work(ns, queried));
+            ClientPort.on(address).serve(node, calls, Codec.LONG).answer(node, queryOf(calls), ns -> work(ns, queried));
         ports.add((hasKeys ? port.keys(ClientKeys.parse("rig " + clientKey.text() + " submit,query")) : port).start());
         return node;
     }
@@ -107,54 +106,42 @@ final class SlowGroup implements AutoCloseable {
         }
     }
 
-    /** Returns a way in. A remote one has so many clients of its own, which end with the group. */
-    Entrance entrance(Way way, int clientCount) {
-        return switch (way) {
-            case SUBMIT -> (number, callNs, timeout) -> pick(nodes, number)
-                .submitAsync(Codec.LONG.encode(callNs), timeout).thenApply(Entrance.Ending::of);
-            case STREAM -> {
-                final List<CommandStream<Long, Long>> streams =
-                    openClients(clientCount).stream().map(client -> openStream(client, TIMEOUT)).toList();
-                yield (number, callNs, timeout) -> pick(streams, number).submitAsync(callNs, timeout)
-                    .thenApply(Entrance.Ending::of);
-            }
-            case QUERY -> {
-                final List<BalsaClient> askers = openClients(clientCount);
-                yield (number, callNs, timeout) -> query(pick(askers, number), callNs, timeout);
-            }
-        };
+    /** Returns a codec that pads a call's time to this length, and reads calls of any length. */
+    static Codec<Long> callsOf(int bytes) {
+        return Codec.of(ns -> Arrays.copyOf(Codec.LONG.encode(ns), bytes), Codec.LONG::decode);
     }
 
-    /** A query fails with one kind of exception, so only its time tells a refusal from a timeout. */
-    private static CompletableFuture<Entrance.Ending> query(BalsaClient client, long callNs, Duration timeout) {
-        final long overNs = System.nanoTime() + timeout.toNanos();
-        return client.queryAsync(WORK, callNs, Reading.LEADER, timeout)
-            .handle((answer, thrown) -> thrown == null ? Entrance.Ending.ANSWERED
-                : System.nanoTime() - overNs < 0 ? Entrance.Ending.REFUSED : Entrance.Ending.UNKNOWN);
+    static Query<Long, Long> queryOf(Codec<Long> calls) {
+        return new Query<>("work", calls, Codec.LONG);
     }
 
-    /** Opens clients that have reached the group. */
-    List<BalsaClient> openClients(int count) {
-        final List<BalsaClient> opened = new ArrayList<>();
-        while (opened.size() < count) {
-            final BalsaClient.Builder client = BalsaClient.of(addresses).cluster(NAME);
-            opened.add((hasKeys ? client.key(clientKey) : client).open());
-            clients.add(opened.getLast());
-            opened.getLast().query(WORK, 0L, Reading.LEADER, TIMEOUT);
+    @Override
+    public Entrance entrance(Way way, int clientCount) {
+        if (way != Way.SUBMIT) {
+            return callers.entrance(way, clientCount);
         }
-        return opened;
+        return (number, callNs, timeout) -> pick(nodes, number).submitAsync(calls.encode(callNs), timeout)
+            .thenApply(Entrance.Ending::of);
     }
 
-    static CommandStream<Long, Long> openStream(BalsaClient client, Duration timeout) {
-        return client.stream(Codec.LONG, Codec.LONG, timeout);
+    RemoteCallers callers() {
+        return callers;
+    }
+
+    List<String> addresses() {
+        return addresses;
+    }
+
+    ClientKey clientKey() {
+        return clientKey;
     }
 
     static <T> T pick(List<T> all, long number) {
         return all.get((int) (number % all.size()));
     }
 
-    /** Returns the counts, or throws when a member has stopped. */
-    Counts counts() {
+    @Override
+    public Counts counts() {
         final List<RaftStatus> all = nodes.stream().map(RaftNode::status).toList();
         all.forEach(status -> status.failure().ifPresent(why -> {
             throw new RaftException("member " + status.nodeId() + " has stopped: " + why);
@@ -164,11 +151,9 @@ final class SlowGroup implements AutoCloseable {
             all.stream().mapToLong(RaftStatus::term).max().orElseThrow());
     }
 
-    /** Closes the clients side by side, since each may wait for what it has under way. */
     @Override
     public void close() {
-        clients.stream().map(client -> CompletableFuture.runAsync(client::close, Thread::startVirtualThread)).toList()
-            .forEach(CompletableFuture::join);
+        callers.close();
         CloseHelper.closeAll(ports);
         CloseHelper.closeAll(members, scratch);
     }

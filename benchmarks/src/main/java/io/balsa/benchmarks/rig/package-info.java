@@ -93,10 +93,12 @@
  * <li>Each call is a virtual thread, so one that waits for room in a stream delays no arrival. Its time runs from when
  * it was due.
  * <li>Rates count what happened in the measured seconds. Refused and unknown are shares of the calls that were due in
- * them; a late answer counts as unknown, and a query that fails before its timeout as refused.
+ * them; a late answer counts as unknown, and a query that fails with {@code OVERLOADED} as refused.
  * <li>The probe makes one call at a time, 5 ms apart, and at the ports has a client of its own. A latency is usual up
  * to twice the median of the idle group, or 5 ms above it. Recovery ends where six usual calls in a row begin. A group
  * that reaches the cap is replaced.
+ * <li>With {@code --link} or {@code --throttle}, the clients share one process and the members another. The link lies
+ * between these two, and has its rate in each direction. The best rate is measured under the same condition.
  * <li>Elections are new terms, from the start of a load until its recovery.
  * <li>With {@code --call-us 0} the processors set the best rate, and the callers share them: raise
  * {@code --outstanding}, and see whether the load was really offered.

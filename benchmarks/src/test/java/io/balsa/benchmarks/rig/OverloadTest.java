@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 
 import io.balsa.benchmarks.rig.Entrance.Ending;
+import io.balsa.client.ClientException;
 import io.balsa.harness.Poll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,6 +112,14 @@ final class OverloadTest {
     }
 
     @Test
+    void onlyAQueryThatFailsForOverloadIsRefused() {
+        final ClientException overload = new ClientException(ClientException.Kind.OVERLOADED, "busy");
+        assertEquals(Ending.REFUSED, Ending.of(overload));
+        assertEquals(Ending.REFUSED, Ending.of(new CompletionException(overload)));
+        assertEquals(Ending.UNKNOWN, Ending.of(new ClientException(ClientException.Kind.TIMEOUT, "late")));
+    }
+
+    @Test
     void aQuickRefusalIsNoRecovery() {
         final LightProbe probe = new LightProbe(() -> nowNs < SECOND, () -> nowNs += 5 * MS, () -> nowNs);
         probe.calibrate();
@@ -126,9 +136,10 @@ final class OverloadTest {
 
     @Test
     void aRowHasTheMedianAndTheSpreadOfItsRounds() {
-        assertEquals("| query | yes | **1,000** (900-1,100) | 10 x | **10.0** (9.0-10.0) | **0.90** (0.00-1.00) "
-            + "| **1.00** (1.00-1.00) | **90** (0-91) | **0** (0-100) | **1.10** (1.00-inf) | **0** (0-2) "
-            + "| **0.50** (0.25-inf) |",
+        assertEquals(
+            "| query | yes | **1,000** (900-1,100) | 1,100 | 10 x | **10.0** (9.0-10.0) | **0.90** (0.00-1.00) "
+                + "| **1.00** (1.00-1.00) | **90** (0-91) | **0** (0-100) | **1.10** (1.00-inf) | **0** (0-2) "
+                + "| **0.50** (0.25-inf) |",
             Overload.TABLE.line(new Overload.Row(Way.QUERY, true, List.of(900.0, 1100.0, 1000.0), 10, List.of(
                 new Overload.Figures(10, 1, 1, 0.9, 0, 1, 0, 0.5),
                 new Overload.Figures(9, 0, 1, 0, 1, Double.POSITIVE_INFINITY, 2, Double.POSITIVE_INFINITY),

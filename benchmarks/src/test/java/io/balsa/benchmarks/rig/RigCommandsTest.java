@@ -43,10 +43,21 @@ final class RigCommandsTest {
         assertEquals(0, new OverloadPlan.Streams().callNs());
     }
 
+    @Test
+    void aLinkLeavesTheRemoteWaysWithKeys() {
+        final OverloadPlan.Loads plan = new OverloadPlan.Loads();
+        OptionParser.parse(plan, words("--link 2mbit"));
+        plan.check();
+        assertEquals(List.of(Way.STREAM, Way.QUERY), plan.ways);
+        assertEquals(List.of(true), plan.keys());
+    }
+
     @ParameterizedTest
     @CsvSource({"overload --ways door,--ways", "overload --keys,--keys", "overload --keys maybe,--keys",
         "overload --times 0,--times", "overload --times NaN,--times", "overload --rounds 1.5,--rounds",
         "overload --streams 8,--streams", "streams --outstanding 8,--outstanding", "streams --clients 251,--clients",
+        "overload --link wide,wide", "overload --link 2mbit --keys no,--keys", "overload --throttle 0,--throttle",
+        "overload --throttle 30 --ways submit,--ways", "overload --size 7,--size",
         "growth picture.svg,REPEATS", "reads often,REPEATS", "pause,persistent|copied", "young 1 raw,raw",
         "--quick lease,lease must be the first word", "--durability none,--durability", "--reads 1,--reads",
         "--layout hosts --tcp reno,--tcp", "--layout hosts --state 1,--state", "grow,grow"})
