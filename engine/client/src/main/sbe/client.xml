@@ -52,7 +52,7 @@
     <field name="present" id="1" type="uint8" description="0 for null"/>
     <data name="value" id="2" type="varDataEncoding"/>
   </sbe:message>
-  <sbe:message name="Session" id="12" description="The result of opening a stream; that request has no body">
+  <sbe:message name="Session" id="12" description="The result of opening a stream; its request is an int64 or empty">
     <field name="session" id="1" type="int64"/>
     <field name="maxCommandBytes" id="2" type="int32"/>
     <field name="window" id="3" type="int32" description="The most commands that the stream may have under way"/>

@@ -95,6 +95,17 @@ class ParkingServerTest {
         }
     }
 
+    @Test
+    void anOrderThatIsRepeatedAfterARestartGetsItsFirstReply() throws IOException {
+        for (final boolean firstStart : List.of(true, false)) {
+            try (ParkingServer server = start(firstStart); BalsaClient client = connect()) {
+                final Rent rent = new Rent("A1", 3_600_000);
+                assertTrue(Kiosk.rent(client, root.resolve("order"), rent, timeout).orElseThrow());
+                assertFalse(server.node().submit(rent, timeout).orElseThrow());
+            }
+        }
+    }
+
     private ParkingServer found() throws IOException {
         final ParkingServer server = start(true);
         server.node().enableFeed(timeout).orElseThrow();

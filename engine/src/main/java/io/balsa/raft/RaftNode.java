@@ -302,6 +302,19 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
+     * Submits the command of a remote caller. The outcome completes as those of {@link #submitInOrder} do, so a port
+     * encodes the reply before later commands can change it.
+     *
+     * @hidden
+     */
+    public CompletableFuture<SubmitOutcome<R>> submitForPort(CommandId id, byte[] command, Duration timeout) {
+        final CompletableFuture<SubmitOutcome<R>> outcome =
+            agent.submit(id, admitted(command, Levels.SESSIONS), timeout);
+        runner.wake();
+        return outcome;
+    }
+
+    /**
      * Returns the window for a {@link StreamAgent}: its share of this member's {@link SessionLimits#replies}.
      *
      * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}

@@ -11,19 +11,23 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
+import io.balsa.client.internal.ClientAgent;
 import io.balsa.client.internal.ClientLink;
 import io.balsa.client.internal.ClientRunner;
 import io.balsa.client.internal.PortRequest;
+import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Feed;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.StreamAgent;
+import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.MachineCodecs;
 import io.balsa.raft.spi.Storage;
@@ -160,6 +164,78 @@ public final class BalsaClient implements AutoCloseable {
     /** Opens a stream with a pair of codecs, such as {@code RecordCodec.ofMachine} gives for a typed machine. */
     public <C, R extends @Nullable Object> CommandStream<C, R> stream(MachineCodecs<C, R> codecs, Duration timeout) {
         return stream(codecs.commands(), codecs.replies(), timeout);
+    }
+
+    /**
+     * Opens a session; the reply is its {@link CommandId#session()}. It outlives this client, and is valid at all
+     * clients and members until it is closed, or expires by the {@link io.balsa.raft.SessionLimits}. After any other
+     * outcome, call again.
+     *
+     * @throws ClientException when the key lacks the right {@code submit}, or the ports offer no sessions
+     */
+    public SubmitOutcome<Long> openSession(Duration timeout) {
+        final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
+        return awaitOutcome(agent -> agent.openSession(timeoutNs));
+    }
+
+    /**
+     * Closes a session and frees its replies, as {@link io.balsa.raft.RaftNode#closeSession} does.
+     *
+     * @throws ClientException as {@link #submit} does
+     */
+    public SubmitOutcome<Long> closeSession(long session, Duration timeout) {
+        final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
+        return awaitOutcome(agent -> agent.closeSession(session, timeoutNs));
+    }
+
+    /**
+     * Applies a command exactly once, even if the caller repeats it under its id at this or another client, or at a
+     * member. Once a member may have accepted a copy, every failure is {@code Unknown}. A session that has expired is
+     * reported as {@code SESSION_EXPIRED}, and the client opens none in its place.
+     *
+     * @throws ClientException when the key lacks the right {@code submit}, or the ports offer no sessions or cannot
+     *                         decode the command. This call then has no effect, as one that is {@code Rejected}
+     */
+    public <C, R extends @Nullable Object> SubmitOutcome<R> submit(CommandId id, C command, MachineCodecs<C, R> codecs,
+                                                                   Duration timeout) {
+        return awaitOutcome(submission(id, command, codecs, timeout));
+    }
+
+    /**
+     * Applies a command exactly once under the caller's id, without waiting. Commands that are under way together may
+     * be applied in any order. The future completes on a pooled thread, exceptionally where {@link #submit} throws.
+     */
+    public <C, R extends @Nullable Object> CompletableFuture<SubmitOutcome<R>> submitAsync(CommandId id, C command,
+                                                                                           MachineCodecs<C, R> codecs,
+                                                                                           Duration timeout) {
+        final CompletableFuture<SubmitOutcome<R>> outcome = runner.call(submission(id, command, codecs, timeout));
+        return ClientRunner.cancelling(outcome, outcome.whenCompleteAsync((value, thrown) -> {}, runner.futures()));
+    }
+
+    private interface SessionCall<R extends @Nullable Object>
+        extends Function<ClientAgent, CompletableFuture<SubmitOutcome<R>>> {}
+
+    private static <C, R extends @Nullable Object> SessionCall<R> submission(CommandId id, C command,
+                                                                             MachineCodecs<C, R> codecs,
+                                                                             Duration timeout) {
+        Objects.requireNonNull(id, "id");
+        final byte[] bytes = codecs.commands().encode(Objects.requireNonNull(command, "command")).clone();
+        final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
+        return agent -> agent.submit(id, bytes, codecs.replies(), timeoutNs);
+    }
+
+    private <R extends @Nullable Object> SubmitOutcome<R> awaitOutcome(SessionCall<R> call) {
+        if (Thread.currentThread().isInterrupted()) {
+            return new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.INTERRUPTED);
+        }
+        try {
+            return ClientRunner.await(runner.call(call));
+        } catch (ClientException e) {
+            if (e.kind() == ClientException.Kind.INTERRUPTED) {
+                return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.INTERRUPTED);
+            }
+            throw e;
+        }
     }
 
     /**

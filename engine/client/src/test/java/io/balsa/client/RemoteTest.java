@@ -36,6 +36,7 @@ import io.balsa.client.Tally.Add;
 import io.balsa.harness.Poll;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.LocalGroup;
+import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.Feed;
@@ -43,6 +44,7 @@ import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.MachineCodecs;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.typed.TypedNode;
@@ -147,6 +149,32 @@ class RemoteTest {
             outcomes = Stream.generate(() -> stream.submitAsync(new Add("brief", 1), TIMEOUT)).limit(50).toList();
         }
         assertEquals(50, outcomes.getLast().resultNow().orElseThrow());
+    }
+
+    @Test
+    void aSessionOutlivesItsClient() {
+        final Add add = new Add("again", 5);
+        final CommandId id;
+        final CompletableFuture<SubmitOutcome<Long>> first;
+        try (BalsaClient brief = open(KEYS.get("submit"))) {
+            id = new CommandId(brief.openSession(TIMEOUT).orElseThrow(), 7, 1);
+            first = brief.submitAsync(id, add, CODECS, TIMEOUT);
+        }
+        assertEquals(5, first.join().orElseThrow());
+        assertEquals(first.join(), client.submit(id, add, CODECS, TIMEOUT));
+        assertEquals(first.join(), group.member(1).node.submit(id, add, TIMEOUT));
+        Thread.currentThread().interrupt();
+        final SubmitOutcome<Long> interrupted = client.submit(new CommandId(id.session(), 8), add, CODECS, TIMEOUT);
+        assertTrue(Thread.interrupted());
+        assertEquals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.INTERRUPTED), interrupted);
+        // On a slow machine the client sends a second copy, and the refusal of the first leaves the outcome unknown.
+        Poll.await("the node's guard refuses a command", () -> client
+            .submitAsync(new CommandId(id.session(), 8), "bad", new MachineCodecs<>(Codec.STRING, REPLIES), TIMEOUT)
+            .handle((outcome, thrown) -> String.valueOf(thrown).contains("a command cannot be read")).join());
+        assertEquals(id.session(), client.closeSession(id.session(), TIMEOUT).orElseThrow());
+        assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.SESSION_EXPIRED),
+            client.submit(id, add, CODECS, TIMEOUT));
+        assertEquals(5, client.query(SUM, "again", Reading.STALE, TIMEOUT));
     }
 
     @Test

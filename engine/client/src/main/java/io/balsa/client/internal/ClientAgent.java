@@ -6,15 +6,19 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
+import io.balsa.raft.CommandId;
 import io.balsa.raft.Feed;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.StreamAgent;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +34,10 @@ public final class ClientAgent {
 
     private final Timers timers;
     private final Requester requester;
+    private final SessionOpener opener;
+    private final RemoteSessions sessions;
     private final List<RemoteStream<?>> streams = new ArrayList<>();
-    /** The queries and the openings of streams that are under way. */
+    /** The queries, the calls on sessions and the openings of streams that are under way. */
     private int awaited;
     private @Nullable Closing closing;
 
@@ -48,6 +54,8 @@ public final class ClientAgent {
     public ClientAgent(List<Endpoint> addresses, String group, Wire wire, LongSupplier clock, RandomGenerator random) {
         timers = new Timers(clock);
         requester = new Requester(addresses, group, wire, timers, random);
+        opener = new SessionOpener(requester);
+        sessions = new RemoteSessions(requester, opener);
     }
 
     /** Returns what sends the requests, for further operations. */
@@ -59,28 +67,46 @@ public final class ClientAgent {
     public CompletableFuture<LookOutcome.Seen<byte @Nullable []>> query(String name, byte[] question, Reading reading,
                                                                         long timeoutNs) {
         final byte[] body = QueryMessages.query(new QueryMessages.Asked(name, reading, question));
-        final CompletableFuture<Response> asked = askAwaited(PortOperation.QUERY, body, timeoutNs);
+        final CompletableFuture<Response> asked = askAwaited(() -> requester.ask(PortOperation.QUERY, body, timeoutNs));
         return ClientRunner.cancelling(asked, asked.thenApply(response -> new LookOutcome.Seen<>(
             response.result().index(), QueryMessages.readResult(response.orElseThrow()))));
     }
 
     /** Opens a session, and returns the stream that has it. The stream runs in {@link #doWork} until it has ended. */
     public <R extends @Nullable Object> CompletableFuture<StreamAgent<R>> openStream(Codec<R> replies, long timeoutNs) {
-        final CompletableFuture<Response> asked = askAwaited(PortOperation.OPEN_STREAM, new byte[0], timeoutNs);
+        final CompletableFuture<Response> asked = askAwaited(() -> opener.ask(PortOperation.OPEN_STREAM, timeoutNs));
         return ClientRunner.cancelling(asked, asked.thenApply(response -> {
-            final RemoteStream<R> stream = new RemoteStream<>(requester, replies, response);
+            final RemoteStream<R> stream = new RemoteStream<>(requester, opener, replies, response);
             streams.add(stream);
             return stream.agent();
         }));
     }
 
+    /** Opens a session for a caller that names its commands. */
+    public CompletableFuture<SubmitOutcome<Long>> openSession(long timeoutNs) {
+        return closing == null ? askAwaited(() -> sessions.open(timeoutNs)) : RemoteSessions.rejected(Reason.STOPPED);
+    }
+
+    /** Closes a session. The request goes on if its future is cancelled. */
+    public CompletableFuture<SubmitOutcome<Long>> closeSession(long session, long timeoutNs) {
+        return closing == null ? askAwaited(() -> sessions.close(session, timeoutNs)).copy()
+            : RemoteSessions.rejected(Reason.STOPPED);
+    }
+
+    /** Submits a command under its caller's id. */
+    public <R extends @Nullable Object> CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command,
+                                                                                   Codec<R> replies, long timeoutNs) {
+        return closing == null ? askAwaited(() -> sessions.submit(id, command, replies, timeoutNs))
+            : RemoteSessions.rejected(Reason.STOPPED);
+    }
+
     /** Begins a request that a closing client waits for, and so begins no more. */
     @SuppressWarnings("FutureReturnValueIgnored") // the action only counts
-    private CompletableFuture<Response> askAwaited(PortOperation operation, byte[] body, long timeoutNs) {
+    private <T> CompletableFuture<T> askAwaited(Supplier<CompletableFuture<T>> request) {
         if (closing != null) {
             return CompletableFuture.failedFuture(new ClientException(Kind.CLOSED, closing.why));
         }
-        final CompletableFuture<Response> asked = requester.ask(operation, body, timeoutNs);
+        final CompletableFuture<T> asked = request.get();
         awaited++;
         asked.whenComplete((response, cancelled) -> awaited--);
         return asked;

@@ -134,7 +134,7 @@ public final class Dispatcher implements ClientHandler {
             ending.accept(Result.overloaded("too many requests are under way at its port"), null);
         } else {
             final CompletableFuture<Result> work = all.hold(BYTES_BESIDE + length,
-                () -> own.hold(BYTES_BESIDE + length, () -> begin(group, offer.handler(), request)));
+                () -> own.hold(BYTES_BESIDE + length, () -> begin(group, offer.handler(), grant, request)));
             if (request.isWatched()) {
                 group.watched().watch(grant, request, work, ending);
             } else {
@@ -151,13 +151,13 @@ public final class Dispatcher implements ClientHandler {
         }
     }
 
-    private static CompletableFuture<Result> begin(ServedGroup group, ServedGroup.Handler handler,
+    private static CompletableFuture<Result> begin(ServedGroup group, ServedGroup.Handler handler, ClientGrant grant,
                                                    PortRequest request) {
         final long pinned = request.clusterId().orElse(group.clusterId());
         if (pinned != group.clusterId()) {
             return CompletableFuture.completedFuture(Result.ofOtherCluster(group.name(), group.clusterId(), pinned));
         }
-        return handler.handle(request);
+        return handler.handle(grant, request);
     }
 
     private static Result fitting(Result result) {

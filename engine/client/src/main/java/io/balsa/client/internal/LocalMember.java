@@ -34,6 +34,9 @@ public interface LocalMember<R extends @Nullable Object> {
         return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED));
     }
 
+    /** As {@link RaftNode#submitForPort}. */
+    CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command, Duration timeout);
+
     /** As {@link RaftNode#streamWindow}. */
     int streamWindow();
 
@@ -70,6 +73,11 @@ public interface LocalMember<R extends @Nullable Object> {
             @Override
             public CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
                 return node.closeSessionAsync(session, timeout);
+            }
+
+            @Override
+            public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command, Duration timeout) {
+                return node.submitForPort(id, command, timeout);
             }
 
             @Override

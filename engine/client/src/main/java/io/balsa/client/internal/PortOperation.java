@@ -13,4 +13,10 @@ public record PortOperation(int number, Right right) {
     static final PortOperation FEED = new PortOperation(4, Right.FEED);
     /** Its body is that of the result of {@link #OPEN_STREAM}. */
     static final PortOperation CLOSE_STREAM = new PortOperation(5, Right.SUBMIT);
+    /** Its body and its result are those of {@link #OPEN_STREAM}. Ports that lack {@link #SUBMIT_ONCE} refuse it. */
+    static final PortOperation OPEN_SESSION = new PortOperation(6, Right.SUBMIT);
+    /** As {@link #SUBMIT}, for one command that is applied whatever became of the sequences before it. */
+    public static final PortOperation SUBMIT_ONCE = new PortOperation(7, Right.SUBMIT);
+    /** Its body is the session, as {@code Codec.LONG} writes it. */
+    static final PortOperation CLOSE_SESSION = new PortOperation(8, Right.SUBMIT);
 }

@@ -12,7 +12,6 @@ import io.balsa.raft.CommandId;
 import io.balsa.raft.StreamAgent;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
-import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,13 +30,14 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
     private static final long FIRST_CLOSE_NS = 300_000_000;
 
     private final Requester requester;
+    private final SessionOpener opener;
     private final Codec<R> replies;
+    private final ReplyReader reader;
     private final StreamMessages.Opened opened;
     private final StreamAgent<R> agent;
     private final Queue<Attempt<R>> unsent = new ArrayDeque<>();
     private final List<Sent<R>> underWay = new ArrayList<>(MOST_BATCHES);
     private Endpoint lastMember;
-    private boolean hasWarnedOfReply;
 
     private static final class Attempt<R extends @Nullable Object> implements StreamAgent.Attempt {
         private final CommandId id;
@@ -67,9 +67,11 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
     private record Sent<R extends @Nullable Object>(List<Attempt<R>> attempts, CompletableFuture<Response> response) {
     }
 
-    RemoteStream(Requester requester, Codec<R> replies, Response opening) {
+    RemoteStream(Requester requester, SessionOpener opener, Codec<R> replies, Response opening) {
         this.requester = requester;
+        this.opener = opener;
         this.replies = replies;
+        reader = new ReplyReader(requester.group());
         opened = StreamMessages.readOpened(opening.orElseThrow());
         lastMember = opening.member();
         agent = new StreamAgent<>(this, Math.min(opened.window(), StreamAgent.WINDOW), opened.maxCommandBytes(),
@@ -82,7 +84,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
 
     @Override
     public CompletableFuture<SubmitOutcome<Long>> openSession() {
-        final CompletableFuture<Response> asked = requester.ask(PortOperation.OPEN_STREAM, new byte[0], Long.MAX_VALUE);
+        final CompletableFuture<Response> asked = opener.ask(PortOperation.OPEN_STREAM, Long.MAX_VALUE);
         if (asked.isDone()) { // the client has too many requests under way, which ends no stream
             return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.OVERLOADED));
         }
@@ -195,33 +197,13 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
         lastMember = response.member();
         for (int i = 0; i < count; i++) {
             final Reply reply = answered.applied().get(i);
-            attempts.get(i).answer(outcome(reply), reply.value().length);
+            attempts.get(i).answer(reader.outcome(reply, replies), reply.value().length);
         }
         if (count < attempts.size() && count > 0 && !answered.expired()) {
             agent.repeatFrom(attempts.get(count).id.sequence());
         } else if (count < attempts.size()) { // the agent gives up the later attempts by itself
             attempts.get(count).answer(new SubmitOutcome.Unknown<>(
                 answered.expired() ? SubmitOutcome.Cause.SESSION_EXPIRED : SubmitOutcome.Cause.TIMEOUT), 0);
-        }
-    }
-
-    @SuppressWarnings("NullAway") // a machine that returns null has a nullable R
-    private SubmitOutcome<R> outcome(Reply reply) {
-        try {
-            return switch (reply.kind()) {
-                case VALUE -> new SubmitOutcome.Applied<>(reply.index(), replies.decodeStrictly(reply.value()));
-                case NULL -> new SubmitOutcome.Applied<>(reply.index(), null);
-                case LOST -> new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
-            };
-        } catch (RuntimeException | StackOverflowError unreadable) { // as of a newer member; the command is applied
-            if (!hasWarnedOfReply) {
-                hasWarnedOfReply = true;
-                GuardedLogger.of(RemoteStream.class).log(System.Logger.Level.WARNING, "the reply to entry "
-                    + reply.index() + " of group " + requester.group() + " cannot be read (" + unreadable
-                    + "): such commands are applied, and end as"
-                    + " REPLY_GONE; give the client the port's codec of replies, in the members' version");
-            }
-            return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
         }
     }
 }

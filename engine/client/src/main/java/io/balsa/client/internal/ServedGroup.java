@@ -36,6 +36,11 @@ public final class ServedGroup {
          *         has left, and the handler passes that on to the member
          */
         CompletableFuture<Result> handle(PortRequest request);
+
+        /** Begins the operation for the holder of a key. A handler that remembers requests keeps the keys apart. */
+        default CompletableFuture<Result> handle(ClientGrant grant, PortRequest request) {
+            return handle(request);
+        }
     }
 
     record Offer(PortOperation operation, Handler handler) {

@@ -4,7 +4,10 @@ import java.util.function.Consumer;
 
 import io.balsa.aeron.Endpoint;
 
-/** Carries a client's requests to ports. A request or its answer may be lost, late or repeated. */
+/**
+ * Carries a client's requests to ports. A request or its answer may be lost or late. Each sending arrives once at most,
+ * so the refusal of a {@link PortOperation#SUBMIT_ONCE} proves that this copy has no effect.
+ */
 public interface Wire {
     /** One request that was given to the wire. */
     @FunctionalInterface

@@ -38,6 +38,7 @@ final class ScriptedMember implements LocalMember<String> {
     final List<Integer> feedBytes = new ArrayList<>();
     Leadership leadership = new Leadership(0, 1, 0, "", Levels.newest());
     long index = 10;
+    int openings;
     boolean readsHang;
     boolean commandsHang;
     CompletableFuture<SubmitOutcome<Long>> opening = completedFuture(new SubmitOutcome.Applied<>(index, 77L));
@@ -115,6 +116,7 @@ final class ScriptedMember implements LocalMember<String> {
 
     @Override
     public CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout) {
+        openings++;
         return opening.copy();
     }
 
@@ -125,6 +127,11 @@ final class ScriptedMember implements LocalMember<String> {
         }
         closed.add(session);
         return completedFuture(new SubmitOutcome.Applied<>(index, session));
+    }
+
+    @Override
+    public CompletableFuture<SubmitOutcome<String>> submit(CommandId id, byte[] command, Duration timeout) {
+        return submitInOrder(id, List.of(command), timeout).getFirst();
     }
 
     @Override

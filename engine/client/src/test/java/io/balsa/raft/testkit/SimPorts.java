@@ -1,10 +1,12 @@
 package io.balsa.raft.testkit;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -17,6 +19,8 @@ import io.balsa.client.internal.CommandHandler;
 import io.balsa.client.internal.Dispatcher;
 import io.balsa.client.internal.FeedHandler;
 import io.balsa.client.internal.LocalMember;
+import io.balsa.client.internal.PortOperation;
+import io.balsa.client.internal.PortRequest;
 import io.balsa.client.internal.QueryHandler;
 import io.balsa.client.internal.ServedGroup;
 import io.balsa.client.internal.Wire;
@@ -51,6 +55,8 @@ final class SimPorts<R> {
     private final boolean advertised;
     private final double trouble;
     private final Map<SimProcess<R>, Dispatcher> dispatchers = new IdentityHashMap<>();
+    /** The copies of commands under a caller's id. Each arrives once at most, as {@link Wire} requires. */
+    private final Set<byte[]> delivered = Collections.newSetFromMap(new IdentityHashMap<>());
     private Optional<Crowd<R>> crowd = Optional.empty();
     private boolean healed;
 
@@ -122,6 +128,10 @@ final class SimPorts<R> {
     private void serve(SimNode<R> node, byte[] request, Consumer<byte[]> reply) {
         node.process().ifPresent(process -> {
             if (process.isAwake()) {
+                if (PortRequest.decode(request).operation() == PortOperation.SUBMIT_ONCE.number()
+                    && !delivered.add(request)) {
+                    return;
+                }
                 dispatchers.computeIfAbsent(process, this::open)
                     .onRequest(ClientGrant.WITHOUT_KEYS, request.clone(), reply::accept);
                 dispatchers.get(process).onTime();
@@ -179,6 +189,11 @@ final class SimPorts<R> {
         @Override
         public CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
             return agent.closeSession(session, timeout);
+        }
+
+        @Override
+        public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command, Duration timeout) {
+            return agent.submit(id, command, timeout);
         }
 
         @Override

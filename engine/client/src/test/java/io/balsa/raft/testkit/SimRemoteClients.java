@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
@@ -49,6 +50,8 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
     private final ReadSafety reads;
     private final FeedSafety feeds;
     private final List<Client> clients;
+    /** Absent beside a crowd, whose trials count the work of their own callers. */
+    private final Optional<SimRepeatingCaller<R>> repeater;
     private boolean stopped;
     /** Names the members once the group has recovered. */
     private Supplier<List<SimNode<R>>> healthy = List::of;
@@ -64,6 +67,8 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
         reads = new ReadSafety(world.committed());
         feeds = new FeedSafety(world.committed(), world.applied());
         clients = Stream.generate(() -> new Client()).limit(CLIENTS).toList();
+        repeater = cluster.crowd().isPresent() ? Optional.empty()
+            : Optional.of(new SimRepeatingCaller<>(world, cluster.sessions(), ports, replies));
         cluster.crowd().ifPresent(crowd -> {
             ports.serve(crowd);
             crowd.add(new Client());
@@ -92,6 +97,12 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                 reads.onTime(world.schedule().now());
                 final Client client = clients.get(random.nextInt(CLIENTS));
                 final long patienceNs = random.nextLong(PATIENCE * timeoutNs);
+                repeater.ifPresent(caller -> {
+                    if (random.nextInt(12) == 0) {
+                        caller.crash();
+                    }
+                    caller.step(patienceNs);
+                });
                 switch (random.nextInt(5)) {
                     case 0 -> client.feed(patienceNs / 4);
                     case 1, 2 -> client.query(drawReading(), patienceNs);
@@ -123,6 +134,10 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
         healthy = members;
         final boolean hasStreams = members.get().stream().flatMap(node -> node.process().stream())
             .anyMatch(process -> process.agent().leadership().level() >= Levels.ORDERED_COMMANDS);
+        repeater.filter(caller -> hasStreams).ifPresent(caller -> {
+            final int applied = caller.applied();
+            require("the session", () -> caller.step(PATIENCE * timeoutNs), () -> caller.applied() > applied);
+        });
         for (final Client client : clients) {
             if (hasStreams) {
                 require("a stream", () -> client.submit(client.hasStream() ? 0 : 1, PATIENCE * timeoutNs),

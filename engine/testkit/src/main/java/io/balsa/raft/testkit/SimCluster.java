@@ -347,6 +347,10 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         return sessions.isPresent();
     }
 
+    SimSessions<R> sessions() {
+        return sessions.orElseThrow();
+    }
+
     @Override
     public boolean hasStateOnDisk() {
         return simulation.features().contains(Simulation.Feature.STATE_ON_DISK);

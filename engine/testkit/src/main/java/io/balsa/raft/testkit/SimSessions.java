@@ -125,7 +125,7 @@ final class SimSessions<R> implements SimWorkload<R> {
         return outcome;
     }
 
-    private byte[] nextCommand() {
+    byte[] nextCommand() {
         return commands.nextCommand(plan.maxCommandBytes() - ExactlyOnce.HEADER_BYTES);
     }
 
@@ -143,11 +143,11 @@ final class SimSessions<R> implements SimWorkload<R> {
         final CompletableFuture<SubmitOutcome<R>> result =
             node.process().orElseThrow().agent().submit(command, timeout);
         call(node, agent -> result, outcome -> {
-            check(node, command, outcome);
+            check("n" + node.id(), command, outcome);
             if (outcome instanceof SubmitOutcome.Rejected<R> rejected) {
                 commands.outcomes().onRejected(node.id(), digest(command), rejected.reason().name());
             }
-            requireReply(node, outcome);
+            requireReply("n" + node.id(), outcome);
             then.accept(outcome);
         });
         return result;
@@ -166,21 +166,32 @@ final class SimSessions<R> implements SimWorkload<R> {
         });
     }
 
-    private void check(SimNode<R> node, byte[] command, SubmitOutcome<R> outcome) {
+    /** Checks the answer to a remote caller that still waits for this command. */
+    void checkRemote(byte[] command, SubmitOutcome<R> outcome) {
+        check("a port", command, outcome);
+        requireReply("a port", outcome);
+    }
+
+    /** Notes that all calls of a remote caller with this command were rejected. */
+    void onRejected(byte[] command, SubmitOutcome.Reason reason) {
+        commands.outcomes().onRejected(-1, digest(command), reason.name());
+    }
+
+    private void check(String who, byte[] command, SubmitOutcome<R> outcome) {
         if (outcome instanceof SubmitOutcome.Applied<R> applied
             && !(world.applied().wasAppliedAt(applied.index(), digest(command))
                 && Objects.equals(world.applied().replyAt(applied.index()), applied.reply()))) {
-            throw new Violation("n" + node.id() + " answers " + applied + ", which is another command or reply: the"
+            throw new Violation(who + " answers " + applied + ", which is another command or reply: the"
                 + " reply there was " + world.applied().replyAt(applied.index()));
         }
         if (!tightLimits && isUnknown(outcome, SubmitOutcome.Cause.SESSION_EXPIRED)) {
-            throw new Violation("n" + node.id() + " has lost a session within the limits");
+            throw new Violation(who + " has lost a session within the limits");
         }
     }
 
-    private void requireReply(SimNode<R> node, SubmitOutcome<R> outcome) {
+    private void requireReply(String who, SubmitOutcome<R> outcome) {
         if (isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE) && !world.story().isOverloaded()) {
-            throw new Violation("n" + node.id() + " has discarded, or cannot decode, a reply that a client waits for");
+            throw new Violation(who + " has discarded, or cannot decode, a reply that a client waits for");
         }
     }
 
@@ -210,9 +221,9 @@ final class SimSessions<R> implements SimWorkload<R> {
             final CommandId sentId = id;
             final byte[] sent = command;
             call(node, agent -> agent.submit(sentId, sent, timeout), outcome -> {
-                check(node, sent, outcome);
+                check("n" + node.id(), sent, outcome);
                 if (sentId.equals(id)) {
-                    requireReply(node, outcome);
+                    requireReply("n" + node.id(), outcome);
                     if ((outcome instanceof SubmitOutcome.Applied && random.nextBoolean())
                         || isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE)) {
                         begin(id.session(), id.sequence() + 1);

@@ -1,0 +1,147 @@
+package io.balsa.raft.testkit;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.client.internal.ClientAgent;
+import io.balsa.raft.CommandId;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.SubmitOutcome.Cause;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.testkit.checks.Violation;
+
+/**
+ * Plays a remote caller that stores each command with its id, crashes at any time, and repeats the command through a
+ * new client. The command is applied once at most, and each answer is its reply. If all its calls were rejected, it is
+ * never applied.
+ */
+final class SimRepeatingCaller<R> {
+    private final SimWorld<R> world;
+    private final SimSessions<R> checks;
+    private final SimPorts<R> ports;
+    private final Codec<R> replies;
+    private final RandomGenerator random;
+    private Incarnation running;
+    /** Survives a crash, as the command does. Null without a session. */
+    private CommandId id;
+    private byte[] command;
+    /** The calls under the id that were not rejected. */
+    private int calls;
+    private int applied;
+
+    SimRepeatingCaller(SimWorld<R> world, SimSessions<R> checks, SimPorts<R> ports, Codec<R> replies) {
+        this.world = world;
+        this.checks = checks;
+        this.ports = ports;
+        this.replies = replies;
+        random = world.newRandom();
+        running = new Incarnation();
+    }
+
+    int applied() {
+        return applied;
+    }
+
+    /** Drops the client without a word. Its requests stay on their way. */
+    void crash() {
+        running = new Incarnation();
+    }
+
+    /** Makes the next call, unless one is under way. */
+    void step(long patienceNs) {
+        if (running.isWaiting) {
+            return;
+        }
+        if (id == null) {
+            running.await(running.agent.openSession(patienceNs), outcome -> {
+                if (outcome instanceof SubmitOutcome.Applied<Long> opened) {
+                    begin(opened.reply(), 1);
+                }
+            });
+        } else if (random.nextInt(30) == 0) {
+            final long session = id.session();
+            id = null;
+            running.await(running.agent.closeSession(session, patienceNs), outcome -> {});
+        } else {
+            calls++;
+            running.await(running.agent.submit(id, command, replies, patienceNs), this::onOutcome);
+        }
+    }
+
+    private void onOutcome(SubmitOutcome<R> outcome) {
+        checks.checkRemote(command, outcome);
+        switch (outcome) {
+            case SubmitOutcome.Applied<R> done -> {
+                applied++;
+                if (random.nextInt(3) == 0) { // before it has stored the reply
+                    crash();
+                } else {
+                    begin(id.session(), id.sequence() + 1 + random.nextInt(3));
+                }
+            }
+            case SubmitOutcome.Rejected<R> rejected -> {
+                if (--calls == 0) { // the id is unused, so another command may have it
+                    checks.onRejected(command, rejected.reason());
+                    begin(id.session(), id.sequence());
+                }
+            }
+            case SubmitOutcome.Unknown<R> unknown -> {
+                if (unknown.cause() == Cause.SESSION_EXPIRED || unknown.cause() == Cause.REPLY_GONE) {
+                    id = null;
+                }
+            }
+        }
+    }
+
+    private void begin(long session, long sequence) {
+        id = new CommandId(session, sequence);
+        command = checks.nextCommand();
+        calls = 0;
+    }
+
+    /** One life of the caller's process. */
+    private final class Incarnation {
+        private final ClientAgent agent;
+        private boolean isWaiting;
+        private long wakeNs = Long.MAX_VALUE;
+
+        Incarnation() {
+            final List<Endpoint> addresses = new ArrayList<>(ports.addresses());
+            Collections.rotate(addresses, random.nextInt(addresses.size()));
+            agent = new ClientAgent(addresses, SimPorts.GROUP, ports.connect(this::run), world.schedule()::now,
+                world.newRandom());
+        }
+
+        @SuppressWarnings("FutureReturnValueIgnored") // the world keeps what a check throws
+        <T> void await(CompletableFuture<T> call, Consumer<T> then) {
+            isWaiting = true;
+            call.whenComplete((outcome, thrown) -> world.guarded(() -> {
+                if (thrown != null) {
+                    throw new Violation("a remote call on a session fails: " + thrown, thrown);
+                }
+                isWaiting = false;
+                if (equals(running)) {
+                    then.accept(outcome);
+                }
+            }));
+            run();
+        }
+
+        private void run() {
+            if (equals(running)) {
+                agent.doWork();
+                final long nowNs = world.schedule().now();
+                wakeNs = wakeNs <= nowNs ? Long.MAX_VALUE : wakeNs;
+                if (agent.dueNs() < wakeNs) {
+                    wakeNs = Math.max(agent.dueNs(), nowNs + 1);
+                    world.schedule().at(wakeNs, this::run);
+                }
+            }
+        }
+    }
+}
