@@ -109,6 +109,8 @@ public final class RequestLink implements AutoCloseable {
     private volatile Set<Endpoint> oneWay = Set.of();
     private volatile boolean running = true;
     private volatile boolean ended;
+    private volatile int peerCount;
+    private volatile long queuedBytes;
     private volatile Optional<String> failure = Optional.empty();
 
     private RequestLink(LinkDirectory directory, LinkRole role, BufferPlan plan, EmbeddedAeron aeron,
@@ -259,6 +261,24 @@ public final class RequestLink implements AutoCloseable {
         return role.gates().status();
     }
 
+    /**
+     * Returns how many links this one has lately sent to. Any thread.
+     *
+     * @hidden
+     */
+    public int peerCount() {
+        return ended ? 0 : peerCount;
+    }
+
+    /**
+     * Returns the memory of the messages that wait to be sent. Any thread.
+     *
+     * @hidden
+     */
+    public long queuedBytes() {
+        return ended ? 0 : queuedBytes;
+    }
+
     /** Why it has stopped by itself, one line: it neither asks nor answers any more. Empty while it works. */
     public Optional<String> failure() {
         return failure;
@@ -381,6 +401,8 @@ public final class RequestLink implements AutoCloseable {
                 expireQuestions(nowNs);
                 followKeys();
                 releaseGone();
+                peerCount = peers.size();
+                queuedBytes = heldByPeers();
                 role.handler().onTime();
                 aeron.tellNews(nowNs);
             }

@@ -24,6 +24,7 @@ import io.balsa.client.internal.ServedGroup;
 import io.balsa.client.internal.admin.AdminHandler;
 import io.balsa.client.internal.admin.AdministeredMember;
 import io.balsa.raft.GuardedNode;
+import io.balsa.raft.PortMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.TransportException;
@@ -196,7 +197,7 @@ public final class ClientPort implements AutoCloseable {
         }
 
         private ServedGroup group(RaftNode<?> node, Offers offers) {
-            final String name = node.name().substring(0, node.name().lastIndexOf('-'));
+            final String name = groupOf(node);
             // Members that advertise something else, such as a web address, would send clients astray.
             final boolean advertisesPort = node.config().advertise().endsWith(":" + address.port());
             final ServedGroup group = new ServedGroup(name, node.status().clusterId(), node.config().electionTimeout(),
@@ -251,6 +252,18 @@ public final class ClientPort implements AutoCloseable {
         }
         dispatcher.remove(ended.group);
         ended.admin.closeBackups();
+    }
+
+    private static String groupOf(RaftNode<?> node) {
+        return node.name().substring(0, node.name().lastIndexOf('-'));
+    }
+
+    /**
+     * Returns the port's clients and queued bytes, and the requests and refusals of a node's group. The group's figures
+     * are 0 unless the port serves it. Any thread; it does not wait.
+     */
+    public PortMetrics metrics(RaftNode<?> node) {
+        return dispatcher.metrics(groupOf(node), link.peerCount(), link.queuedBytes());
     }
 
     /** Returns why the port has stopped by itself, in one line; empty while it serves, and after {@link #close}. */

@@ -5,20 +5,29 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.lang.ref.WeakReference;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 import io.balsa.client.Tally.Add;
 import io.balsa.harness.Poll;
+import io.balsa.monitor.Access;
+import io.balsa.monitor.HttpSettings;
+import io.balsa.monitor.Monitor;
+import io.balsa.monitor.MonitorServer;
 import io.balsa.node.BalsaHost;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.testkit.FreePorts;
 import io.balsa.typed.TypedNode;
@@ -121,5 +130,25 @@ final class HostedGroupsTest {
         port.close();
         assertFails("closed; start another for group a", () -> port.add(more -> more.serve(node)));
         assertFails("0 ms for group b", () -> client.group("b").query(SUM, "ada", Reading.STALE, Duration.ZERO));
+    }
+
+    @Test
+    void aMonitorShowsTheRequestsOfItsGroupAndTheClientsOfThePort() throws IOException {
+        final RaftNode<Long> node = start("a", true).raft();
+        final RaftNode<Long> other = start("b", true).raft();
+        sum(client.group("a"));
+        Poll.await("the port counts its client", () -> port.metrics(other).clients() == 1);
+        assertEquals(0, port.metrics(other).requests());
+        try (Monitor monitor = Monitor.of(node).clientPort(() -> port.metrics(node)).start();
+             MonitorServer http = MonitorServer.open(HttpSettings.onPort(0)).serve(monitor, Access.OPEN);
+             InputStream page = URI.create(http.url() + "metrics").toURL().openStream()) {
+            final String text = Codec.STRING.decode(page.readAllBytes());
+            for (final String series : List.of("clients.group=.a.. 1", "requests_total.group=.a.. [1-9]",
+                "queued_bytes.group=.a.", "refusals_total.group=.a.,reason=.forbidden.. 0")) {
+                assertTrue(Pattern.compile("raft_port_" + series).matcher(text).find(), series + " in " + text);
+            }
+        }
+        client.close();
+        Poll.await("the port forgets its client", () -> port.metrics(node).clients() == 0);
     }
 }

@@ -20,6 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.balsa.raft.PortMetrics;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
@@ -100,6 +101,12 @@ public final class Monitor implements AutoCloseable {
         public Builder metrics(Consumer<MetricSink> source) {
             sources.add(Objects.requireNonNull(source, "source"));
             return this;
+        }
+
+        /** Adds the metrics of the node's client port, as in {@code clientPort(() -> port.metrics(node))}. */
+        public Builder clientPort(Supplier<PortMetrics> source) {
+            Objects.requireNonNull(source, "source");
+            return metrics(sink -> PortSeries.write(source.get(), sink));
         }
 
         /**

@@ -14,7 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.ClientHandler;
 import io.balsa.aeron.RequestHandler;
+import io.balsa.raft.PortMetrics;
 import io.balsa.raft.spi.RaftException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks each request of a port, and passes it to the handler of its group and operation. Any bytes get an answer,
@@ -39,6 +41,7 @@ public final class Dispatcher implements ClientHandler {
     /** Of groups that were replaced. Their clients fall silent there, so each empties in a few election timeouts. */
     private final Set<WatchedRequests> replaced = ConcurrentHashMap.newKeySet();
     private final RequestBytes bytesOfAll = new RequestBytes();
+    private final RequestCounts strays = new RequestCounts();
 
     /** Begins with these groups; their names differ. */
     public Dispatcher(Collection<ServedGroup> served) {
@@ -63,6 +66,13 @@ public final class Dispatcher implements ClientHandler {
         groups.remove(group.name(), group);
     }
 
+    /** Returns the counts of a group, which are 0 unless it is served, with these figures of the link. Any thread. */
+    public PortMetrics metrics(String name, int clients, long queuedBytes) {
+        final ServedGroup group = groups.get(name);
+        return group == null ? new RequestCounts().read(clients, queuedBytes, strays.requests(), 0)
+            : group.counts().read(clients, queuedBytes, strays.requests(), group.bytes().held());
+    }
+
     private synchronized Result absence(String group) {
         return ended.contains(group) ? Result.elsewhere("its member of group " + group + " has stopped")
             : Result.notHere("the port serves no group " + group + NAME_THE_GROUP);
@@ -79,6 +89,7 @@ public final class Dispatcher implements ClientHandler {
         try {
             request = PortRequest.decode(bytes);
         } catch (MalformedException e) {
+            strays.onRequest();
             reply.send(PortAnswer.anonymous(refusal(e)).encode());
             return;
         }
@@ -88,25 +99,27 @@ public final class Dispatcher implements ClientHandler {
             reply.send(group.answer(rollCall(group, grant, request)).encode());
             return;
         }
+        final RequestCounts counts = group == null ? strays : group.counts();
+        counts.onRequest();
         // The right comes first, so that a key learns no names beyond its prefix.
         final ClientGrant.Right right = rights.get(request.operation());
         final ServedGroup.Offer offer = group == null ? null : group.offer(request.operation());
         if (right == null) {
-            reply.send(PortAnswer.anonymous(rights.isEmpty() ? absence(request.group())
+            reply.send(PortAnswer.anonymous(counts.counted(rights.isEmpty() ? absence(request.group())
                 : Result.notHere("the port does not offer operation " + request.operation() + " for group "
-                    + request.group() + "; run the client's version on the members"))
+                    + request.group() + "; run the client's version on the members")))
                 .encode());
         } else if (!grant.allows(right, request.group())) {
-            reply.send(PortAnswer.anonymous(Result.refused("key " + grant.name() + " lacks the right "
+            reply.send(PortAnswer.anonymous(counts.counted(Result.refused("key " + grant.name() + " lacks the right "
                 + right + " on group " + request.group()
                 + (request.group().startsWith(grant.groupPrefix()) ? "; add it in the members' file of client keys"
-                    : ": it is for groups that begin with " + grant.groupPrefix() + NAME_THE_GROUP)))
+                    : ": it is for groups that begin with " + grant.groupPrefix() + NAME_THE_GROUP))))
                 .encode());
         } else if (group == null || offer == null) {
             reply.send(PortAnswer.anonymous(absence(request.group())).encode());
         } else {
             serve(group, offer, grant, request, bytes.length, (result, thrown) -> reply.send(
-                group.answer(thrown == null ? fitting(Objects.requireNonNull(result)) : refusal(thrown)).encode()));
+                group.answer(counts.counted(resultOf(result, thrown))).encode()));
         }
     }
 
@@ -158,6 +171,10 @@ public final class Dispatcher implements ClientHandler {
             return CompletableFuture.completedFuture(Result.ofOtherCluster(group.name(), group.clusterId(), pinned));
         }
         return handler.handle(grant, request);
+    }
+
+    private static Result resultOf(@Nullable Result result, @Nullable Throwable thrown) {
+        return thrown == null ? fitting(Objects.requireNonNull(result)) : refusal(thrown);
     }
 
     private static Result fitting(Result result) {

@@ -14,4 +14,8 @@ final class RequestBytes {
             case BACKUP -> ofBackups;
         };
     }
+
+    long held() {
+        return ofUse.held() + ofAdmin.held() + ofBackups.held();
+    }
 }

@@ -23,6 +23,7 @@ public final class ServedGroup {
     private final LongSupplier leaderSilenceNs;
     private final WatchedRequests watched;
     private final RequestBytes bytes = new RequestBytes();
+    private final RequestCounts counts = new RequestCounts();
     private final Map<Integer, Offer> offers = new HashMap<>();
 
     /** Carries out one operation. */
@@ -91,6 +92,10 @@ public final class ServedGroup {
 
     long nowNs() {
         return clock.getAsLong();
+    }
+
+    RequestCounts counts() {
+        return counts;
     }
 
     RequestBytes bytes() {

@@ -18,6 +18,7 @@ import io.balsa.raft.Feed;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Outcome;
+import io.balsa.raft.PortMetrics;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.Reading;
 import io.balsa.raft.StreamAgent;
@@ -84,6 +85,10 @@ final class ScriptedMember implements LocalMember<String> {
         final CompletableFuture<byte[]> answer = new CompletableFuture<>();
         dispatcher.onRequest(grant, request, answer::complete);
         return answer;
+    }
+
+    PortMetrics metrics() {
+        return dispatcher.metrics(GROUP, 0, 0);
     }
 
     void onTime() {
