@@ -124,7 +124,7 @@ public final class BalsaClient implements AutoCloseable {
             }
         }
 
-        /** A client of ports on loopback is answered there; any other on all addresses. */
+        /** Returns where the client listens for ports of older versions, which connect back to it. */
         private String ownHost() {
             final List<String> hosts = addresses.stream().map(Endpoint::host).toList();
             if (hosts.stream().allMatch(host -> host.equals("localhost") || host.startsWith("127."))) {

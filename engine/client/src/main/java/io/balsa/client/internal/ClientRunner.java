@@ -3,6 +3,7 @@ package io.balsa.client.internal;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -203,6 +204,11 @@ public final class ClientRunner {
         @Override
         public boolean isTransferring(Endpoint port) {
             return link.isTransferring(port);
+        }
+
+        @Override
+        public Optional<String> obstacle(Endpoint port) {
+            return link.obstacle(port);
         }
     }
 }

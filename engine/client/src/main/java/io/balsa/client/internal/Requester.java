@@ -406,14 +406,21 @@ public final class Requester {
                     " is still at work on it: it is overloaded, or the request is slow; allow more time");
             } else if (refusal == null) {
                 finish(asked, Result.elsewhere("no port of " + (only.isPresent() ? List.of(asked) : ports.all())
-                    + " answered" + within + " for group " + group + "; check that members serve there, that they know"
-                    + " this client's key, and that they have room for one more client"));
+                    + " answered" + within + " for group " + group + obstacle().orElse("; check that members serve"
+                        + " there, that they know this client's key, and that they have room for one more client")));
             } else if (refusal.result().status() != Result.Status.ELSEWHERE) {
                 final boolean isFinal = only.isPresent() || noneIsLeft(refusal.result().status());
                 finish(refusal.member(), refusal.result(), isFinal ? refusal.kind() : Kind.TIMEOUT);
             } else {
-                unserved(refusal.member(), refusal.kind(), within, " says: " + refusal.result().why());
+                unserved(refusal.member(), refusal.kind(), within,
+                    " says: " + refusal.result().why() + obstacle().orElse(""));
             }
+        }
+
+        /** Returns the end of a message about a port whose answers cannot arrive. */
+        private Optional<String> obstacle() {
+            return (only.isPresent() ? List.of(asked) : ports.all()).stream()
+                .flatMap(port -> wire.obstacle(port).stream()).findFirst().map("; "::concat);
         }
 
         private void unserved(Endpoint member, Kind kind, String within, String why) {

@@ -1,5 +1,6 @@
 package io.balsa.client.internal;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.balsa.aeron.Endpoint;
@@ -30,4 +31,9 @@ public interface Wire {
 
     /** Returns whether a long message is on its way to or from this port, so that its answers may be late. */
     boolean isTransferring(Endpoint port);
+
+    /** Says why the answers of this port cannot arrive and what to do, where that is known. */
+    default Optional<String> obstacle(Endpoint port) {
+        return Optional.empty();
+    }
 }

@@ -52,6 +52,7 @@ class ClientAgentTest {
     private final ScriptedMember c = start("c", CLUSTER);
     private final List<String> asked = new ArrayList<>();
     private String transferring = "";
+    private String blocked = "";
     private ClientAgent agent = client("a", "b", "c");
 
     ClientAgentTest() {
@@ -83,6 +84,11 @@ class ClientAgentTest {
                 @Override
                 public boolean isTransferring(Endpoint port) {
                     return port.host().equals(transferring);
+                }
+
+                @Override
+                public Optional<String> obstacle(Endpoint port) {
+                    return Optional.of(port + " is blocked").filter(why -> port.host().equals(blocked));
                 }
             }, schedule::now, new SplittableRandom(1));
     }
@@ -235,6 +241,8 @@ class ClientAgentTest {
         assertFails("member upgrade", await(agent.openStream(Codec.STRING, LONG_NS)));
         ports.clear();
         assertFails("no port of [a:1, b:1, c:1] answered within 6000 ms", query(Reading.STALE));
+        blocked = "b";
+        assertFails("; b:1 is blocked", query(Reading.STALE));
         agent.end("the client is closed");
         assertFails("the client is closed", query(Reading.STALE));
     }
