@@ -49,7 +49,7 @@ final class TidyTest {
         INTERNAL + ".identity", INTERNAL + ".call", INTERNAL + ".session", INTERNAL + ".snapshot", INTERNAL + ".apply",
         INTERNAL + ".host", INTERNAL);
     private static final Pattern FACADES =
-        Pattern.compile(API + "\\.(RaftNode|RaftHost|RaftAgent|ExactlyOnce|GuardedNode)\\b.*");
+        Pattern.compile(API + "\\.(RaftNode|RaftHost|RaftAgent|ExactlyOnce|GuardedNode|FuturePool)\\b.*");
     private static final JavaClasses ENGINE = new ClassFileImporter()
         .importUrl(RaftNode.class.getProtectionDomain().getCodeSource().getLocation());
     private static final Set<String> IMPURE_TYPES = Set.of(

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -175,6 +176,27 @@ class RemoteTest {
         assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.SESSION_EXPIRED),
             client.submit(id, add, CODECS, TIMEOUT));
         assertEquals(5, client.query(SUM, "again", Reading.STALE, TIMEOUT));
+    }
+
+    @Test
+    void actionsThatBlockHoldUpNoOtherFuture() {
+        final Semaphore gate = new Semaphore(0);
+        final int count = Runtime.getRuntime().availableProcessors() + 4;
+        // The codec runs where a chained action does, and cannot come too late for that.
+        final Query<String, Long> blocking = new Query<>(SUM.name(), SUM.questions(), Codec.of(REPLIES::encode, any -> {
+            gate.acquireUninterruptibly();
+            return 0L;
+        }));
+        group.member(0).node.submit(new Add("blocked", 3), TIMEOUT).orElseThrow();
+        final List<CompletableFuture<Long>> blocked = Stream
+            .generate(() -> client.queryAsync(blocking, "blocked", Reading.LEADER, TIMEOUT)).limit(count).toList();
+        try {
+            Poll.await("all actions have begun", () -> gate.getQueueLength() == count);
+            assertEquals(3, client.queryAsync(SUM, "blocked", Reading.LEADER, TIMEOUT).join());
+        } finally {
+            gate.release(count);
+        }
+        blocked.forEach(sum -> assertEquals(0, sum.join()));
     }
 
     @Test

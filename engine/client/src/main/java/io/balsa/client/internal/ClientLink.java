@@ -4,9 +4,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinTask;
-import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -16,6 +13,7 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
 import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
+import io.balsa.raft.FuturePool;
 import io.balsa.raft.spi.Threads;
 
 /** Holds what the clients of several groups share: a link, a thread for their timers, and a pool for their futures. */
@@ -25,11 +23,12 @@ public final class ClientLink {
     private static final long COMMANDS_NS = 5_000_000_000L;
     private static final long SESSIONS_NS = 1_000_000_000;
     private static final long FUTURES_NS = 1_000_000_000;
-    private static final long LOOK_NS = 100_000;
 
     private final RequestLink link;
     private final List<Endpoint> addresses;
-    private final ForkJoinPool pool;
+    private final FuturePool pool;
+    /** Runs the client's own work, which must not queue behind the callers' actions. */
+    private final FuturePool workers;
     private final Thread timer;
     private final List<ClientRunner> runners = new CopyOnWriteArrayList<>();
     private boolean closing;
@@ -39,11 +38,8 @@ public final class ClientLink {
     public ClientLink(RequestLink link, List<Endpoint> addresses, String name) {
         this.link = link;
         this.addresses = addresses;
-        pool = new ForkJoinPool(Math.max(2, Runtime.getRuntime().availableProcessors()), owner -> {
-            final ForkJoinWorkerThread thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(owner);
-            thread.setName(name + "-client-future");
-            return thread;
-        }, null, true);
+        pool = new FuturePool(name + "-client-future", Runtime.getRuntime().availableProcessors());
+        workers = new FuturePool(name + "-client-work", Integer.MAX_VALUE);
         timer = Thread.ofPlatform().daemon().name(name + "-client-timer").start(this::keepTime);
     }
 
@@ -52,7 +48,7 @@ public final class ClientLink {
         if (closing) {
             throw new ClientException(Kind.CLOSED, CLOSED + "; open another for group " + group);
         }
-        final ClientRunner runner = new ClientRunner(link, addresses, group, pool, timer);
+        final ClientRunner runner = new ClientRunner(link, addresses, group, pool, workers, timer);
         runners.add(runner);
         return runner;
     }
@@ -90,6 +86,8 @@ public final class ClientLink {
             Threads.join(timer);
         }
         awaitFutures(runners);
+        pool.close();
+        workers.close();
     }
 
     /** Waits for the answers first, unless the caller is interrupted or runs an agent, as a codec of replies does. */
@@ -115,18 +113,10 @@ public final class ClientLink {
             .allOf(closings.stream().map(each -> each.thenCompose(step)).toArray(CompletableFuture<?>[]::new));
     }
 
-    /**
-     * Waits until the agents have passed their last outcomes to the pool, and the pool has completed their futures.
-     * Unlike {@link ForkJoinPool#awaitQuiescence}, this runs no caller's action, which might take any time.
-     */
     private void awaitFutures(List<ClientRunner> some) {
-        if (runners.stream().anyMatch(ClientRunner::isRunByCaller) || pool.equals(ForkJoinTask.getPool())) {
-            return;
-        }
-        final long startNs = System.nanoTime();
-        while ((some.stream().anyMatch(ClientRunner::isRunning) || !pool.isQuiescent())
-            && System.nanoTime() - startNs < FUTURES_NS && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(this, LOOK_NS);
+        if (runners.stream().noneMatch(ClientRunner::isRunByCaller) && !Thread.currentThread().isInterrupted()) {
+            final long deadlineNs = System.nanoTime() + FUTURES_NS;
+            some.forEach(runner -> runner.awaitFutures(deadlineNs));
         }
     }
 }

@@ -4,14 +4,11 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -21,6 +18,7 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
 import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
+import io.balsa.raft.FuturePool;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.TransportException;
@@ -28,30 +26,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link ClientAgent} over a link, for callers on any thread. The agent has no thread to wake: a caller or the
- * link's thread runs it at once, or leaves its task to the thread that is running it.
+ * link's thread runs it at once, or leaves its task to the thread that is running it; see {@link Turns}.
  */
 public final class ClientRunner {
     /** Lets the longest message cross a path of 8 KiB a second. The requester gives up most attempts far sooner. */
     private static final Duration LATEST_ANSWER = Duration.ofMinutes(10);
     private static final long NEVER = Long.MAX_VALUE;
+    private static final long LOOK_NS = 100_000;
 
     private final RequestLink link;
     private final ClientAgent agent;
+    private final FuturePool.Share share;
     private final GatheringExecutor futures;
     private final Thread timer;
     private final long startedNs = System.nanoTime();
-    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    /** The calls of {@link #wake} that are still to be served; the one that raises it from 0 serves them. */
-    private final AtomicInteger wakes = new AtomicInteger();
+    private final Turns turns;
     private final AtomicLong timerDueNs = new AtomicLong(NEVER);
 
     /** Takes the thread that calls {@link #keepTime} whenever it is unparked. */
-    ClientRunner(RequestLink link, List<Endpoint> addresses, String group, Executor pool, Thread timer) {
+    ClientRunner(RequestLink link, List<Endpoint> addresses, String group, FuturePool pool, Executor relief,
+                 Thread timer) {
         this.link = link;
         this.timer = timer;
         agent = new ClientAgent(addresses, group, new LinkWire(), this::nowNs,
             new SplittableRandom(new SecureRandom().nextLong()));
-        futures = new GatheringExecutor(pool);
+        share = new FuturePool.Share(pool);
+        futures = new GatheringExecutor(share);
+        turns = new Turns(this::runAgent, relief);
     }
 
     /** Returns what completes the callers' futures. Its threads end when idle, so it works after closing too. */
@@ -68,6 +69,9 @@ public final class ClientRunner {
     @SuppressWarnings("FutureReturnValueIgnored") // the actions pass every result on
     public <T extends @Nullable Object> CompletableFuture<T> call(Function<ClientAgent, CompletableFuture<T>> call) {
         final CompletableFuture<T> told = new CompletableFuture<>();
+        if (!isRunByCaller()) {
+            turns.awaitRoom();
+        }
         execute(() -> {
             try {
                 final CompletableFuture<T> outcome = call.apply(agent);
@@ -115,28 +119,20 @@ public final class ClientRunner {
 
     /** Has the agent do its work, as after a new command of a stream. */
     public void wake() {
-        if (wakes.getAndIncrement() == 0) {
-            for (int seen = 1; seen != 0; seen = wakes.addAndGet(-seen)) {
-                runAgent();
-            }
-        }
+        turns.wake();
     }
 
     private void execute(Runnable task) {
-        tasks.add(task);
-        wake();
+        turns.execute(task);
     }
 
     private void runAgent() {
         futures.gather();
         try {
-            for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-                task.run();
-            }
+            turns.runTasks();
             agent.doWork();
         } catch (RuntimeException | Error e) { // the agent's state is in doubt, and its callers must not wait
-            wakes.incrementAndGet();
-            tasks.add(() -> agent.end("the client has stopped: " + Causes.of(e) + "; open another"));
+            execute(() -> agent.end("the client has stopped: " + Causes.of(e) + "; open another"));
         }
         futures.release();
         final long dueNs = agent.dueNs();
@@ -172,8 +168,12 @@ public final class ClientRunner {
         return futures.isGathering();
     }
 
-    boolean isRunning() {
-        return wakes.get() != 0;
+    /** Waits until the agent has passed its last outcomes to the pool, and the pool has completed their futures. */
+    void awaitFutures(long deadlineNs) {
+        while (turns.isRunning() && System.nanoTime() - deadlineNs < 0) {
+            LockSupport.parkNanos(this, LOOK_NS);
+        }
+        share.await(deadlineNs - System.nanoTime());
     }
 
     private final class LinkWire implements Wire {
