@@ -195,6 +195,8 @@ class LifecycleTest {
             group.connect();
             clock.skip(TimeUnit.MINUTES.toNanos(50));
             group.connect();
+            clock.skip(TimeUnit.DAYS.toNanos(400));
+            group.connect();
         }
     }
 
@@ -203,7 +205,7 @@ class LifecycleTest {
         final TestClock clock = new TestClock();
         try (Group group = Group.start(2, directory, this::inTempDirectory, clock)) {
             group.connect();
-            clock.skip(TimeUnit.HOURS.toNanos(3));
+            clock.skip(TimeUnit.DAYS.toNanos(60 * 365)); // beyond the timeout that stands for never
             final String message = assertThrows(TransportException.class, () -> group.turnFor(1_000)).getMessage();
             assertTrue(message.startsWith("the media driver in " + directory) && message.endsWith("restart this node"),
                 message);

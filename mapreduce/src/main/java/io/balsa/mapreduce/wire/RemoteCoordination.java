@@ -27,6 +27,8 @@ import io.balsa.raft.spi.TransportException;
 public final class RemoteCoordination implements Coordination, AutoCloseable {
     /** The timeout of one attempt. It exceeds a coordinator's long poll for a task. */
     private static final long ATTEMPT_NS = TimeUnit.SECONDS.toNanos(1);
+    /** A search takes a step after each attempt, so a gap of this length shows that the process stood still. */
+    private static final long FROZEN_NS = 5 * ATTEMPT_NS;
     /** What is answered later than this is news to nobody: it has been asked thirty times since. */
     private static final Duration LATEST = Duration.ofSeconds(30);
 
@@ -134,18 +136,20 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
      */
     private final class Asking<T> {
         private final byte[] request;
-        private final long deadlineNs;
         private final Duration limit;
         private final Function<byte[], T> decode;
         private final Function<T, Optional<String>> redirect;
         private final CompletableFuture<T> answer = new CompletableFuture<>();
         /** Guarded by this object. */
         private final Failover<Endpoint> failover;
+        private long steppedNs;
+        private volatile long deadlineNs;
 
         Asking(byte[] request, Duration limit, Function<byte[], T> decode, Function<T, Optional<String>> redirect) {
             final long nowNs = timer.nanoTime();
             this.request = request;
             this.deadlineNs = nowNs + limit.toNanos();
+            steppedNs = nowNs;
             this.limit = limit;
             this.decode = decode;
             this.redirect = redirect;
@@ -179,11 +183,21 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
             return failover.dueNs() == dueNs;
         }
 
+        /** Counts a freeze as one attempt: it tells nothing of the coordinators, and would end a worker for good. */
+        private synchronized boolean isOutOfTime() {
+            final long nowNs = timer.nanoTime();
+            if (nowNs - steppedNs >= FROZEN_NS) {
+                deadlineNs += nowNs - steppedNs - ATTEMPT_NS;
+            }
+            steppedNs = nowNs;
+            return nowNs - deadlineNs >= 0;
+        }
+
         private void goOn() {
             if (answer.isDone()) {
                 return;
             }
-            if (timer.nanoTime() - deadlineNs >= 0) {
+            if (isOutOfTime()) {
                 answer.completeExceptionally(new CoordinatorUnavailable(unavailable()));
             } else {
                 advance();

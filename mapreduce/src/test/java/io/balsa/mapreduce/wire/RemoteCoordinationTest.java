@@ -79,6 +79,18 @@ final class RemoteCoordinationTest {
     }
 
     @Test
+    void aFreezeOfTheAskerCountsAsOneAttempt() {
+        try (RequestLink slow = holding(); RemoteCoordination remote = connect(ATTEMPT.multipliedBy(2), slow)) {
+            final CompletableFuture<Answer> answer = remote.ask(QUESTION);
+            timer.pass(Duration.ofDays(1));
+            assertFalse(answer.isDone());
+            copy(1);
+            timer.pass(ATTEMPT);
+            assertTrue(failure(answer).contains("has answered for 2 s"));
+        }
+    }
+
+    @Test
     void whoWaitsNoMoreAsksNoMore() {
         try (RequestLink silent = holding(); RemoteCoordination remote = connect(Poll.NEVER, silent)) {
             final CompletableFuture<Answer> answer = remote.ask(QUESTION);

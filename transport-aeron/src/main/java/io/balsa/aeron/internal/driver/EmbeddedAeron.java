@@ -39,10 +39,10 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 /** One media driver and one client of it, both run by whoever calls {@link #invoke}. */
 public final class EmbeddedAeron implements AutoCloseable {
     /**
-     * Longer than any pause of a loop that should survive it: a garbage collection, a stopped process, a suspended
-     * machine. The client and the driver live and die together, so neither needs to notice the other's death.
+     * Stands for never, and leaves room for Aeron's sums. The client and the driver live and die together, so neither
+     * needs to notice the other's death, and a stopped process or a suspended machine goes on after any time.
      */
-    private static final long PAUSE_SURVIVED_NS = TimeUnit.HOURS.toNanos(1);
+    private static final long PAUSE_SURVIVED_NS = TimeUnit.DAYS.toNanos(50 * 365);
     /** At most one datagram for each publication leaves in one turn, so a burst needs several. */
     private static final int MAX_TURNS = 16;
     /** The same between hosts, where datagrams are short. */
