@@ -31,6 +31,7 @@
     <field name="leftNs" id="9" type="int64" description="How long the caller still waits"/>
     <data name="group" id="5" type="varDataEncoding"/>
     <data name="body" id="6" type="varDataEncoding"/>
+    <data name="lastList" id="10" type="varDataEncoding" description="May lack. The digest of the last ports heard"/>
   </sbe:message>
   <sbe:message name="Answer" id="2">
     <field name="clusterId" id="1" type="int64"/>
@@ -40,6 +41,7 @@
     <field name="role" id="5" type="uint8" description="0 knows no leader, 1 follows, 2 leads"/>
     <data name="leader" id="6" type="varDataEncoding" description="The leader's port as host:port, or empty"/>
     <data name="body" id="7" type="varDataEncoding" description="The result if done, else one line that says why"/>
+    <data name="ports" id="8" type="varDataEncoding" description="May lack. An int64 digest, and lines of host:port"/>
   </sbe:message>
 
   <!-- Bodies. Templates 10 to 29 are those of streams, queries and the feed; administration begins at 30. -->

@@ -347,6 +347,15 @@ public final class RaftAgent<R> {
         return parts.leadership.get();
     }
 
+    /**
+     * Returns what the members advertise, as far as this one has heard, without waiting for the loop. Any thread.
+     *
+     * @hidden
+     */
+    public List<String> advertised() {
+        return parts.leadership.advertised();
+    }
+
     /** Returns the settings that this agent was made with. Any thread. */
     public RaftConfig config() {
         return parts.config;

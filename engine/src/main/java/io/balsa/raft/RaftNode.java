@@ -763,6 +763,15 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return Duration.ofNanos(runner.leaderSilenceNs());
     }
 
+    /**
+     * Returns what the members advertise, as far as this one has heard, without waiting for the loop. Any thread.
+     *
+     * @hidden
+     */
+    public List<String> advertised() {
+        return agent.advertised();
+    }
+
     /** Returns what the node has counted and timed since its start. Waits for the loop as {@link #status} does. */
     public RaftMetrics metrics() {
         return runner.metrics();

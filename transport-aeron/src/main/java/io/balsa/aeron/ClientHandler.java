@@ -17,4 +17,13 @@ public interface ClientHandler {
     /** Lets the handler end what has waited too long. Called on the link's thread, every 5 to 50 ms. */
     default void onTime() {
     }
+
+    /**
+     * Lets the handler give its last answers when the port is closed. Called once, on the link's thread. Requests still
+     * come while those answers are on their way.
+     *
+     * @hidden
+     */
+    default void onClose() {
+    }
 }

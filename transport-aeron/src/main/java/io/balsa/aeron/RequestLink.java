@@ -77,6 +77,8 @@ public final class RequestLink implements AutoCloseable {
     /** How long the media driver may be left alone. */
     private static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LOOK_AT_TIMEOUTS_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** How long a closing port waits for its clients to take its last answers. */
+    private static final long LAST_ANSWERS_NS = TimeUnit.MILLISECONDS.toNanos(200);
     /** The longest pause between two parts of a transfer that goes on. */
     private static final long TRANSFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -369,6 +371,9 @@ public final class RequestLink implements AutoCloseable {
             keys.ifPresent(watch -> watch.start(TransportThreads.UNNAMED));
             followKeys();
             loop();
+            if (role.isPort()) {
+                sendLastAnswers();
+            }
         } catch (RuntimeException | Error e) {
             failure = Optional.of("link " + address + " has stopped: "
                 + Causes.of(e));
@@ -417,6 +422,19 @@ public final class RequestLink implements AutoCloseable {
                 Thread.interrupted(); // with the mark no wait would last
             }
         }
+    }
+
+    private void sendLastAnswers() {
+        role.handler().onClose();
+        final long startNs = System.nanoTime();
+        do {
+            final int work = streams.poll() + sendAll(System.nanoTime());
+            if (aeron.invoke(work > 0) == 0) {
+                aeron.await(RETRY_NS);
+            }
+            releaseGone();
+        } while (peers.values().stream().anyMatch(LinkPeer::isDelivering)
+            && System.nanoTime() - startNs < LAST_ANSWERS_NS);
     }
 
     private void followKeys() {
@@ -485,7 +503,8 @@ public final class RequestLink implements AutoCloseable {
     }
 
     private void enqueue(Answer answer, long nowNs) {
-        if (answer.route.stream.isClosed()) {
+        // A closing port makes no buffers for clients that have left.
+        if (answer.route.stream.isClosed() || (!running && !peers.containsKey(answer.route))) {
             return;
         }
         final LinkPeer peer = peer(answer.route);

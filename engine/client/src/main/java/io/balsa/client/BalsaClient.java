@@ -66,7 +66,7 @@ public final class BalsaClient implements AutoCloseable {
     /**
      * Describes a client.
      *
-     * @param addresses {@code host:port} of the members' client ports; some are enough where the members advertise them
+     * @param addresses {@code host:port} of the members' client ports; one is enough where the members advertise them
      * @throws IllegalArgumentException when there is none, or one is no address
      */
     public static Builder of(List<String> addresses) {

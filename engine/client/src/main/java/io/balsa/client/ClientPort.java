@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Serves {@link BalsaClient}s at one member, or at the members of several groups in one process. It has its own UDP
  * socket, buffers and thread, so clients never reach the sockets of Raft. Any member serves: a follower passes commands
  * on. Where each member {@linkplain io.balsa.raft.RaftConfig#advertise() advertises} its port as {@code host:port},
- * answers name the leader's.
+ * clients learn all ports, and which is the leader's.
  */
 @NullMarked
 public final class ClientPort implements AutoCloseable {
@@ -202,6 +202,7 @@ public final class ClientPort implements AutoCloseable {
             final boolean advertisesPort = node.config().advertise().endsWith(":" + address.port());
             final ServedGroup group = new ServedGroup(name, node.status().clusterId(), node.config().electionTimeout(),
                 node::leadership, advertisesPort, System::nanoTime, () -> node.leaderSilence().toNanos());
+            group.listPorts(node::advertised);
             final QueryHandler queries = new QueryHandler(group, LocalMember.of(node));
             offers.queries.forEach(query -> query.accept(queries));
             offers.streams.accept(group);
@@ -271,7 +272,7 @@ public final class ClientPort implements AutoCloseable {
         return link.failure();
     }
 
-    /** Stops serving; clients go on at other members. Idempotent. */
+    /** Sends the clients on to other members, which takes up to 200 ms, and stops serving. Idempotent. */
     @Override
     public void close() {
         link.close();

@@ -29,6 +29,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClientKey;
@@ -278,6 +279,25 @@ class RemoteTest {
         } finally {
             starting = stopped;
             group.restart(stopped);
+        }
+    }
+
+    @Test
+    void aClientOfTheLeaderAloneOutlastsIt() {
+        final int stopped = group.leaderId();
+        Poll.await("each member knows all ports", () -> IntStream.range(0, 3)
+            .allMatch(id -> group.member(id).node.raft().advertised().equals(addresses)));
+        group.member(stopped).node.submit(new Add("alone", 4), TIMEOUT).orElseThrow();
+        try (BalsaClient narrow =
+            BalsaClient.of(List.of(addresses.get(stopped))).cluster("tally").key(KEYS.get("query")).open()) {
+            assertEquals(4, narrow.query(SUM, "alone", Reading.LEADER, TIMEOUT));
+            group.stop(stopped);
+            try {
+                assertEquals(4, narrow.query(SUM, "alone", Reading.LEADER, TIMEOUT));
+            } finally {
+                starting = stopped;
+                group.restart(stopped);
+            }
         }
     }
 

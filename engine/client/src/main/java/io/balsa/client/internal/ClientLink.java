@@ -1,5 +1,6 @@
 package io.balsa.client.internal;
 
+import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,6 +30,7 @@ public final class ClientLink {
     private final FuturePool pool;
     /** Runs the client's own work, which must not queue behind the callers' actions. */
     private final FuturePool workers;
+    private final HostAddresses hosts;
     private final Thread timer;
     private final List<ClientRunner> runners = new CopyOnWriteArrayList<>();
     private boolean closing;
@@ -40,6 +42,7 @@ public final class ClientLink {
         this.addresses = addresses;
         pool = new FuturePool(name + "-client-future", Runtime.getRuntime().availableProcessors());
         workers = new FuturePool(name + "-client-work", Integer.MAX_VALUE);
+        hosts = new HostAddresses(InetAddress::getAllByName, workers, System::nanoTime);
         timer = Thread.ofPlatform().daemon().name(name + "-client-timer").start(this::keepTime);
     }
 
@@ -48,7 +51,7 @@ public final class ClientLink {
         if (closing) {
             throw new ClientException(Kind.CLOSED, CLOSED + "; open another for group " + group);
         }
-        final ClientRunner runner = new ClientRunner(link, addresses, group, pool, workers, timer);
+        final ClientRunner runner = new ClientRunner(link, addresses, group, pool, workers, hosts, timer);
         runners.add(runner);
         return runner;
     }

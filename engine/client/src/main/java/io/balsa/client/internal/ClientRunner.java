@@ -35,6 +35,7 @@ public final class ClientRunner {
     private static final long LOOK_NS = 100_000;
 
     private final RequestLink link;
+    private final HostAddresses hosts;
     private final ClientAgent agent;
     private final FuturePool.Share share;
     private final GatheringExecutor futures;
@@ -45,8 +46,9 @@ public final class ClientRunner {
 
     /** Takes the thread that calls {@link #keepTime} whenever it is unparked. */
     ClientRunner(RequestLink link, List<Endpoint> addresses, String group, FuturePool pool, Executor relief,
-                 Thread timer) {
+                 HostAddresses hosts, Thread timer) {
         this.link = link;
+        this.hosts = hosts;
         this.timer = timer;
         agent = new ClientAgent(addresses, group, new LinkWire(), this::nowNs,
             new SplittableRandom(new SecureRandom().nextLong()));
@@ -199,6 +201,11 @@ public final class ClientRunner {
                     return link.isInTransit(question);
                 }
             };
+        }
+
+        @Override
+        public List<Endpoint> addressesOf(Endpoint port) {
+            return hosts.of(port);
         }
 
         @Override

@@ -42,6 +42,8 @@ public final class Dispatcher implements ClientHandler {
     private final Set<WatchedRequests> replaced = ConcurrentHashMap.newKeySet();
     private final RequestBytes bytesOfAll = new RequestBytes();
     private final RequestCounts strays = new RequestCounts();
+    private final CloseNotices notices = new CloseNotices();
+    private volatile boolean isClosing;
 
     /** Begins with these groups; their names differ. */
     public Dispatcher(Collection<ServedGroup> served) {
@@ -93,10 +95,18 @@ public final class Dispatcher implements ClientHandler {
             reply.send(PortAnswer.anonymous(refusal(e)).encode());
             return;
         }
+        if (isClosing) {
+            reply.send(PortAnswer.anonymous(Result.CLOSING).encode());
+            return;
+        }
+        if (request.operation() == CloseWatch.OPERATION && request.isWatched()) {
+            notices.add(grant, request.ticket(), reply);
+            return;
+        }
         final ServedGroup group = groups.get(request.group());
         if (group != null && request.operation() == RollCall.OPERATION && request.isWatched()
             && request.group().startsWith(grant.groupPrefix())) {
-            reply.send(group.answer(rollCall(group, grant, request)).encode());
+            reply.send(group.answer(PortList.NONE, rollCall(group, grant, request)).encode());
             return;
         }
         final RequestCounts counts = group == null ? strays : group.counts();
@@ -118,8 +128,9 @@ public final class Dispatcher implements ClientHandler {
         } else if (group == null || offer == null) {
             reply.send(PortAnswer.anonymous(absence(request.group())).encode());
         } else {
+            final PortList lastList = request.lastList();
             serve(group, offer, grant, request, bytes.length, (result, thrown) -> reply.send(
-                group.answer(counts.counted(resultOf(result, thrown))).encode()));
+                group.answer(lastList, counts.counted(resultOf(result, thrown))).encode()));
         }
     }
 
@@ -131,6 +142,15 @@ public final class Dispatcher implements ClientHandler {
             replaced.forEach(WatchedRequests::sweep);
             replaced.removeIf(WatchedRequests::isEmpty);
         }
+    }
+
+    /** Sends all clients on to other members, with the requests under way and those that still come. */
+    @Override
+    public void onClose() {
+        isClosing = true;
+        notices.sendAll();
+        groups.values().forEach(group -> group.watched().cancelAll());
+        replaced.forEach(WatchedRequests::cancelAll);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the ending answers both kinds of result
@@ -156,7 +176,7 @@ public final class Dispatcher implements ClientHandler {
         }
     }
 
-    private static Result rollCall(ServedGroup group, ClientGrant grant, PortRequest request) {
+    private Result rollCall(ServedGroup group, ClientGrant grant, PortRequest request) {
         try {
             return group.onRollCall(grant, request);
         } catch (MalformedException e) {
@@ -173,7 +193,7 @@ public final class Dispatcher implements ClientHandler {
         return handler.handle(grant, request);
     }
 
-    private static Result resultOf(@Nullable Result result, @Nullable Throwable thrown) {
+    private Result resultOf(@Nullable Result result, @Nullable Throwable thrown) {
         return thrown == null ? fitting(Objects.requireNonNull(result)) : refusal(thrown);
     }
 
@@ -182,11 +202,11 @@ public final class Dispatcher implements ClientHandler {
             + result.body().length + " bytes, and at most " + Result.MAX_BODY + " reach a client; ask for less");
     }
 
-    private static Result refusal(Throwable thrown) {
+    private Result refusal(Throwable thrown) {
         final Throwable cause =
             thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (cause instanceof CancellationException) {
-            return CALLER_LEFT;
+            return isClosing ? Result.CLOSING : CALLER_LEFT;
         }
         return Result.refused(cause instanceof RaftException ? String.valueOf(cause.getMessage()) : cause.toString());
     }

@@ -1,20 +1,20 @@
 package io.balsa.client.internal;
 
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 import io.balsa.aeron.Endpoint;
+import io.balsa.client.shared.Failover;
 
 /** Keeps the ports that a client knows, and chooses the one to ask first: the leader's, where it answers. */
 final class KnownPorts {
     /** The default of a member, which holds until an answer tells. */
     static final long DEFAULT_TIMEOUT_NS = 300_000_000;
 
-    /** So many ports are learned from answers, beside those that the client was given. */
-    private static final int MOST_LEARNED = 63;
     /** A port that was silent is left out of the rotation for so many election timeouts: an election takes as long. */
     private static final int SKIPPED = 2;
     /** A port counts as awake for so many election timeouts after an answer. */
@@ -22,17 +22,22 @@ final class KnownPorts {
     /** While another member serves, a port that disappointed is tried again after so many election timeouts. */
     private static final int AVOIDED = 100;
 
-    private final List<Endpoint> ports;
-    private final int given;
+    private final PortAddresses addresses;
     private final Map<Endpoint, Long> heardNs = new HashMap<>();
     private final Map<Endpoint, Long> silentNs = new HashMap<>();
     private final Map<Endpoint, Long> followedNs = new HashMap<>();
+    private final Map<Endpoint, Long> closedNs = new HashMap<>();
+    private final Comparator<Endpoint> bySilence = Comparator.comparingLong(port -> silentNs.getOrDefault(port, -1L));
+    private List<Endpoint> ports;
+    private long resolvedNs;
+    /** The first port that has answered since all were silent. */
+    private Optional<Endpoint> proven = Optional.empty();
     private Endpoint preferred;
     private long timeoutNs = DEFAULT_TIMEOUT_NS;
 
-    KnownPorts(List<Endpoint> addresses) {
-        ports = new ArrayList<>(addresses.stream().distinct().toList());
-        given = ports.size();
+    KnownPorts(PortAddresses addresses) {
+        this.addresses = addresses;
+        ports = addresses.resolve(proven);
         preferred = ports.getFirst();
     }
 
@@ -44,12 +49,20 @@ final class KnownPorts {
         return ports;
     }
 
+    /** As {@link PortAddresses#lastList}. */
+    PortList lastList() {
+        return addresses.lastList();
+    }
+
     long electionTimeoutNs() {
         return timeoutNs;
     }
 
     /** Returns the ports that a request may go to after {@code last}, and that one. */
     List<Endpoint> rotation(Endpoint last, long nowNs) {
+        if (nowNs - resolvedNs >= Failover.PAUSE_NS) {
+            resolve(nowNs);
+        }
         final List<Endpoint> awake =
             ports.stream().filter(port -> port.equals(last) || !isRecent(silentNs, port, SKIPPED, nowNs)).toList();
         return awake.size() > 1 ? awake : ports;
@@ -57,8 +70,31 @@ final class KnownPorts {
 
     /** Any answer has come from this port. */
     void onHeard(Endpoint port, long nowNs) {
+        if (hasJustClosed(port, nowNs)) {
+            return;
+        }
+        if (proven.isEmpty()) {
+            proven = Optional.of(port);
+            resolve(nowNs);
+        }
         heardNs.put(port, nowNs);
         silentNs.remove(port);
+    }
+
+    /** A port says that it closes. Returns another that is worth a try at once. */
+    Optional<Endpoint> onClosing(Endpoint port, long nowNs) {
+        final List<Endpoint> turns = rotation(port, nowNs);
+        closedNs.put(port, nowNs);
+        silentNs.put(port, nowNs);
+        if (port.equals(preferred)) {
+            preferred = leastSilent(turns);
+        }
+        return Optional.of(preferred).filter(next -> !isRecent(silentNs, next, SKIPPED, nowNs));
+    }
+
+    /** The last answers of a port may follow its word that it closes. */
+    private boolean hasJustClosed(Endpoint port, long nowNs) {
+        return isRecent(closedNs, port, 1, nowNs);
     }
 
     /** Returns whether this port has answered anything of late, and has not fallen silent since. */
@@ -74,6 +110,9 @@ final class KnownPorts {
             if (port.equals(preferred)) {
                 preferred = next;
             }
+            if (silentNs.keySet().containsAll(ports)) {
+                proven = Optional.empty();
+            }
         }
     }
 
@@ -84,12 +123,16 @@ final class KnownPorts {
 
     /** A member of the client's group has answered. Returns the leader's port, if that is worth a try. */
     Optional<Endpoint> onMember(Endpoint port, PortAnswer answer, long nowNs) {
-        final boolean isDone = answer.result().status() == Result.Status.DONE;
+        if (answer.ports().isPresent()) {
+            addresses.learn(answer.ports(), answer.role() == PortAnswer.Role.LEADS);
+            resolve(nowNs);
+        }
+        final boolean isDone = answer.result().status() == Result.Status.DONE && !hasJustClosed(port, nowNs);
         if (answer.role() != PortAnswer.Role.FOLLOWS) {
-            preferred = isDone ? port : preferred;
+            preferred = isDone ? leastSilent(addresses.askedAs(port)) : preferred;
             return Optional.empty();
         }
-        final Optional<Endpoint> leader = learn(answer.leader());
+        final Optional<Endpoint> leader = PortList.address(answer.leader()).map(named -> learn(named, nowNs));
         if (isDone) {
             followedNs.put(port, nowNs);
             preferred = (leader.isPresent() ? leader.stream()
@@ -99,24 +142,25 @@ final class KnownPorts {
         return leader.filter(other -> !isRecent(silentNs, other, SKIPPED, nowNs));
     }
 
-    private Optional<Endpoint> learn(String address) {
-        if (address.isEmpty()) {
-            return Optional.empty();
+    private Endpoint learn(Endpoint leader, long nowNs) {
+        if (addresses.learn(leader)) {
+            resolve(nowNs);
         }
-        final Endpoint port;
-        try {
-            port = Endpoint.parse(address);
-        } catch (IllegalArgumentException noAddress) { // the leader advertises something else
-            return Optional.empty();
+        return leastSilent(addresses.askedAs(leader));
+    }
+
+    /** Returns the first port that is not silent, or else the one whose silence is longest ago. */
+    private Endpoint leastSilent(List<Endpoint> some) {
+        return Collections.min(some, bySilence);
+    }
+
+    private void resolve(long nowNs) {
+        final List<Endpoint> before = ports;
+        ports = addresses.resolve(proven);
+        resolvedNs = nowNs;
+        if (!ports.equals(before)) {
+            List.of(heardNs, silentNs, followedNs, closedNs).forEach(times -> times.keySet().retainAll(ports));
         }
-        if (!ports.contains(port)) {
-            if (ports.size() == given + MOST_LEARNED) {
-                final Endpoint oldest = ports.remove(given);
-                List.of(heardNs, silentNs, followedNs).forEach(times -> times.remove(oldest));
-            }
-            ports.add(port);
-        }
-        return Optional.of(port);
     }
 
     private boolean isRecent(Map<Endpoint, Long> times, Endpoint port, int timeouts, long nowNs) {

@@ -15,14 +15,21 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * @param electionTimeoutMs 0 where the port speaks for no group; the other components then say nothing
  * @param leader            the address of the leader's port, or empty
+ * @param ports             the ports of all members, where they are news to the client
  */
-public record PortAnswer(Result result, long clusterId, int electionTimeoutMs, Role role, String leader) {
+public record PortAnswer(Result result, long clusterId, int electionTimeoutMs, Role role, String leader,
+                         PortList ports) {
     private static final Result.Status[] STATUSES = Result.Status.values();
     private static final Role[] ROLES = Role.values();
 
     /** Says whether the member leads. The order is part of the messages. */
     public enum Role {
         LEADERLESS, FOLLOWS, LEADS
+    }
+
+    /** Makes an answer without a list of ports. */
+    public PortAnswer(Result result, long clusterId, int electionTimeoutMs, Role role, String leader) {
+        this(result, clusterId, electionTimeoutMs, role, leader, PortList.NONE);
     }
 
     /** Returns an answer that tells nothing of any group. */
@@ -40,12 +47,13 @@ public record PortAnswer(Result result, long clusterId, int electionTimeoutMs, R
     public byte[] encode() {
         final byte[] address = leader.getBytes(UTF_8);
         final byte[] body = result.body();
-        final byte[] bytes =
-            new byte[FIELDS + AnswerEncoder.BLOCK_LENGTH + 2 * DATA_HEADER + address.length + body.length];
+        final byte[] bytes = new byte[FIELDS + AnswerEncoder.BLOCK_LENGTH + 2 * DATA_HEADER + address.length
+            + body.length + ports.length()];
         new AnswerEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
             .clusterId(clusterId).index(result.index()).electionTimeoutMs(electionTimeoutMs)
             .status((short) result.status().ordinal()).role((short) role.ordinal())
             .putLeader(address, 0, address.length).putBody(body, 0, body.length);
+        ports.writeAtEnd(bytes);
         return bytes;
     }
 
@@ -56,7 +64,7 @@ public record PortAnswer(Result result, long clusterId, int electionTimeoutMs, R
         MessageReader.require(fields.status() < STATUSES.length && fields.role() < ROLES.length, "status");
         final String leader = in.text(PortRequest.MAX_NAME);
         return new PortAnswer(new Result(STATUSES[fields.status()], fields.index(), in.data()), fields.clusterId(),
-            fields.electionTimeoutMs(), ROLES[fields.role()], leader);
+            fields.electionTimeoutMs(), ROLES[fields.role()], leader, PortList.read(in));
     }
 
     /** Returns whether a message is readable, and its result {@link Result#provesNoEffect}. */

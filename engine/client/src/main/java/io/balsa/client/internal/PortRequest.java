@@ -19,13 +19,20 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param clusterId the first id that the client heard; empty before that
  * @param seenIndex the highest index in an answer to this client
  * @param ticket    lacks in the requests of older clients, and in those for one member alone
+ * @param lastList  the digest of the last list of ports that the client got; lacks in the requests of older clients
  */
 public record PortRequest(int operation, String group, OptionalLong clusterId, long seenIndex, byte[] body,
-                          Ticket ticket) {
+                          Ticket ticket, PortList lastList) {
     /** The longest name of a group or a query, in bytes. */
     public static final int MAX_NAME = 1024;
 
     private static final int WITHOUT_TICKET = RequestEncoder.clientEncodingOffset();
+
+    /** Makes a request that asks for no list of ports. */
+    public PortRequest(int operation, String group, OptionalLong clusterId, long seenIndex, byte[] body,
+                       Ticket ticket) {
+        this(operation, group, clusterId, seenIndex, body, ticket, PortList.NONE);
+    }
 
     /** Makes a request without a ticket. */
     public PortRequest(int operation, String group, OptionalLong clusterId, long seenIndex, byte[] body) {
@@ -44,7 +51,8 @@ public record PortRequest(int operation, String group, OptionalLong clusterId, l
     public byte[] encode() {
         final byte[] name = group.getBytes(UTF_8);
         final int blockLength = isWatched() ? RequestEncoder.BLOCK_LENGTH : WITHOUT_TICKET;
-        final byte[] bytes = new byte[FIELDS + blockLength + 2 * DATA_HEADER + name.length + body.length];
+        final byte[] bytes =
+            new byte[FIELDS + blockLength + 2 * DATA_HEADER + name.length + body.length + lastList.length()];
         final MessageHeaderEncoder header = new MessageHeaderEncoder();
         final RequestEncoder fields = new RequestEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, header)
             .clusterId(clusterId.orElse(0)).seenIndex(seenIndex).operation(operation)
@@ -55,6 +63,7 @@ public record PortRequest(int operation, String group, OptionalLong clusterId, l
         header.blockLength(blockLength);
         fields.limit(FIELDS + blockLength);
         fields.putGroup(name, 0, name.length).putBody(body, 0, body.length);
+        lastList.writeAtEnd(bytes);
         return bytes;
     }
 
@@ -67,6 +76,6 @@ public record PortRequest(int operation, String group, OptionalLong clusterId, l
             : new Ticket(fields.client(), fields.number(), fields.leftNs());
         return new PortRequest(fields.operation(), in.text(MAX_NAME),
             fields.pinned() == 0 ? OptionalLong.empty() : OptionalLong.of(fields.clusterId()), fields.seenIndex(),
-            in.data(), ticket);
+            in.data(), ticket, PortList.read(in));
     }
 }

@@ -51,6 +51,7 @@ public final class Requester {
     private final RandomGenerator random;
     private final long clientId;
     private final RollCaller rollCaller;
+    private final CloseWatch closeWatch;
     private final Set<Call> calls = new LinkedHashSet<>();
     private OptionalLong clusterId = OptionalLong.empty();
     private long seenIndex;
@@ -63,13 +64,16 @@ public final class Requester {
      * @param random draws the client's id and its pauses, so each client needs a seed of its own
      */
     public Requester(List<Endpoint> addresses, String group, Wire wire, Timers timers, RandomGenerator random) {
-        ports = new KnownPorts(addresses);
+        ports = new KnownPorts(new PortAddresses(addresses, wire::addressesOf));
         this.group = group;
         this.wire = wire;
         this.timers = timers;
         this.random = random;
         clientId = random.nextLong() | 1;
-        rollCaller = new RollCaller(ports, timers, this::sendRollCall);
+        rollCaller =
+            new RollCaller(ports, timers, (port, body, then) -> sendOnce(port, RollCall.OPERATION, body, then));
+        closeWatch = new CloseWatch(timers, (port, then) -> sendOnce(port, CloseWatch.OPERATION, new byte[0], then),
+            this::onClosing);
     }
 
     /** Asks any member, the leader first. Cancelling the future ends the request. */
@@ -107,6 +111,7 @@ public final class Requester {
             ended = why;
             List.copyOf(calls).forEach(call -> call.finish(call.asked, Result.elsewhere(why), Kind.CLOSED));
             rollCaller.end();
+            closeWatch.end();
         }
     }
 
@@ -151,9 +156,15 @@ public final class Requester {
         return answer;
     }
 
-    private Runnable sendRollCall(Endpoint port, byte[] body, Consumer<Result> onResult) {
+    /** Sends on all requests that wait for this port: it may close before they arrive. */
+    private void onClosing(Endpoint port) {
+        final Optional<Endpoint> next = ports.onClosing(port, timers.nowNs());
+        calls.forEach(call -> call.leave(port, next));
+    }
+
+    private Runnable sendOnce(Endpoint port, int operation, byte[] body, Consumer<Result> onResult) {
         final Ticket ticket = new Ticket(clientId, ++lastNumber, Long.MAX_VALUE);
-        return wire.send(port, new PortRequest(RollCall.OPERATION, group, clusterId, seenIndex, body, ticket).encode(),
+        return wire.send(port, new PortRequest(operation, group, clusterId, seenIndex, body, ticket).encode(),
             bytes -> onResult.accept(read(bytes).result()))::giveUp;
     }
 
@@ -311,7 +322,8 @@ public final class Requester {
         }
 
         private void transmit(Failover.Attempt<Endpoint> turn, Ticket ticket, Runnable endWait) {
-            final PortRequest request = new PortRequest(operation.number(), group, clusterId, seenIndex, body, ticket);
+            final PortRequest request =
+                new PortRequest(operation.number(), group, clusterId, seenIndex, body, ticket, ports.lastList());
             final Sent sent = new Sent(turn);
             unrefused++;
             sent.attempt = wire.send(asked, request.encode(), answer -> {
@@ -340,6 +352,7 @@ public final class Requester {
             if (result.status() != Result.Status.DONE && PortAnswer.provesNoEffect(bytes)) {
                 unrefused--;
             }
+            closeWatch.onAnswer(member, answer, nowNs);
             silences += unanswered > 1 ? 1 : 0;
             unanswered = 0;
             switch (result.status()) {
@@ -370,8 +383,21 @@ public final class Requester {
                     if (result.isOverloaded() && pause(nowNs) >= leftNs(nowNs) && owed.isEmpty()) {
                         giveUp();
                     } else {
-                        goOn(attempt, only.isPresent() ? Optional.empty() : leader, nowNs);
+                        final Optional<Endpoint> hint = result.isClosing() ? ports.onClosing(member, nowNs) : leader;
+                        goOn(attempt, only.isPresent() ? Optional.empty() : hint, nowNs);
                     }
+                }
+            }
+        }
+
+        /** Takes a port's close as its refusal of each copy there. */
+        private void leave(Endpoint port, Optional<Endpoint> next) {
+            for (final Sent sent : attempts) {
+                if (only.isEmpty() && sent.turn.member().equals(port)) {
+                    owed.stream().filter(wait -> wait.port().equals(port)).forEach(RollCaller.Wait::onAnswered);
+                    owed.removeIf(wait -> wait.port().equals(port));
+                    failover.onRefused(sent.turn, next, timers.nowNs());
+                    timer.setAfter(0);
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.balsa.client.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -19,6 +20,9 @@ import io.balsa.raft.SubmitOutcome.Reason;
 public record Result(Status status, long index, byte[] body) {
     /** The longest body of a request or a result. The rest of a message is left to its envelope. */
     public static final int MAX_BODY = RequestLink.MAX_MESSAGE - 4096;
+
+    /** Sends a client on to another member, which may find the operation done. The line is part of the messages. */
+    static final Result CLOSING = elsewhere("its port is closing");
 
     private static final int MAX_LINE = 1000;
     /** Part of the messages: older clients know no further status, and show the line. */
@@ -84,6 +88,10 @@ public record Result(Status status, long index, byte[] body) {
     /** Returns why the operation is not done. */
     public String why() {
         return new String(body, UTF_8);
+    }
+
+    boolean isClosing() {
+        return status == Status.ELSEWHERE && Arrays.equals(body, CLOSING.body);
     }
 
     boolean isOverloaded() {

@@ -3,6 +3,7 @@ package io.balsa.client.internal;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -25,6 +26,7 @@ public final class ServedGroup {
     private final RequestBytes bytes = new RequestBytes();
     private final RequestCounts counts = new RequestCounts();
     private final Map<Integer, Offer> offers = new HashMap<>();
+    private @Nullable AdvertisedPorts ports;
 
     /** Carries out one operation. */
     @FunctionalInterface
@@ -68,11 +70,16 @@ public final class ServedGroup {
 
     /** Adds an operation whose number is new. */
     public ServedGroup on(PortOperation operation, Handler handler) {
-        if (operation.number() == RollCall.OPERATION
+        if (operation.number() == RollCall.OPERATION || operation.number() == CloseWatch.OPERATION
             || offers.putIfAbsent(operation.number(), new Offer(operation, handler)) != null) {
             throw new IllegalArgumentException("operation " + operation.number() + " has a handler already");
         }
         return this;
+    }
+
+    /** Has answers list the members' ports. Takes {@link io.balsa.raft.RaftNode#advertised}. */
+    public void listPorts(Supplier<List<String>> advertised) {
+        ports = new AdvertisedPorts(advertisesPort ? advertised : List::of);
     }
 
     /** Returns the name by which clients ask for the group. */
@@ -122,12 +129,13 @@ public final class ServedGroup {
         return offers.get(operation);
     }
 
-    PortAnswer answer(Result result) {
+    PortAnswer answer(PortList lastList, Result result) {
         final Leadership now = leadership.get();
         final PortAnswer.Role role =
             now.leads() ? PortAnswer.Role.LEADS
                 : now.hasLeader() ? PortAnswer.Role.FOLLOWS : PortAnswer.Role.LEADERLESS;
         return new PortAnswer(result, clusterId, (int) electionTimeout.toMillis(), role,
-            advertisesPort && role == PortAnswer.Role.FOLLOWS ? now.address() : "");
+            advertisesPort && role == PortAnswer.Role.FOLLOWS ? now.address() : "",
+            ports == null ? PortList.NONE : ports.newsFor(lastList, now.leads(), result));
     }
 }

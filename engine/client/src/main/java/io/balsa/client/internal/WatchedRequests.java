@@ -117,6 +117,11 @@ final class WatchedRequests {
         clients.values().removeIf(client -> client.requests.isEmpty());
     }
 
+    /** Cancels all requests. */
+    void cancelAll() {
+        clients.values().forEach(client -> client.requests.values().forEach(request -> request.work.cancel(false)));
+    }
+
     boolean isEmpty() {
         return clients.isEmpty();
     }

@@ -1,5 +1,6 @@
 package io.balsa.client.internal;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -28,6 +29,11 @@ public interface Wire {
      * @param onAnswer called later, in turn with all other calls of the client's core
      */
     Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer);
+
+    /** Returns the port at each address of its host, without waiting; the port itself while none is known. */
+    default List<Endpoint> addressesOf(Endpoint port) {
+        return List.of(port);
+    }
 
     /** Returns whether a long message is on its way to or from this port, so that its answers may be late. */
     boolean isTransferring(Endpoint port);

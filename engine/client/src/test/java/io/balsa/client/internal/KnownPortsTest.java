@@ -14,7 +14,7 @@ class KnownPortsTest {
 
     @Test
     void aPortThatFallsSilentIsNotAwakeUntilItAnswersAgain() {
-        final KnownPorts ports = new KnownPorts(List.of(FIRST, SECOND));
+        final KnownPorts ports = new KnownPorts(new PortAddresses(List.of(FIRST, SECOND), List::of));
         ports.onHeard(FIRST, 1);
         assertTrue(ports.isAwake(FIRST, 2));
 

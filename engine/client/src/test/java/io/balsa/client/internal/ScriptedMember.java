@@ -52,6 +52,7 @@ final class ScriptedMember implements LocalMember<String> {
     Function<Feed.Position, CompletableFuture<Feed<byte[]>>> feeds =
         position -> completedFuture(new Feed.Batch<>(List.of(), position));
 
+    private final ServedGroup group;
     private final Dispatcher dispatcher;
     private final int window;
 
@@ -65,7 +66,7 @@ final class ScriptedMember implements LocalMember<String> {
 
     ScriptedMember(long clusterId, Codec<?> check, int window, LongSupplier clock) {
         this.window = window;
-        final ServedGroup group = new ServedGroup(GROUP, clusterId, Duration.ofNanos(TIMEOUT_NS), this::leadership,
+        group = new ServedGroup(GROUP, clusterId, Duration.ofNanos(TIMEOUT_NS), this::leadership,
             true, clock, () -> leaderSilenceNs.getAsLong());
         final QueryHandler queries = new QueryHandler(group, this);
         queries.add("echo", Codec.STRING, Codec.STRING, text -> text.isEmpty() ? null : text);
@@ -89,6 +90,15 @@ final class ScriptedMember implements LocalMember<String> {
 
     PortMetrics metrics() {
         return dispatcher.metrics(GROUP, 0, 0);
+    }
+
+    /** Has answers list these ports. Without this it answers as the ports of older versions do. */
+    void advertise(String... ports) {
+        group.listPorts(() -> List.of(ports));
+    }
+
+    void closePort() {
+        dispatcher.onClose();
     }
 
     void onTime() {

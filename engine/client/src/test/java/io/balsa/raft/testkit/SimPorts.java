@@ -41,6 +41,7 @@ import io.balsa.raft.spi.Codec;
  */
 final class SimPorts<R> {
     static final String GROUP = "sim";
+    static final Endpoint NAME = new Endpoint("members", 9100);
     /** Answers with the hash of the state. */
     static final String HASH = "hash";
     /** Runs the query of a {@link Crowd} whose number it is asked. */
@@ -58,6 +59,7 @@ final class SimPorts<R> {
     /** The copies of commands under a caller's id. Each arrives once at most, as {@link Wire} requires. */
     private final Set<byte[]> delivered = Collections.newSetFromMap(new IdentityHashMap<>());
     private Optional<Crowd<R>> crowd = Optional.empty();
+    private List<Endpoint> named = List.of();
     private boolean healed;
 
     SimPorts(SimWorld<R> world, long timeoutNs, Codec<R> replies) {
@@ -78,6 +80,27 @@ final class SimPorts<R> {
         crowd = Optional.of(callers);
     }
 
+    boolean areAdvertised() {
+        return advertised;
+    }
+
+    /** Has {@link #NAME} stand for these ports. */
+    void name(List<Endpoint> some) {
+        named = List.copyOf(some);
+    }
+
+    List<Endpoint> addressesOf(Endpoint port) {
+        return port.equals(NAME) ? named : List.of(port);
+    }
+
+    /** Closes a port by plan, if its process runs. The next request finds a new one. */
+    void close(SimNode<R> node) {
+        node.process().filter(SimProcess::isAwake).ifPresent(process -> {
+            Optional.ofNullable(dispatchers.remove(process)).ifPresent(Dispatcher::onClose);
+            process.wake();
+        });
+    }
+
     void heal() {
         healed = true;
     }
@@ -88,7 +111,7 @@ final class SimPorts<R> {
         return new Wire() {
             @Override
             public Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
-                final int id = port.port() - 1;
+                final int id = addressesOf(port).getFirst().port() - 1;
                 final boolean[] isOpen = {true};
                 if (random.nextDouble() < trouble / 4) {
                     cutUntilNs[id] = world.schedule().now() + random.nextLong(6 * timeoutNs);
@@ -102,6 +125,11 @@ final class SimPorts<R> {
                         }
                     })));
                 return () -> isOpen[0] = false;
+            }
+
+            @Override
+            public List<Endpoint> addressesOf(Endpoint port) {
+                return SimPorts.this.addressesOf(port);
             }
 
             @Override
@@ -146,6 +174,8 @@ final class SimPorts<R> {
         final LocalMember<R> member = new AgentMember<>(process.agent());
         final ServedGroup group = new ServedGroup(GROUP, process.status().clusterId(), Duration.ofNanos(timeoutNs),
             () -> withPort(member.leadership()), advertised, world.schedule()::now, () -> 0);
+        group.listPorts(() -> process.agent().advertised().stream()
+            .map(host -> addresses().get(Integer.parseInt(host.substring(1))).toString()).toList());
         final QueryHandler queries = new QueryHandler(group, member);
         queries.add(HASH, BYTES, Codec.LONG, nothing -> process.stateHash());
         crowd.ifPresent(callers -> queries.add(SLOW, Codec.LONG, Codec.LONG,

@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.internal.ClientAgent;
@@ -30,11 +29,11 @@ import io.balsa.raft.testkit.checks.Violation;
  * Runs the real cores of clients that are no members, against {@link SimPorts}. What is applied is a prefix of each
  * stream. A query shows a state that the group has had, as new as its reading says, and no older than any answer that
  * its client had before. Batches of the feed equal the calls of the state machines. A healthy group serves all three.
+ * One client has a single name, which stands for one port where members advertise theirs, and else for all.
  *
  * <p>It lies in the kit's package, since the simulator's insides are no API.
  */
 public final class SimRemoteClients<R> implements SimWorkload<R> {
-    private static final int CLIENTS = 2;
     /** The longest that a caller waits, in election timeouts. */
     private static final int PATIENCE = 12;
     /** The longest that a healthy group may take for all that is left, in election timeouts. */
@@ -66,9 +65,10 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
         ports = new SimPorts<>(world, timeoutNs, replies);
         reads = new ReadSafety(world.committed());
         feeds = new FeedSafety(world.committed(), world.applied());
-        clients = Stream.generate(() -> new Client()).limit(CLIENTS).toList();
         repeater = cluster.crowd().isPresent() ? Optional.empty()
             : Optional.of(new SimRepeatingCaller<>(world, cluster.sessions(), ports, replies));
+        ports.name(ports.areAdvertised() ? ports.addresses().subList(0, 1) : ports.addresses());
+        clients = List.of(new Client(), new Client(List.of(SimPorts.NAME)));
         cluster.crowd().ifPresent(crowd -> {
             ports.serve(crowd);
             crowd.add(new Client());
@@ -95,7 +95,7 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
         world.schedule().after(random.nextLong(2 * cluster.plan().meanOfferNs() + 1), () -> {
             if (!stopped) {
                 reads.onTime(world.schedule().now());
-                final Client client = clients.get(random.nextInt(CLIENTS));
+                final Client client = clients.get(random.nextInt(clients.size()));
                 final long patienceNs = random.nextLong(PATIENCE * timeoutNs);
                 repeater.ifPresent(caller -> {
                     if (random.nextInt(12) == 0) {
@@ -107,6 +107,9 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
                     case 0 -> client.feed(patienceNs / 4);
                     case 1, 2 -> client.query(drawReading(), patienceNs);
                     default -> client.submit(1 + random.nextInt(8), patienceNs);
+                }
+                if (random.nextInt(100) == 0) {
+                    ports.close(world.nodes().get(random.nextInt(world.nodes().size())));
                 }
                 start();
             }
@@ -139,6 +142,9 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
             require("the session", () -> caller.step(PATIENCE * timeoutNs), () -> caller.applied() > applied);
         });
         for (final Client client : clients) {
+            if (Collections.disjoint(client.agent.requester().ports(), portsOfMembers()) && ports.areAdvertised()) {
+                ports.name(portsOfMembers().subList(0, 1)); // all that it knew may have left, so the name moves on
+            }
             if (hasStreams) {
                 require("a stream", () -> client.submit(client.hasStream() ? 0 : 1, PATIENCE * timeoutNs),
                     () -> client.hasStream() && client.stream.taken().isComplete());
@@ -146,10 +152,17 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
             final int queries = client.queries;
             require("queries", () -> client.query(Reading.LEADER, PATIENCE * timeoutNs),
                 () -> client.queries > queries);
+            require("the list of ports", () -> client.query(Reading.LEADER, PATIENCE * timeoutNs),
+                () -> client.agent.requester().ports().stream().flatMap(port -> ports.addressesOf(port).stream())
+                    .toList().containsAll(portsOfMembers()));
             final long lastIndex = client.seenIndex();
             require("the feed", () -> client.feed(0), () -> client.position.index() >= lastIndex);
             client.agent.end(SimStreams.RUN_IS_OVER);
         }
+    }
+
+    private List<Endpoint> portsOfMembers() {
+        return healthy.get().stream().map(node -> ports.addresses().get(node.id())).toList();
     }
 
     private void require(String what, Runnable step, BooleanSupplier isServed) {
@@ -175,7 +188,11 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
         private long timerNs = Long.MAX_VALUE;
 
         Client() {
-            final List<Endpoint> addresses = new ArrayList<>(ports.addresses());
+            this(ports.addresses());
+        }
+
+        Client(List<Endpoint> given) {
+            final List<Endpoint> addresses = new ArrayList<>(given);
             Collections.shuffle(addresses, random);
             agent = new ClientAgent(addresses, SimPorts.GROUP, ports.connect(this::run), world.schedule()::now,
                 world.newRandom());

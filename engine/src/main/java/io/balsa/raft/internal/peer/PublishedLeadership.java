@@ -1,10 +1,14 @@
 package io.balsa.raft.internal.peer;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import io.balsa.raft.Leadership;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.spi.Membership;
 
 /**
  * Publishes the node's {@link Leadership} to all threads. The loop reports each change here first, so that a caller who
@@ -17,6 +21,8 @@ public final class PublishedLeadership {
     private final Links links;
     private final Configurations configurations;
     private volatile Leadership current;
+    private volatile List<String> advertised = List.of();
+    private Members listed;
     private boolean ended;
 
     /** Begins without a leader, in the recovered term and at the level of the recovered commit index. */
@@ -26,11 +32,17 @@ public final class PublishedLeadership {
         this.links = links;
         this.configurations = configurations;
         current = new Leadership(config.nodeId(), term, NO_LEADER, "", levelAt(commitIndex));
+        listAdvertised();
     }
 
     /** Returns the newest value. Any thread. */
     public Leadership get() {
         return current;
+    }
+
+    /** Returns what the members advertise, as far as heard. It is the same object until it changes. Any thread. */
+    public List<String> advertised() {
+        return advertised;
     }
 
     public void onLeader(long term, int leaderId) {
@@ -46,10 +58,15 @@ public final class PublishedLeadership {
 
     /** A peer has sent a handshake, which may advertise another address. */
     public void onHandshake() {
+        listAdvertised();
         onLeader(current.term(), current.leaderId());
     }
 
+    @SuppressWarnings("ReferenceEquality") // each change of the members makes another object
     public void onCommit(long index) {
+        if (configurations.newest() != listed) {
+            listAdvertised();
+        }
         if (((Members) configurations.newest()).level() > current.level()) {
             publish(current.term(), current.leaderId(), Math.max(current.level(), levelAt(index)));
         }
@@ -70,11 +87,25 @@ public final class PublishedLeadership {
         }
     }
 
-    private String addressOf(int leaderId) {
-        if (leaderId == config.nodeId()) {
+    private void listAdvertised() {
+        listed = (Members) configurations.newest();
+        final List<String> texts = new ArrayList<>();
+        for (final Membership.Member member : listed.membership().members()) {
+            final String text = addressOf(member.id());
+            if (!text.isEmpty()) {
+                texts.add(text);
+            }
+        }
+        if (!texts.equals(advertised)) {
+            advertised = List.copyOf(texts);
+        }
+    }
+
+    private String addressOf(int id) {
+        if (id == config.nodeId()) {
             return config.advertise();
         }
-        final int row = leaderId == NO_LEADER ? -1 : links.rowOf(leaderId);
+        final int row = id == NO_LEADER ? -1 : links.rowOf(id);
         return row < 0 ? "" : links.advertised[row];
     }
 

@@ -186,6 +186,11 @@ public final class LinkPeer {
         return !parts.isEmpty() || outbound.isMissing() || outbound.isChangingTerms();
     }
 
+    /** Returns whether the other end is connected, and has yet to confirm some bytes. */
+    public boolean isDelivering() {
+        return outbound.isAnswered() && (heldBytes() > 0 || outbound.undeliveredBytes() > 0);
+    }
+
     /** Returns the memory that waiting parts take. */
     public long heldBytes() {
         return heldBytes;

@@ -1,0 +1,31 @@
+package io.balsa.client.internal;
+
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+
+import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.RequestHandler;
+
+/** Keeps each client's last question of a {@link CloseWatch} until the port closes. For the port's thread. */
+final class CloseNotices {
+    /** Beyond this the oldest question is dropped. Its client has probably left, and otherwise notices the silence. */
+    private static final int MOST_CLIENTS = 1 << 14;
+
+    private final SequencedMap<Asker, RequestHandler.Reply> waiting = new LinkedHashMap<>();
+
+    private record Asker(String key, long client) {
+    }
+
+    void add(ClientGrant grant, Ticket ticket, RequestHandler.Reply reply) {
+        waiting.putLast(new Asker(grant.name(), ticket.client()), reply);
+        if (waiting.size() > MOST_CLIENTS) {
+            waiting.pollFirstEntry();
+        }
+    }
+
+    void sendAll() {
+        final byte[] notice = PortAnswer.anonymous(Result.CLOSING).encode();
+        waiting.values().forEach(reply -> reply.send(notice));
+        waiting.clear();
+    }
+}
