@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.benchmarks.hosts.Throttle;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,6 +31,10 @@ final class Options {
     @Option(names = "--shards", paramLabel = "N",
         description = "shard the service over so many groups, in three host processes (default: 1, without hosts)")
     int shards = 1;
+
+    @Option(names = "--throttle", paramLabel = "MS",
+        description = "add a remote client that runs for so many ms in 100, and report its longest silences")
+    Integer runMs;
 
     @Option(names = "--faults", split = ",", paramLabel = "NAME", converter = FaultName.class,
         description = "inject only these: ${COMPLETION-CANDIDATES}")
@@ -88,6 +93,10 @@ final class Options {
         }
         if (options.shards < 1 || options.shards > MOST_SHARDS) {
             throw new IllegalArgumentException("--shards takes 1 to " + MOST_SHARDS + ", not " + options.shards);
+        }
+        if (options.runMs != null && (options.runMs < 1 || options.runMs >= Throttle.PERIOD_MS)) {
+            throw new IllegalArgumentException(
+                "--throttle takes 1 to " + (Throttle.PERIOD_MS - 1) + ", not " + options.runMs);
         }
         if (options.steady && options.faults != null) {
             throw new IllegalArgumentException("--steady injects no faults: leave out --faults");

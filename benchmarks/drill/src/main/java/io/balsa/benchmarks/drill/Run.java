@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -74,7 +75,7 @@ public final class Run {
             final Site site = new Site(dir, Path.of(args[1]), isolated, faults, options.shards, journal);
             final Run run = new Run(options, faults, site, dir.resolve(Site.WORK), journal);
             Runtime.getRuntime().addShutdownHook(new Thread(run::close, "close"));
-            final Report report = run.perform("benchmarks/bin/drill " + String.join(" ", arguments));
+            final Report report = run.perform("benchmarks/bin/drill " + String.join(" ", arguments), Path.of(args[1]));
             final Path page = Files.writeString(dir.resolve("drill.html"), Page.of(report));
             if (!report.findings().isEmpty()) { // the page shows only the first ones
                 Files.write(dir.resolve("findings.log"), report.findings());
@@ -108,8 +109,10 @@ public final class Run {
         Logger.getLogger("").addHandler(handler);
     }
 
-    private Report perform(String title) throws IOException, InterruptedException {
+    private Report perform(String title, Path buffers) throws IOException, InterruptedException {
         found();
+        final Optional<ThrottledLoad> throttled = options.runMs == null ? Optional.empty() : Optional.of(
+            new ThrottledLoad(serviceProgram.throttledClient(UNDER_FAULTS, buffers), options.runMs, service, journal));
         final Random seeds = new Random(options.seed);
         final Loops clients = new Loops(journal, broken::countDown);
         final Load load = new Load(store, service, serviceProgram.shards(), journal, clients);
@@ -128,6 +131,7 @@ public final class Run {
             journal.note(journal.incidents().size() + " faults, " + journal.findings().size() + " findings; " + load);
         }
         lanes.stop();
+        final String silences = throttled.map(client -> ";\n" + client.stop()).orElse("");
         load.stop();
         final long stoppedNs = journal.nowNs();
         if (broken.getCount() > 0) {
@@ -139,7 +143,7 @@ public final class Run {
                 journal.finding(e.getMessage());
             }
         }
-        return new Report(title, load.toString(), journal, load.latencies(), resources,
+        return new Report(title, load + silences, journal, load.latencies(), resources,
             options.lengthNs() >= Resources.SHORTEST_JUDGED_NS, stoppedNs);
     }
 

@@ -20,6 +20,7 @@ import io.balsa.raft.spi.RaftException;
 
 /** Runs the typed service as {@link LedgerNode}s, and reaches it with a remote client. */
 final class ServiceProgram implements Program {
+    private final List<String> addresses;
     private final BalsaClient.Builder clients;
     private final BalsaClient client;
     /** Counts down, since the streams of the usual load count up. */
@@ -35,7 +36,8 @@ final class ServiceProgram implements Program {
         final ClientKey key = ClientKey.generate();
         key.write(work.resolve(LedgerNode.CLIENT_KEY));
         ClusterKey.generate().write(work.resolve(LedgerNode.HOSTS_KEY));
-        this.clients = BalsaClient.of(places.stream().map(Site.Place::clientAddress).toList()).key(key);
+        this.addresses = places.stream().map(Site.Place::clientAddress).toList();
+        this.clients = BalsaClient.of(addresses).key(key);
         this.client = clients.cluster(Shard.name(0, count)).open();
         this.shards = IntStream.range(0, count).mapToObj(
             number -> new Shard(number, count, number == 0 ? client : client.group(Shard.name(number, count))))
@@ -47,6 +49,14 @@ final class ServiceProgram implements Program {
 
     List<Shard> shards() {
         return shards;
+    }
+
+    /** Returns the command line of a {@link ThrottledClient}. */
+    List<String> throttledClient(List<String> options, Path buffers) {
+        final List<String> command = Drill.java(ThrottledClient.class, options);
+        command.addAll(List.of(work.resolve(LedgerNode.CLIENT_KEY).toString(), buffers.toString(), "" + shards.size()));
+        command.addAll(addresses);
+        return command;
     }
 
     void close() {

@@ -34,7 +34,8 @@ final class OptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--minutes 0", "--minutes NaN", "--minutes 1e9", "--seed x", "--faults fire", "--plant x",
-        "--steady --faults kill", "--upgrade-from main", "--shards 0", "--shards 51", "--wrong"})
+        "--steady --faults kill", "--upgrade-from main", "--shards 0", "--shards 51", "--wrong", "--throttle 0",
+        "--throttle 100"})
     void aMistakeIsRefusedInOneLine(String arguments) {
         final String refusal = assertThrows(IllegalArgumentException.class, () -> parse(arguments)).getMessage();
         assertEquals(1, refusal.lines().count());

@@ -47,6 +47,20 @@ final class ReportTest {
     }
 
     @Test
+    void theLongestSilenceNamesItsFaultsAndMayStillLast() {
+        final Silences queries = new Silences("queries", "service", journal);
+        final Journal.Incident kill = journal.begin("service", Fault.KILL, "service-1");
+        nowNs.addAndGet(3 * SECOND_NS);
+        journal.end(kill);
+        queries.onAnswer();
+        nowNs.addAndGet(SECOND_NS);
+        queries.onAnswer();
+        assertEquals("queries 2 answered, longest silence 3.0 s at 0:00.0 [kill service-1]", queries.describe());
+        nowNs.addAndGet(5 * SECOND_NS);
+        assertEquals("queries 2 answered, longest silence 5.0 s at 0:04.0 [no fault]", queries.describe());
+    }
+
+    @Test
     void aFindingFailsTheDrillAndIsEscaped() {
         journal.finding("a < b\nmore");
         assertEquals("FAILED: 1 finding", report(true).lines().getLast());
