@@ -7,9 +7,6 @@ import java.util.Objects;
 import io.balsa.monitor.MicrometerMetrics;
 import io.balsa.monitor.Monitor;
 import io.balsa.node.BalsaNode;
-import io.balsa.typed.TypedNode;
-import ledger.Accounts.Booking;
-import ledger.Accounts.Receipt;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.actuate.health.Health;
@@ -21,7 +18,7 @@ import org.springframework.context.annotation.Bean;
 
 /** Runs one member in a Spring Boot service, and reports its health and metrics through the actuator. */
 @SpringBootApplication
-@EnableConfigurationProperties(Ledger.Member.class)
+@EnableConfigurationProperties({Ledger.Member.class, KeyLimits.class})
 public class Ledger {
     /** Holds the settings; {@code firstStart} is true only when the whole group is new. */
     @ConfigurationProperties("ledger")
@@ -35,17 +32,11 @@ public class Ledger {
         SpringApplication.run(Ledger.class, args);
     }
 
-    @Bean
-    Accounts accounts() {
-        return new Accounts();
-    }
-
     /** Spring closes the node after the web server: commands under way finish, and another member takes the lead. */
     @Bean
-    TypedNode<Booking, Receipt> node(Member member, Accounts accounts) {
-        final TypedNode<Booking, Receipt> node = TypedNode.start(
-            BalsaNode.of(member.id(), member.members(), Path.of(member.dir())).cluster("ledger")
-                .bootstrap(member.firstStart()), accounts);
+    LedgerNode node(Member member) {
+        final LedgerNode node = new LedgerNode(BalsaNode.of(member.id(), member.members(), Path.of(member.dir()))
+            .cluster("ledger").bootstrap(member.firstStart()));
         // The place to start work that one member does for the group.
         node.raft().addLeaderListener(
             term -> LoggerFactory.getLogger(Ledger.class).info("leads in term {}, and its state is current", term));
@@ -53,7 +44,7 @@ public class Ledger {
     }
 
     @Bean
-    Monitor monitor(Member member, TypedNode<Booking, Receipt> node) {
+    Monitor monitor(Member member, LedgerNode node) {
         return Monitor.of(node.raft()).directory(Path.of(member.dir())).start();
     }
 

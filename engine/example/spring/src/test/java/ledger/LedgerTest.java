@@ -23,7 +23,6 @@ import java.util.stream.IntStream;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.testkit.FreePorts;
-import io.balsa.typed.TypedNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,11 +55,7 @@ class LedgerTest {
 
     @Test
     void servesReportsAndShutsDownWithoutAnUnknownOutcome() throws Exception {
-        final int firstPort = FreePorts.neighbours(6);
-        IntStream.range(0, 3).forEach(id -> start(id, firstPort));
-        for (int id = 0; id < 3; id++) {
-            awaitStatus(id, "/actuator/health/readiness", 200);
-        }
+        startAll(FreePorts.neighbours(6), true);
         assertEquals("{\"booked\":true,\"balance\":5}", book(0, "ada", 5).body());
         assertEquals(409, book(1, "ada", -6).statusCode());
         assertEquals("5", get(2, "/accounts/ada").body());
@@ -93,6 +88,37 @@ class LedgerTest {
     }
 
     @Test
+    void aKeyBooksOnceAtAnyMemberAndAfterRestarts() throws Exception {
+        final int firstPort = FreePorts.neighbours(6);
+        startAll(firstPort, true);
+        final String receipt = "{\"booked\":true,\"balance\":5}";
+        IntStream.range(0, 12)
+            .mapToObj(i -> http.sendAsync(booking(i % 3, "ada", 5, "first"), HttpResponse.BodyHandlers.ofString()))
+            .toList().forEach(answer -> assertEquals(receipt, answer.join().body()));
+        assertEquals(409, book(0, "ada", -6, "second").statusCode());
+        assertEquals(200, book(0, "ada", 10).statusCode(), "a booking without a key needs no room in the table");
+
+        nodes.getFirst().takeSnapshot().join(); // the others replay their logs
+        services.forEach(ConfigurableApplicationContext::close);
+        startAll(firstPort, false);
+        for (int id = 0; id < 3; id++) {
+            final HttpResponse<String> full = book(id, "ada", 1, "third");
+            assertEquals(429, full.statusCode());
+            assertTrue(full.body().contains("ledger.keys.max"), full.body());
+            assertEquals(422, book(id, "ada", 6, "first").statusCode());
+            assertEquals(422, book(id, "bob", 5, "first").statusCode());
+            assertEquals(receipt, book(id, "ada", 5, "first").body());
+            assertEquals(409, book(id, "ada", -6, "second").statusCode(), "the first answer stays");
+        }
+        for (String key : List.of("", "two words", "k".repeat(256))) {
+            assertEquals(400, book(0, "ada", 1, key).statusCode(), key);
+        }
+        assertEquals(400, book(0, "ada", 5, "first", "second").statusCode());
+        assertEquals(413, book(0, "a".repeat(256), 1, "third").statusCode());
+        assertEquals("15", get(1, "/accounts/ada").body());
+    }
+
+    @Test
     void onlyABookingWithoutEffectInvitesARepetition() {
         assertEquals(503, statusOf(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NO_LEADER)));
         assertEquals(413, statusOf(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.TOO_LARGE)));
@@ -103,9 +129,15 @@ class LedgerTest {
         return AccountsController.statusOf(failure).value();
     }
 
-    private void start(int id, int firstPort) {
+    private void startAll(int firstPort, boolean isNew) {
+        List.of(services, urls, nodes).forEach(List::clear);
+        IntStream.range(0, 3).forEach(id -> start(id, firstPort, isNew));
+        IntStream.range(0, 3).forEach(id -> awaitStatus(id, "/actuator/health/readiness", 200));
+    }
+
+    private void start(int id, int firstPort, boolean isNew) {
         final List<String> arguments = new ArrayList<>(List.of("--server.port=0", "--ledger.id=" + id,
-            "--ledger.dir=" + dir.resolve("member" + id), "--ledger.first-start=true"));
+            "--ledger.dir=" + dir.resolve("member" + id), "--ledger.first-start=" + isNew, "--ledger.keys.max=2"));
         for (int member = 0; member < 3; member++) {
             arguments.add("--ledger.members." + member + "=127.0.0.1:" + (firstPort + 2 * member));
         }
@@ -114,7 +146,7 @@ class LedgerTest {
         final ConfigurableApplicationContext service = application.run(arguments.toArray(String[]::new));
         services.add(service);
         urls.add("http://127.0.0.1:" + service.getEnvironment().getProperty("local.server.port"));
-        nodes.add(service.getBean(TypedNode.class).raft());
+        nodes.add(service.getBean(LedgerNode.class).raft());
     }
 
     /** Returns the number of answers; each must show that every booking so far was applied once. */
@@ -142,12 +174,17 @@ class LedgerTest {
         await(path + " of " + id).atMost(PATIENCE).until(() -> get(id, path).statusCode() == status);
     }
 
-    private HttpResponse<String> book(int id, String account, long amount) throws IOException, InterruptedException {
+    private HttpResponse<String> book(int id, String account, long amount, String... keys)
+        throws IOException, InterruptedException {
+        return http.send(booking(id, account, amount, keys), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private HttpRequest booking(int id, String account, long amount, String... keys) {
         final String booking = "{\"account\":\"" + account + "\",\"amount\":" + amount + "}";
-        return http.send(HttpRequest.newBuilder(URI.create(urls.get(id) + "/bookings"))
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(booking)).build(),
-            HttpResponse.BodyHandlers.ofString());
+        final HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(urls.get(id) + "/bookings"))
+            .header("Content-Type", "application/json");
+        List.of(keys).forEach(key -> request.header("Idempotency-Key", key));
+        return request.POST(HttpRequest.BodyPublishers.ofString(booking)).build();
     }
 
     private HttpResponse<String> get(int id, String path) throws IOException, InterruptedException {
