@@ -1,5 +1,7 @@
 package io.balsa.aeron;
 
+import java.util.concurrent.CompletableFuture;
+
 import org.jspecify.annotations.NullMarked;
 
 /** Answers what other links ask, see {@link RequestLink}. */
@@ -21,10 +23,22 @@ public interface RequestHandler {
     @FunctionalInterface
     interface Reply {
         /**
-         * Sends the answer, once.
+         * Sends the answer, once. Its bytes must stay unchanged.
          *
          * @throws IllegalArgumentException when it is longer than {@link RequestLink#MAX_MESSAGE}
          */
         void send(byte[] answer);
+
+        /**
+         * Sends the answer while it is wanted.
+         *
+         * @param departure the link completes it once the answer is sent or lost. If the handler completes it first,
+         *                  the link drops what it still holds of the answer
+         * @hidden
+         */
+        default void send(byte[] answer, CompletableFuture<?> departure) {
+            send(answer);
+            departure.complete(null);
+        }
     }
 }

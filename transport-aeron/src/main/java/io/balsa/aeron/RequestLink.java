@@ -287,8 +287,8 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Asks another link. The bytes must not change before the answer. A long question is dropped if it is cancelled or
-     * times out before its first part leaves. Any thread.
+     * Asks another link. The bytes must not change before the answer. The link drops what it still holds of a question
+     * that is cancelled or times out. A question is lost while 256 MiB wait for that link. Any thread.
      *
      * @return a future that the caller may cancel; completes on the link's thread, so what depends on it must be
      *         short: with the answer, or exceptionally with a {@link TimeoutException}, after which the question may
@@ -504,12 +504,16 @@ public final class RequestLink implements AutoCloseable {
 
     private void enqueue(Answer answer, long nowNs) {
         // A closing port makes no buffers for clients that have left.
-        if (answer.route.stream.isClosed() || (!running && !peers.containsKey(answer.route))) {
+        if (answer.route.stream.isClosed() || answer.departure.isDone()
+            || (!running && !peers.containsKey(answer.route))) {
+            answer.departure.complete(null);
             return;
         }
         final LinkPeer peer = peer(answer.route);
         if (role.limits().allows(peer.heldBytes(), answer.bytes.length, this::heldByPeers)) {
-            peer.addAnswer(answer.id, address.port(), answer.bytes, nowNs);
+            peer.addAnswer(answer.id, address.port(), answer.bytes, answer.departure, nowNs);
+        } else {
+            answer.departure.complete(null);
         }
     }
 
@@ -590,10 +594,7 @@ public final class RequestLink implements AutoCloseable {
             if ((flags & LinkFrame.ANSWER) == 0) {
                 final Route route = new Route(stream, sender);
                 gone.remove(route); // it has connected again
-                role.handler().onRequest(stream.grant(), message, answer -> {
-                    requireLength(answer);
-                    send(new Answer(route, id, answer));
-                });
+                role.handler().onRequest(stream.grant(), message, new RouteReply(route, id));
                 return;
             }
             final Question question = questions.remove(id);
@@ -605,6 +606,27 @@ public final class RequestLink implements AutoCloseable {
         @Override
         public void onGone(LinkStream stream, Origin sender) {
             gone.add(new Route(stream, sender)); // otherwise short-lived askers would leave a log each for a minute
+        }
+    }
+
+    private final class RouteReply implements RequestHandler.Reply {
+        private final Route route;
+        private final long id;
+
+        RouteReply(Route route, long id) {
+            this.route = route;
+            this.id = id;
+        }
+
+        @Override
+        public void send(byte[] answer) {
+            send(answer, new CompletableFuture<>());
+        }
+
+        @Override
+        public void send(byte[] answer, CompletableFuture<?> departure) {
+            requireLength(answer);
+            RequestLink.this.send(new Answer(route, id, answer, departure));
         }
     }
 
@@ -622,6 +644,6 @@ public final class RequestLink implements AutoCloseable {
         implements Outgoing {
     }
 
-    private record Answer(Route route, long id, byte[] bytes) implements Outgoing {
+    private record Answer(Route route, long id, byte[] bytes, CompletableFuture<?> departure) implements Outgoing {
     }
 }

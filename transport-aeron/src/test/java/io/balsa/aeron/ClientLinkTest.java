@@ -239,7 +239,7 @@ final class ClientLinkTest {
     }
 
     @Test
-    void aLongQuestionThatIsCancelledInTheQueueIsNotSent() throws InterruptedException {
+    void aQuestionThatIsCancelledInTheQueueIsNotSent() throws InterruptedException {
         final CompletableFuture<Void> goesOn = new CompletableFuture<>();
         final RequestLink port = port(ClientKeys.parse(BOTH), (grant, request, reply) -> {
             heard.add(request.length + " bytes");
@@ -270,7 +270,7 @@ final class ClientLinkTest {
         last.join();
         Poll.await("the longest has left", () -> !client.isInTransit(longest));
         assertFalse(longest.isDone());
-        assertEquals(List.of(RequestLink.MAX_MESSAGE + " bytes", "2 bytes", "3 bytes"), List.copyOf(heard));
+        assertEquals(List.of(RequestLink.MAX_MESSAGE + " bytes", "3 bytes"), List.copyOf(heard));
     }
 
     @Test

@@ -36,6 +36,7 @@ public final class ClientAgent {
     private final Requester requester;
     private final SessionOpener opener;
     private final RemoteSessions sessions;
+    private final FeedPace feedPace = new FeedPace();
     private final List<RemoteStream<?>> streams = new ArrayList<>();
     /** The queries, the calls on sessions and the openings of streams that are under way. */
     private int awaited;
@@ -67,7 +68,7 @@ public final class ClientAgent {
     public CompletableFuture<LookOutcome.Seen<byte @Nullable []>> query(String name, byte[] question, Reading reading,
                                                                         long timeoutNs) {
         final byte[] body = QueryMessages.query(new QueryMessages.Asked(name, reading, question));
-        final CompletableFuture<Response> asked = askAwaited(() -> requester.ask(PortOperation.QUERY, body, timeoutNs));
+        final CompletableFuture<Response> asked = askAwaited(() -> requester.query(body, reading, timeoutNs));
         return ClientRunner.cancelling(asked, asked.thenApply(response -> new LookOutcome.Seen<>(
             response.result().index(), QueryMessages.readResult(response.orElseThrow()))));
     }
@@ -126,10 +127,16 @@ public final class ClientAgent {
     private void askFeed(CompletableFuture<Feed<byte[]>> feed, AtomicReference<CompletableFuture<Response>> latest,
                          Feed.Position position, int maxBytes, long waitNs) {
         final long startNs = timers.nowNs();
-        final byte[] body = FeedMessages.request(new FeedMessages.Asked(position, maxBytes, waitNs));
+        final int askedBytes = Math.min(maxBytes, feedPace.bytes());
+        final byte[] body = FeedMessages.request(new FeedMessages.Asked(position, askedBytes, waitNs));
         final CompletableFuture<Response> asked = requester.ask(PortOperation.FEED, body, waitNs + FEED_GRACE_NS);
         latest.set(asked);
         asked.thenAccept(response -> {
+            if (response.isDone()) {
+                feedPace.onBatch(askedBytes, response.result().body().length, timers.nowNs() - startNs);
+            } else {
+                feedPace.onNoAnswer();
+            }
             try {
                 final Feed<byte[]> answer = response.result().status() == Result.Status.GONE
                     ? new Feed.Gone<>(response.result().why()) : FeedMessages.readBatch(response.orElseThrow());

@@ -129,8 +129,8 @@ public final class Dispatcher implements ClientHandler {
             reply.send(PortAnswer.anonymous(absence(request.group())).encode());
         } else {
             final PortList lastList = request.lastList();
-            serve(group, offer, grant, request, bytes.length, (result, thrown) -> reply.send(
-                group.answer(lastList, counts.counted(resultOf(result, thrown))).encode()));
+            serve(group, offer, grant, request, bytes.length, (result, thrown, departure) -> reply.send(
+                group.answer(lastList, counts.counted(resultOf(result, thrown))).encode(), departure));
         }
     }
 
@@ -171,7 +171,7 @@ public final class Dispatcher implements ClientHandler {
             if (request.isWatched()) {
                 group.watched().watch(grant, request, work, ending);
             } else {
-                work.whenComplete(ending);
+                work.whenComplete(ending::accept);
             }
         }
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers clients' requests for the feed at a member. */
 public final class FeedHandler {
     /** A batch covers this much of the log at most, or one longer command. Either fits one message. */
-    private static final int MOST_BYTES = 1 << 20;
+    static final int MOST_BYTES = 1 << 20;
     /** The member gathers all batches side by side, so a new request gets its share of this many bytes. */
     private static final int SHARED_BYTES = 4 << 20;
     private static final int MOST_REQUESTS = 1024;

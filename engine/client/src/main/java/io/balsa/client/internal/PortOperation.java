@@ -20,4 +20,8 @@ public record PortOperation(int number, Right right) {
     public static final PortOperation SUBMIT_ONCE = new PortOperation(7, Right.SUBMIT);
     /** Its body is the session, as {@code Codec.LONG} writes it. */
     static final PortOperation CLOSE_SESSION = new PortOperation(8, Right.SUBMIT);
+
+    boolean closesSession() {
+        return equals(CLOSE_STREAM) || equals(CLOSE_SESSION);
+    }
 }

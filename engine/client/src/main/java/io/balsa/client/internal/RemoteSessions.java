@@ -64,7 +64,7 @@ final class RemoteSessions {
             return rejected(Reason.OVERLOADED);
         }
         final CompletableFuture<Response> asked =
-            underWay.hold(BYTES_BESIDE + body.length, () -> requester.ask(PortOperation.SUBMIT_ONCE, body, timeoutNs));
+            underWay.hold(BYTES_BESIDE + body.length, () -> requester.submitOnce(body, timeoutNs));
         return ClientRunner.cancelling(asked, asked.handle((response, thrown) -> {
             if (thrown != null) { // a copy may have left before
                 return new SubmitOutcome.Unknown<>(Cause.STOPPED);

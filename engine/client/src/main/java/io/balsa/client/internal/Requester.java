@@ -11,12 +11,15 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.client.shared.Failover;
+import io.balsa.raft.Reading;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +30,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A request is repeated after each election timeout of silence, so operations must tolerate duplicates. A port that
  * vouches for the request in a {@link RollCall} is not silent. At ports that answer other requests, the waits double.
  * A port gets no copy while an earlier one or its answer is in transit, or copies would fill a slow path for good.
+ * Queries wait in a {@link QueryWindow} first.
  */
 public final class Requester {
     /** Batches go beyond this: a stream has few, and a refusal would end it. */
     static final int MOST_CALLS = 1 << 16;
+    /** The same bound for the bytes of the requests. */
+    static final int MAX_BYTES = 64 << 20;
     /** So many attempts of one request may still be answered, and beyond them those that are in transit. */
     private static final int OPEN_ATTEMPTS = 32;
     /** A transfer prolongs one attempt by so many election timeouts at most. */
@@ -53,6 +59,13 @@ public final class Requester {
     private final RollCaller rollCaller;
     private final CloseWatch closeWatch;
     private final Set<Call> calls = new LinkedHashSet<>();
+    /** One for each kind of reading and the last for commands, since a group may serve only some of them. */
+    private final List<QueryWindow> windows;
+    private long heldBytes;
+    // These tell a waiting query why it has had no turn.
+    private long servedQueryNs = -1;
+    private @Nullable Response queryRefusal;
+    private long queryRefusalNs = -1;
     private OptionalLong clusterId = OptionalLong.empty();
     private long seenIndex;
     private long lastNumber;
@@ -72,13 +85,30 @@ public final class Requester {
         clientId = random.nextLong() | 1;
         rollCaller =
             new RollCaller(ports, timers, (port, body, then) -> sendOnce(port, RollCall.OPERATION, body, then));
-        closeWatch = new CloseWatch(timers, (port, then) -> sendOnce(port, CloseWatch.OPERATION, new byte[0], then),
-            this::onClosing);
+        closeWatch = new CloseWatch(timers,
+            (port, then) -> sendOnce(port, CloseWatch.OPERATION, new byte[0], then)::giveUp, this::onClosing);
+        windows = Stream.generate(() -> new QueryWindow(timers, ports::electionTimeoutNs)).limit(5).toList();
     }
 
     /** Asks any member, the leader first. Cancelling the future ends the request. */
     public CompletableFuture<Response> ask(PortOperation operation, byte[] body, long timeoutNs) {
         return begin(new Call(operation, body, Optional.empty(), timeoutNs));
+    }
+
+    /** Asks a query as {@link #ask} does, once its window has room. */
+    CompletableFuture<Response> query(byte[] body, Reading reading, long timeoutNs) {
+        return beginIn(windows.get(reading.equals(Reading.STALE) ? 3 : 1 + Long.signum(reading.maxAgeNs())),
+            new Call(PortOperation.QUERY, body, Optional.empty(), timeoutNs));
+    }
+
+    /** Does the same for a command under its caller's id, which no stream holds back. */
+    CompletableFuture<Response> submitOnce(byte[] body, long timeoutNs) {
+        return beginIn(windows.getLast(), new Call(PortOperation.SUBMIT_ONCE, body, Optional.empty(), timeoutNs));
+    }
+
+    private CompletableFuture<Response> beginIn(QueryWindow window, Call call) {
+        call.seat = window.new Place(call, call.body.length, call.startNs, call.timeoutNs);
+        return begin(call);
     }
 
     /** Asks this member alone. Each copy reaches the handler: a job outlives its requests, and joins them itself. */
@@ -109,6 +139,7 @@ public final class Requester {
     public void end(String why) {
         if (ended == null) {
             ended = why;
+            windows.forEach(QueryWindow::clear);
             List.copyOf(calls).forEach(call -> call.finish(call.asked, Result.elsewhere(why), Kind.CLOSED));
             rollCaller.end();
             closeWatch.end();
@@ -125,10 +156,18 @@ public final class Requester {
         } else if (calls.size() >= MOST_CALLS && !call.operation.equals(PortOperation.SUBMIT)) {
             call.finish(call.asked, Result.refused(MOST_CALLS + " requests of this client are under way for group "
                 + group + "; wait for their answers"), Kind.OVERLOADED);
+        } else if (heldBytes + call.countedBytes() > MAX_BYTES) {
+            call.finish(call.asked, Result.refused("requests of " + (MAX_BYTES >> 20) + " MiB of this client are under"
+                + " way for group " + group + "; wait for their answers"), Kind.OVERLOADED);
         } else {
             calls.add(call);
+            heldBytes += call.countedBytes();
             call.response.whenComplete((response, cancelled) -> call.release());
-            call.attempt(timers.nowNs());
+            if (call.seat == null) {
+                call.start();
+            } else if (call.seat.enter()) {
+                call.timer.setAfter(call.timeoutNs);
+            }
         }
         return call.response;
     }
@@ -162,10 +201,10 @@ public final class Requester {
         calls.forEach(call -> call.leave(port, next));
     }
 
-    private Runnable sendOnce(Endpoint port, int operation, byte[] body, Consumer<Result> onResult) {
+    private Wire.Attempt sendOnce(Endpoint port, int operation, byte[] body, Consumer<Result> onResult) {
         final Ticket ticket = new Ticket(clientId, ++lastNumber, Long.MAX_VALUE);
         return wire.send(port, new PortRequest(operation, group, clusterId, seenIndex, body, ticket).encode(),
-            bytes -> onResult.accept(read(bytes).result()))::giveUp;
+            bytes -> onResult.accept(read(bytes).result()));
     }
 
     /** One copy of a request, and the newest turn of the failover that it stands for. */
@@ -179,7 +218,7 @@ public final class Requester {
     }
 
     /** One request, until it has a result. */
-    private final class Call {
+    private final class Call implements QueryWindow.Query {
         private final CompletableFuture<Response> response = new CompletableFuture<>();
         private final PortOperation operation;
         private final byte[] body;
@@ -187,12 +226,16 @@ public final class Requester {
         private final long number = ++lastNumber;
         private final long startNs = timers.nowNs();
         private final long timeoutNs;
-        private final Failover<Endpoint> failover;
         private final Queue<Sent> attempts = new ArrayDeque<>(2);
         /** One for each port that owes an answer. */
         private final List<RollCaller.Wait> owed = new ArrayList<>(1);
         private final Set<Endpoint> unable = new HashSet<>();
         private final Timers.Timer timer = timers.newTimer(this::onDue);
+        private Failover<Endpoint> failover;
+        /** Null for a request without a window. */
+        private QueryWindow.@Nullable Place seat;
+        private boolean hasStarted;
+        private long waitedNs;
         private Endpoint asked;
         private long askedNs;
         private int waits;
@@ -215,6 +258,49 @@ public final class Requester {
             failover = new Failover<>(this::candidates, asked, ports.electionTimeoutNs(), startNs);
         }
 
+        /** A stream bounds its own bytes. */
+        private int countedBytes() {
+            return operation.equals(PortOperation.SUBMIT) || operation.closesSession() ? 0 : body.length;
+        }
+
+        @Override
+        public void start() {
+            final long nowNs = timers.nowNs();
+            hasStarted = true;
+            waitedNs = nowNs - startNs;
+            if (seat != null) { // the client may have learned more while it waited
+                asked = ports.preferred();
+                failover = new Failover<>(this::candidates, asked, ports.electionTimeoutNs(), nowNs);
+            }
+            attempt(nowNs);
+        }
+
+        /** Refuses a query that has had no turn. Where the group serves none, the query ends by its timeout. */
+        @Override
+        public void shed() {
+            if (servedQueryNs >= startNs) {
+                unserved(asked, Kind.OVERLOADED, within(), " has yet to answer earlier calls of this client:"
+                    + " it is overloaded, or the path is narrow; ask less often, or allow more time");
+            } else if (queryRefusalNs >= startNs) {
+                lastRefusal = queryRefusal;
+            }
+        }
+
+        private void onTimeout(long nowNs) {
+            if (!hasStarted) {
+                shed();
+            } else if (seat != null) {
+                seat.onTimedOut(nowNs);
+            }
+            if (!response.isDone()) {
+                giveUp();
+            }
+        }
+
+        private String within() {
+            return " within " + timeoutNs / 1_000_000 + " ms";
+        }
+
         private List<Endpoint> candidates() {
             return only.isPresent() ? List.of(asked) : ports.rotation(asked, timers.nowNs());
         }
@@ -222,7 +308,7 @@ public final class Requester {
         private void onDue() {
             final long nowNs = timers.nowNs();
             if (nowNs - startNs >= timeoutNs) {
-                giveUp();
+                onTimeout(nowNs);
                 return;
             }
             // The answer to a batch of commands is mostly short, and its failover must not wait for other traffic.
@@ -246,13 +332,25 @@ public final class Requester {
          * machine hangs, so one more member is asked when three quarters of the caller's time are over.
          */
         private long trustedNs(long nowNs) {
-            long vouchedNs = 0;
+            long vouchedNs = usualSilenceLeftNs(nowNs);
+            final long servedNs = servedQueryNs + QueryWindow.MAX_SILENT_TIMEOUTS * ports.electionTimeoutNs() - nowNs;
+            if (vouchedNs > 0 && servedNs > 0 && servedQueryNs >= 0) { // the path is full, and the group lives
+                return Math.min(vouchedNs, servedNs);
+            }
             for (int place = 0; place < owed.size(); place++) {
                 vouchedNs = Math.max(vouchedNs, owed.get(place).vouchedNs(nowNs));
+                vouchedNs = Math.max(vouchedNs, owed.get(place).queuedNs(nowNs));
             }
             final long limitNs = operation.equals(PortOperation.SUBMIT)
-                ? TIMEOUTS_OF_A_BATCH * ports.electionTimeoutNs() : timeoutNs - timeoutNs / 4;
+                ? TIMEOUTS_OF_A_BATCH * ports.electionTimeoutNs() : timeoutNs - (timeoutNs - waitedNs) / 4;
             return askedNs - startNs < limitNs ? Math.min(vouchedNs, limitNs - (nowNs - startNs)) : vouchedNs;
+        }
+
+        /** A full window excuses the silence of one port, until another serves in its place. */
+        private long usualSilenceLeftNs(long nowNs) {
+            final boolean isReplaced = servedQueryNs > askedNs && !asked.equals(ports.preferred());
+            return seat == null || unanswered != 1 || owed.isEmpty() || isReplaced ? 0
+                : askedNs + seat.usualSilenceNs() - nowNs;
         }
 
         private long leftNs(long nowNs) {
@@ -261,7 +359,8 @@ public final class Requester {
 
         private void send(Failover.Attempt<Endpoint> attempt, long nowNs) {
             if (attempt.number() > 1 && only.isEmpty()) {
-                ports.onLeft(asked, askedNs, attempt.member(), nowNs);
+                // Only a recent answer speaks for the port, or the whole next window would go there again.
+                ports.onLeft(asked, Math.max(askedNs, nowNs - ports.electionTimeoutNs()), attempt.member(), nowNs);
             }
             asked = attempt.member();
             askedNs = nowNs;
@@ -290,15 +389,12 @@ public final class Requester {
                 giveUpOldestAttempt();
             }
             if (only.isPresent()) {
-                transmit(attempt, Ticket.NONE, () -> {});
+                transmit(attempt, Ticket.NONE, null);
                 return;
             }
             final RollCaller.Wait wait = rollCaller.add(asked, number, quietNs(), () -> timer.setAfter(0), nowNs);
             owed.add(wait);
-            transmit(attempt, new Ticket(clientId, number, leftNs(nowNs)), () -> {
-                wait.onAnswered();
-                owed.remove(wait);
-            });
+            transmit(attempt, new Ticket(clientId, number, leftNs(nowNs)), wait);
         }
 
         private @Nullable Sent inTransitTo(Endpoint port) {
@@ -321,21 +417,28 @@ public final class Requester {
             }
         }
 
-        private void transmit(Failover.Attempt<Endpoint> turn, Ticket ticket, Runnable endWait) {
+        private void transmit(Failover.Attempt<Endpoint> turn, Ticket ticket, RollCaller.@Nullable Wait wait) {
             final PortRequest request =
                 new PortRequest(operation.number(), group, clusterId, seenIndex, body, ticket, ports.lastList());
             final Sent sent = new Sent(turn);
             unrefused++;
             sent.attempt = wire.send(asked, request.encode(), answer -> {
-                endWait.run();
+                if (wait != null) {
+                    wait.onAnswered();
+                    owed.remove(wait);
+                }
                 onAnswer(sent.turn, answer);
+                if (wait != null && response.state() == Future.State.SUCCESS && response.resultNow().isDone()) {
+                    wait.onServed(timers.nowNs());
+                }
             });
             attempts.add(sent);
         }
 
         /** A port keeps a request for the feed for half an election timeout, while there are no entries. */
         private long quietNs() {
-            return ports.electionTimeoutNs() / 8 * (operation.equals(PortOperation.FEED) ? 5 : 1);
+            return Math.max(ports.electionTimeoutNs() / 8 * (operation.equals(PortOperation.FEED) ? 5 : 1),
+                seat == null ? 0 : seat.usualSilenceNs() - ports.electionTimeoutNs());
         }
 
         private void onAnswer(Failover.Attempt<Endpoint> attempt, byte[] bytes) {
@@ -355,6 +458,7 @@ public final class Requester {
             closeWatch.onAnswer(member, answer, nowNs);
             silences += unanswered > 1 ? 1 : 0;
             unanswered = 0;
+            tellWindow(member, result, nowNs);
             switch (result.status()) {
                 case DONE -> {
                     seenIndex = Math.max(seenIndex, result.index());
@@ -402,6 +506,22 @@ public final class Requester {
             }
         }
 
+        private void tellWindow(Endpoint member, Result result, long nowNs) {
+            if (seat == null) {
+                return;
+            }
+            if (result.status() == Result.Status.DONE || result.status() == Result.Status.REFUSED) {
+                seat.onAnswered(nowNs);
+                servedQueryNs = nowNs;
+            } else if (result.isOverloaded()) {
+                seat.onOverloaded();
+                servedQueryNs = nowNs;
+            } else if (result.status() == Result.Status.ELSEWHERE) {
+                queryRefusal = new Response(member, result);
+                queryRefusalNs = nowNs;
+            }
+        }
+
         /** Holds the next attempt back, and returns for how long. Chance keeps the refused callers apart. */
         private long pause(long nowNs) {
             final long longestNs = (ports.electionTimeoutNs() / 4) << overloads;
@@ -424,12 +544,15 @@ public final class Requester {
 
         private void giveUp() {
             final Response refusal = lastRefusal;
-            final String within = " within " + timeoutNs / 1_000_000 + " ms";
+            final String within = within();
             final Optional<RollCaller.Wait> atWork =
                 owed.stream().filter(wait -> wait.vouchedNs(timers.nowNs()) > 0).findFirst();
             if (atWork.isPresent()) {
                 unserved(atWork.get().port(), Kind.TIMEOUT, within,
                     " is still at work on it: it is overloaded, or the request is slow; allow more time");
+            } else if (refusal == null && (wire.isTransferring(asked) || rollCaller.isServing(asked))) {
+                unserved(asked, Kind.TIMEOUT, within,
+                    " is busy with this client's requests: it is overloaded, or the path is narrow; allow more time");
             } else if (refusal == null) {
                 finish(asked, Result.elsewhere("no port of " + (only.isPresent() ? List.of(asked) : ports.all())
                     + " answered" + within + " for group " + group + obstacle().orElse("; check that members serve"
@@ -464,12 +587,20 @@ public final class Requester {
         }
 
         private void release() {
-            calls.remove(this);
+            if (!calls.remove(this)) {
+                return;
+            }
+            heldBytes -= countedBytes();
             timer.cancel();
-            attempts.forEach(sent -> sent.attempt.giveUp());
+            if (ended == null || !operation.closesSession()) { // that one outlives its client
+                attempts.forEach(sent -> sent.attempt.giveUp());
+            }
             attempts.clear();
             owed.forEach(RollCaller.Wait::leave);
             owed.clear();
+            if (seat != null) {
+                seat.leave();
+            }
         }
     }
 }

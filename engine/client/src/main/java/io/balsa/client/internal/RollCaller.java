@@ -1,10 +1,10 @@
 package io.balsa.client.internal;
 
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.function.Consumer;
 
 import io.balsa.aeron.Endpoint;
@@ -36,7 +36,7 @@ final class RollCaller {
     /** Sends a roll call as {@link Wire#send} does. */
     @FunctionalInterface
     interface Sender {
-        Runnable send(Endpoint port, byte[] body, Consumer<Result> onResult);
+        Wire.Attempt send(Endpoint port, byte[] body, Consumer<Result> onResult);
     }
 
     RollCaller(KnownPorts ports, Timers timers, Sender sender) {
@@ -59,12 +59,19 @@ final class RollCaller {
         return wait;
     }
 
+    /** Returns whether this port has served or vouched for a request within the last election timeout. */
+    boolean isServing(Endpoint port) {
+        final Roll roll = rolls.get(port);
+        return roll != null && timers.nowNs() < Math.max(roll.servingUntilNs, roll.vouchingUntilNs);
+    }
+
     /** Tells the ports at once of the callers that have left, and calls no more. */
     void end() {
         for (final Roll roll : List.copyOf(rolls.values())) {
             if (roll.hasNews) {
                 roll.call(timers.nowNs());
             }
+            roll.open.pollLast(); // it stays in the link's queue
             roll.close();
         }
     }
@@ -76,6 +83,7 @@ final class RollCaller {
         private final long quietNs;
         private final Runnable onDoubt;
         private final long sentNs;
+        private final long order;
         private int repeats;
         private long vouchedUntilNs;
         /** Up to here a port without roll calls has answered without a gap, so it has lost nothing. */
@@ -86,6 +94,7 @@ final class RollCaller {
             this.number = number;
             this.quietNs = quietNs;
             this.onDoubt = onDoubt;
+            order = ++roll.lastOrder;
             sentNs = nowNs;
             aliveNs = nowNs;
         }
@@ -97,6 +106,17 @@ final class RollCaller {
         /** Returns how much longer the request needs no repetition anywhere; zero or less once it does. */
         long vouchedNs(long nowNs) {
             return Math.min(vouchedUntilNs, sentNs + timeouts(MOST_TIMEOUTS)) - nowNs;
+        }
+
+        /** Returns how much longer the request counts as queued behind earlier ones, which the port is serving. */
+        long queuedNs(long nowNs) {
+            return roll.servedOrder < order ? roll.servingUntilNs - nowNs : 0;
+        }
+
+        /** Notes that the port has served this request. */
+        void onServed(long nowNs) {
+            roll.servedOrder = order;
+            roll.servingUntilNs = nowNs + ports.electionTimeoutNs();
         }
 
         /** Returns whether this port likely has the request, and would run a copy as well. */
@@ -124,6 +144,7 @@ final class RollCaller {
             }
             if (underWay.vouchNs() > 0) {
                 vouchedUntilNs = nowNs + Math.min(underWay.vouchNs(), ports.electionTimeoutNs());
+                roll.vouchingUntilNs = vouchedUntilNs;
             } else if (vouchedUntilNs > nowNs) {
                 vouchedUntilNs = 0;
                 onDoubt.run();
@@ -145,11 +166,15 @@ final class RollCaller {
     private final class Roll {
         private final Endpoint port;
         private final Map<Long, Wait> waits = new LinkedHashMap<>();
-        private final Queue<Runnable> open = new ArrayDeque<>();
+        private final Deque<Wire.Attempt> open = new ArrayDeque<>();
         private final Timers.Timer timer = timers.newTimer(this::onDue);
         /** Whether a caller has left since the last roll call. */
         private boolean hasNews;
         private long calledNs;
+        private long lastOrder;
+        private long servedOrder;
+        private long servingUntilNs;
+        private long vouchingUntilNs;
 
         Roll(Endpoint port) {
             this.port = port;
@@ -157,12 +182,14 @@ final class RollCaller {
         }
 
         private void onDue() {
-            if (waits.isEmpty() && !hasNews) {
+            final boolean isQueued = !open.isEmpty() && open.getLast().isInTransit();
+            if (waits.isEmpty() && !hasNews && !isQueued) {
                 close();
                 return;
             }
             final long nowNs = timers.nowNs();
-            if (hasNews || waits.values().stream().anyMatch(wait -> nowNs - wait.sentNs >= wait.quietNs)) {
+            if (!isQueued
+                && (hasNews || waits.values().stream().anyMatch(wait -> nowNs - wait.sentNs >= wait.quietNs))) {
                 call(nowNs);
             }
             timer.setAfter(ports.electionTimeoutNs() / CALLS_IN_TIMEOUT);
@@ -172,7 +199,7 @@ final class RollCaller {
             hasNews = false;
             calledNs = nowNs;
             if (open.size() == OPEN_CALLS) {
-                open.remove().run();
+                open.remove().giveUp();
             }
             open.add(sender.send(port, RollCall.of(0, waits.keySet()).encode(), this::onResult));
         }
@@ -194,7 +221,7 @@ final class RollCaller {
 
         private void close() {
             timer.cancel();
-            open.forEach(Runnable::run);
+            open.forEach(Wire.Attempt::giveUp);
             rolls.remove(port);
         }
     }

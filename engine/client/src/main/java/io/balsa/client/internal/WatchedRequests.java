@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 import io.balsa.aeron.ClientGrant;
@@ -14,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the requests with a {@link Ticket} that are under way for one group at a port. It joins a copy to its original,
- * and cancels the work for a caller that has left. For the port's thread; work may end on any thread.
+ * and cancels the work and the answer for a caller that has left. A request is under way until its answer has left the
+ * link's queue. For the port's thread; work may end on any thread.
  */
 final class WatchedRequests {
     /** A client has left once it has been silent for so many election timeouts. */
@@ -25,8 +25,15 @@ final class WatchedRequests {
     private final Map<ClientName, Client> clients = new LinkedHashMap<>();
     private long sweptNs;
 
-    /** Takes the end of a request: its result, or what was thrown. */
-    interface Ending extends BiConsumer<@Nullable Result, @Nullable Throwable> {}
+    /** Answers a request with its result or with what was thrown. */
+    interface Ending {
+        /** Sends the answer unless {@code departure} is done first, and then completes that. */
+        void accept(@Nullable Result result, @Nullable Throwable thrown, CompletableFuture<?> departure);
+
+        default void accept(@Nullable Result result, @Nullable Throwable thrown) {
+            accept(result, thrown, new CompletableFuture<>());
+        }
+    }
 
     /** The key is part of the name, so that no other key reaches a client's requests. */
     private record ClientName(String key, long id) {
@@ -41,6 +48,7 @@ final class WatchedRequests {
     private static final class Request {
         final int operation;
         final CompletableFuture<Result> work;
+        final CompletableFuture<?> departure = new CompletableFuture<>();
         final long begunNs;
         final long leftNs;
         /** That of the latest copy: the client may have stopped waiting for the earlier ones. */
@@ -53,6 +61,11 @@ final class WatchedRequests {
             leftNs = request.ticket().leftNs();
             this.ending = ending;
         }
+
+        void drop() {
+            departure.complete(null);
+            work.cancel(false);
+        }
     }
 
     WatchedRequests(long timeoutNs, LongSupplier clock) {
@@ -61,10 +74,10 @@ final class WatchedRequests {
         sweptNs = clock.getAsLong();
     }
 
-    /** Returns whether the request's original is under way. It then ends with this {@code ending} alone. */
+    /** Returns whether the request's original is under way. Unless its answer is queued, it gets this ending. */
     boolean join(ClientGrant grant, PortRequest copy, Ending ending) {
         final Request original = heard(grant, copy).requests.get(copy.ticket().number());
-        if (original == null || original.work.isDone() || original.operation != copy.operation()) {
+        if (original == null || original.work.isCancelled() || original.operation != copy.operation()) {
             return false;
         }
         original.ending = ending;
@@ -81,10 +94,8 @@ final class WatchedRequests {
         if (displaced != null) {
             displaced.work.cancel(false);
         }
-        work.whenComplete((result, thrown) -> {
-            request.ending.accept(result, thrown); // first, so that no roll call misses a request ahead of its answer
-            client.requests.remove(number, request);
-        });
+        request.departure.thenRun(() -> client.requests.remove(number, request));
+        work.whenComplete((result, thrown) -> request.ending.accept(result, thrown, request.departure));
     }
 
     /** Cancels the earlier requests that a roll call leaves out, and returns the numbers of those under way. */
@@ -93,7 +104,7 @@ final class WatchedRequests {
         final Map<Long, Request> requests = heard(grant, call).requests;
         requests.forEach((number, request) -> {
             if (number < call.ticket().number() && !wanted.has(number)) {
-                request.work.cancel(false);
+                request.drop();
             }
         });
         return Set.copyOf(requests.keySet());
@@ -109,7 +120,9 @@ final class WatchedRequests {
         for (final Client client : List.copyOf(clients.values())) {
             final boolean hasLeft = nowNs - client.heardNs >= client.mostSilenceNs;
             for (final Request request : client.requests.values()) {
-                if (hasLeft || nowNs - request.begunNs >= request.leftNs) {
+                if (nowNs - request.begunNs >= request.leftNs) {
+                    request.drop();
+                } else if (hasLeft) { // it may only be paused, so it keeps its answer
                     request.work.cancel(false);
                 }
             }

@@ -14,7 +14,7 @@ public interface Wire {
     /** One request that was given to the wire. */
     @FunctionalInterface
     interface Attempt {
-        /** Gives up the wait for the answer. */
+        /** Gives up the wait for the answer, and drops the request if it is still queued. */
         void giveUp();
 
         /** Returns whether the request is queued or, if long, on its way, or its answer is arriving in parts. */

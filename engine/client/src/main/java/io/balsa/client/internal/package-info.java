@@ -14,6 +14,9 @@
  * none of those while the member is in touch with a leader. Each request carries the highest index that the client has
  * seen, and a member that is behind it refuses.
  *
+ * <p>The link may lose a message and keep its connection: at its bounds, when a peer takes nothing for too long, and
+ * when it renews a publication. So each request has its own timer, and a live connection proves nothing of one.
+ *
  * <h2>Streams and keys</h2>
  * A remote client runs the {@code StreamAgent} of the members, and a port keeps nothing of a stream, so any member can
  * take any batch. Up to four batches are under way: a command leaves at once on a quiet stream, and in the next batch

@@ -161,6 +161,11 @@ class RepetitionsTest {
         return outcome;
     }
 
+    private void askWithoutWindow(Reading reading, long timeoutNs) {
+        agent.requester().ask(PortOperation.QUERY,
+            QueryMessages.query(new QueryMessages.Asked("echo", reading, new byte[] {'x'})), timeoutNs);
+    }
+
     private List<Integer> asked() {
         return requests.stream().map(Sent::member).toList();
     }
@@ -269,7 +274,7 @@ class RepetitionsTest {
     @Test
     void thousandsOfWaitingRequestsShareFewAndShortRollCalls() {
         leader.readsHang = true;
-        IntStream.range(0, 4000).forEach(i -> query(Reading.LEADER, 10 * SECOND));
+        IntStream.range(0, 4000).forEach(i -> askWithoutWindow(Reading.LEADER, 10 * SECOND));
         run(10 * TIMEOUT_NS);
         assertEquals(4000, requests.size());
         assertEquals(40, rollCalls.size());
@@ -415,7 +420,7 @@ class RepetitionsTest {
         members.forEach(member -> LongStream.rangeClosed(1, 4096).forEach(number -> member.ask(
             ClientGrant.WITHOUT_KEYS, new PortRequest(1, ScriptedMember.GROUP, OptionalLong.of(5), 0,
                 PortRequest.decode(echo("x", 7, number)).body()).encode())));
-        IntStream.range(0, 100).forEach(i -> query(Reading.ANYWHERE, 60 * SECOND));
+        IntStream.range(0, 100).forEach(i -> askWithoutWindow(Reading.ANYWHERE, 60 * SECOND));
         run(20 * TIMEOUT_NS);
         assertEquals(requests.size() - 99, requests.stream().map(Sent::atNs).distinct().count());
         assertTrue(requests.size() < 100 * 18, requests.size() + " requests");

@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.balsa.aeron.ClientGrant;
+import io.balsa.aeron.RequestHandler;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.Feed;
 import io.balsa.raft.Leadership;
@@ -86,6 +87,10 @@ final class ScriptedMember implements LocalMember<String> {
         final CompletableFuture<byte[]> answer = new CompletableFuture<>();
         dispatcher.onRequest(grant, request, answer::complete);
         return answer;
+    }
+
+    void ask(byte[] request, RequestHandler.Reply reply) {
+        dispatcher.onRequest(ClientGrant.WITHOUT_KEYS, request, reply);
     }
 
     PortMetrics metrics() {

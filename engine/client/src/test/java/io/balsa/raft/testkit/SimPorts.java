@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -15,6 +16,7 @@ import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.RequestHandler;
 import io.balsa.client.internal.CommandHandler;
 import io.balsa.client.internal.Dispatcher;
 import io.balsa.client.internal.FeedHandler;
@@ -60,6 +62,7 @@ final class SimPorts<R> {
     private final Set<byte[]> delivered = Collections.newSetFromMap(new IdentityHashMap<>());
     private Optional<Crowd<R>> crowd = Optional.empty();
     private List<Endpoint> named = List.of();
+    private Optional<SimWire.Path> path = Optional.empty();
     private boolean healed;
 
     SimPorts(SimWorld<R> world, long timeoutNs, Codec<R> replies) {
@@ -101,29 +104,59 @@ final class SimPorts<R> {
         });
     }
 
+    /** Has the clients that connect from now on share a path of this rate, until {@link #heal}. */
+    void narrow(long bytesPerSecond) {
+        path = Optional.of(new SimWire.Path(bytesPerSecond));
+    }
+
     void heal() {
         healed = true;
+        path.ifPresent(narrow -> narrow.rate(Integer.MAX_VALUE));
     }
 
     /** Returns the wire of one client, which runs {@code afterAnswer} when it has delivered an answer. */
     Wire connect(Runnable afterAnswer) {
         final long[] cutUntilNs = new long[world.nodes().size()];
-        return new Wire() {
+        final SimWire.Ends ends = new SimWire.Ends() {
             @Override
-            public Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
+            public void toPort(Endpoint port, byte[] request, RequestHandler.Reply reply) {
                 final int id = addressesOf(port).getFirst().port() - 1;
-                final boolean[] isOpen = {true};
                 if (random.nextDouble() < trouble / 4) {
                     cutUntilNs[id] = world.schedule().now() + random.nextLong(6 * timeoutNs);
                 }
-                carry(cutUntilNs[id], () -> serve(world.nodes().get(id), request,
-                    answer -> carry(cutUntilNs[id], () -> {
-                        if (isOpen[0]) {
-                            isOpen[0] = false;
-                            onAnswer.accept(answer);
-                            afterAnswer.run();
-                        }
-                    })));
+                carry(cutUntilNs[id], () -> serve(world.nodes().get(id), request, reply));
+            }
+
+            @Override
+            public void toClient(Endpoint port, BooleanSupplier arrival) {
+                carry(cutUntilNs[addressesOf(port).getFirst().port() - 1], () -> {
+                    if (arrival.getAsBoolean()) {
+                        afterAnswer.run();
+                    }
+                });
+            }
+
+            @Override
+            public List<Endpoint> addressesOf(Endpoint port) {
+                return SimPorts.this.addressesOf(port);
+            }
+        };
+        return path.isPresent() ? new SimWire(world.schedule(), path.get(), ends) : withoutRate(ends);
+    }
+
+    private Wire withoutRate(SimWire.Ends ends) {
+        return new Wire() {
+            @Override
+            public Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
+                final boolean[] isOpen = {true};
+                ends.toPort(port, request, answer -> ends.toClient(port, () -> {
+                    final boolean wasOpen = isOpen[0];
+                    isOpen[0] = false;
+                    if (wasOpen) {
+                        onAnswer.accept(answer);
+                    }
+                    return wasOpen;
+                }));
                 return () -> isOpen[0] = false;
             }
 
@@ -153,7 +186,7 @@ final class SimPorts<R> {
         } while (!healed && random.nextDouble() < trouble);
     }
 
-    private void serve(SimNode<R> node, byte[] request, Consumer<byte[]> reply) {
+    private void serve(SimNode<R> node, byte[] request, RequestHandler.Reply reply) {
         node.process().ifPresent(process -> {
             if (process.isAwake()) {
                 if (PortRequest.decode(request).operation() == PortOperation.SUBMIT_ONCE.number()
@@ -161,7 +194,7 @@ final class SimPorts<R> {
                     return;
                 }
                 dispatchers.computeIfAbsent(process, this::open)
-                    .onRequest(ClientGrant.WITHOUT_KEYS, request.clone(), reply::accept);
+                    .onRequest(ClientGrant.WITHOUT_KEYS, request.clone(), reply);
                 dispatchers.get(process).onTime();
                 process.wake();
             } else { // it waits in the socket

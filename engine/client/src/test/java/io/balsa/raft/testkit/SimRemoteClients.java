@@ -38,6 +38,8 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
     private static final int PATIENCE = 12;
     /** The longest that a healthy group may take for all that is left, in election timeouts. */
     private static final int RECOVERY = 200;
+    /** Seeds with these remainders by 11 get a path of 2 to 128 KiB in an election timeout. */
+    private static final List<Long> NARROW = List.of(0L, 4L, 6L, 9L);
 
     private final SimCluster<R> cluster;
     private final SimWorld<R> world;
@@ -63,6 +65,9 @@ public final class SimRemoteClients<R> implements SimWorkload<R> {
         timeoutNs = cluster.plan().timeoutNs();
         random = world.newRandom();
         ports = new SimPorts<>(world, timeoutNs, replies);
+        if (cluster.crowd().isEmpty() && NARROW.contains(cluster.plan().seed() % 11)) {
+            ports.narrow((2048L << random.nextInt(7)) * 1_000_000_000 / timeoutNs);
+        }
         reads = new ReadSafety(world.committed());
         feeds = new FeedSafety(world.committed(), world.applied());
         repeater = cluster.crowd().isPresent() ? Optional.empty()

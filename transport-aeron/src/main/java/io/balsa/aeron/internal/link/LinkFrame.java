@@ -42,7 +42,7 @@ public final class LinkFrame {
         return length >= HEADER && port(buffer, offset) >= 1 && port(buffer, offset) <= 0xFFFF;
     }
 
-    static long id(DirectBuffer buffer, int offset) {
+    public static long id(DirectBuffer buffer, int offset) {
         return buffer.getLong(offset, LITTLE_ENDIAN);
     }
 

@@ -2,43 +2,28 @@ package io.balsa.aeron.internal.link;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import io.balsa.aeron.internal.address.AddressLookup;
-import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.buffer.Channel;
 import io.balsa.aeron.internal.stream.Outbound;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.jspecify.annotations.Nullable;
 
 /** What goes to one other end of {@code RequestLink}: parts wait here until they are taken. Loop thread only. */
 public final class LinkPeer {
-    /** A frame goes whole into one message of Aeron's. */
-    private static final int PART = BufferPlan.MAX_CONTROL_FRAME - LinkFrame.HEADER;
-    /** What a waiting part takes on the heap beside its payload. */
-    private static final int PART_OVERHEAD = 96;
-
     private final AddressLookup lookup;
     private final Outbound outbound;
     private final Function<InetSocketAddress, Channel> channels;
     private final long giveUpNs;
-    private final ArrayDeque<Part> parts = new ArrayDeque<>();
+    private final LinkQueue queue = new LinkQueue();
     private final ArrayDeque<Sent> sentQuestions = new ArrayDeque<>();
     private long sentBytes;
     private long deliveredBytes;
     private long deliveredNs;
     private long waitingSinceNs;
     private long undelivered;
-    private long heldBytes;
-
-    /** Holds a frame, and the future of the question that it belongs to; an answer has none. */
-    private record Part(UnsafeBuffer frame, @Nullable PendingAnswer pending, boolean isLast) {
-        /** A question of one part is cheap, and its asker may have cancelled only the wait for the answer. */
-        boolean beginsUnwantedQuestion() {
-            return pending != null && !isLast && pending.isDone() && LinkFrame.begins(frame);
-        }
-    }
 
     /** Holds a long question that Aeron has taken, and how many bytes had been sent at its end. */
     private record Sent(PendingAnswer pending, long endBytes) {
@@ -52,28 +37,16 @@ public final class LinkPeer {
         this.giveUpNs = giveUpNs;
     }
 
-    /** Queues a question. A long one is dropped if its future is done before its turn. */
+    /** See {@link LinkQueue#addQuestion}. */
     public void addQuestion(long id, int ownPort, byte[] message, PendingAnswer pending, long nowNs) {
-        add(id, 0, ownPort, message, pending, nowNs);
+        waitingSinceNs = queue.isEmpty() ? nowNs : waitingSinceNs;
+        queue.addQuestion(id, ownPort, message, pending);
     }
 
-    /** Queues the answer to the question with this id. */
-    public void addAnswer(long id, int ownPort, byte[] message, long nowNs) {
-        add(id, LinkFrame.ANSWER, ownPort, message, null, nowNs);
-    }
-
-    private void add(long id, int kind, int ownPort, byte[] message, @Nullable PendingAnswer pending, long nowNs) {
-        if (parts.isEmpty()) {
-            waitingSinceNs = nowNs;
-        }
-        int from = 0;
-        do {
-            final int length = Math.min(PART, message.length - from);
-            parts.add(new Part(LinkFrame.part(id, kind, ownPort, message, from, length), pending,
-                from + length == message.length));
-            heldBytes += length + PART_OVERHEAD;
-            from += length;
-        } while (from < message.length);
+    /** See {@link LinkQueue#addAnswer}. */
+    public void addAnswer(long id, int ownPort, byte[] message, CompletableFuture<?> departure, long nowNs) {
+        waitingSinceNs = queue.isEmpty() ? nowNs : waitingSinceNs;
+        queue.addAnswer(id, ownPort, message, departure);
     }
 
     /**
@@ -85,15 +58,11 @@ public final class LinkPeer {
     public int flush(long nowNs) {
         lookup.poll(nowNs).ifPresent(address -> outbound.channel(channels.apply(address), nowNs));
         int work = outbound.open(nowNs);
-        if (!parts.isEmpty()) {
+        if (!queue.isEmpty()) {
+            queue.sweep(nowNs);
             outbound.renewIfUnanswered(true, nowNs);
         }
-        while (!parts.isEmpty()) {
-            if (parts.element().beginsUnwantedQuestion()) {
-                dropMessage();
-                continue;
-            }
-            final UnsafeBuffer part = parts.element().frame();
+        for (UnsafeBuffer part = queue.peek(); part != null; part = queue.peek()) {
             if (awaitsLongerTerms(LinkFrame.begins(part), nowNs)) {
                 return work;
             }
@@ -102,11 +71,11 @@ public final class LinkPeer {
                     lookup.again(nowNs);
                 }
                 if (nowNs - waitingSinceNs > giveUpNs) {
-                    dropAll();
+                    queue.clear();
                 }
                 return work + outbound.open(nowNs);
             }
-            onSent(removePart(), nowNs);
+            onSent(part, nowNs);
             waitingSinceNs = nowNs;
             work++;
         }
@@ -114,40 +83,12 @@ public final class LinkPeer {
         return work;
     }
 
-    private Part removePart() {
-        final Part part = parts.remove();
-        heldBytes -= part.frame().capacity() - LinkFrame.HEADER + PART_OVERHEAD;
-        return part;
-    }
-
-    private void onSent(Part part, long nowNs) {
-        sentBytes += part.frame().capacity();
-        final PendingAnswer pending = part.pending();
-        if (pending == null || !part.isLast()) {
-            return;
-        }
-        if (LinkFrame.begins(part.frame())) {
-            pending.onQuestionLeft();
-        } else {
+    private void onSent(UnsafeBuffer part, long nowNs) {
+        sentBytes += part.capacity();
+        final PendingAnswer longQuestion = queue.onTaken();
+        if (longQuestion != null) {
             deliveredNs = sentQuestions.isEmpty() ? nowNs : deliveredNs;
-            sentQuestions.add(new Sent(pending, sentBytes));
-        }
-    }
-
-    private void dropMessage() {
-        Part part = removePart();
-        while (!part.isLast()) {
-            part = removePart();
-        }
-        final PendingAnswer pending = part.pending();
-        if (pending != null) {
-            pending.onQuestionLeft();
-        }
-    }
-
-    private void dropAll() {
-        while (!parts.isEmpty()) {
-            dropMessage();
+            sentQuestions.add(new Sent(longQuestion, sentBytes));
         }
     }
 
@@ -164,7 +105,7 @@ public final class LinkPeer {
 
     /** The parts of a message share one session, so a long message gets its terms before it begins. */
     private boolean awaitsLongerTerms(boolean begins, long nowNs) {
-        outbound.fitTerms((long) parts.size() * PART, begins, nowNs);
+        outbound.fitTerms(queue.parts() * LinkQueue.PART, begins, nowNs);
         return begins && outbound.expectsNewTerms(nowNs);
     }
 
@@ -173,7 +114,7 @@ public final class LinkPeer {
         final long before = undelivered;
         undelivered = outbound.undeliveredBytes();
         followDelivery(nowNs);
-        return undelivered > PART && undelivered < before;
+        return undelivered > LinkQueue.PART && undelivered < before;
     }
 
     /** See {@link Outbound#isOneWay}. */
@@ -183,7 +124,7 @@ public final class LinkPeer {
 
     /** Whether {@link #flush} has something to do soon though nothing is added. */
     public boolean isWaiting() {
-        return !parts.isEmpty() || outbound.isMissing() || outbound.isChangingTerms();
+        return !queue.isEmpty() || outbound.isMissing() || outbound.isChangingTerms();
     }
 
     /** Returns whether the other end is connected, and has yet to confirm some bytes. */
@@ -193,11 +134,12 @@ public final class LinkPeer {
 
     /** Returns the memory that waiting parts take. */
     public long heldBytes() {
-        return heldBytes;
+        return queue.heldBytes();
     }
 
     /** Gives the publication up; what waits is lost. */
     public void close() {
+        queue.clear();
         outbound.close();
     }
 
@@ -206,9 +148,9 @@ public final class LinkPeer {
         if (!sentQuestions.isEmpty()) {
             return false;
         }
-        if (parts.isEmpty()) {
+        if (queue.isEmpty()) {
             outbound.restIfIdle();
         }
-        return parts.isEmpty() && !outbound.isOpen() && !outbound.isMissing();
+        return queue.isEmpty() && !outbound.isOpen() && !outbound.isMissing();
     }
 }

@@ -22,7 +22,7 @@ public final class PendingAnswer extends CompletableFuture<byte[]> {
     }
 
     /** Notes that the question was dropped or sent. A long one counts as sent once it has arrived. */
-    void onQuestionLeft() {
+    public void onQuestionLeft() {
         holdsQuestion = false;
     }
 }
