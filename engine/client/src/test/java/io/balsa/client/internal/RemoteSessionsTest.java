@@ -36,7 +36,8 @@ class RemoteSessionsTest {
     }
 
     private void assertUnknown(Cause cause, CompletableFuture<?> call) {
-        assertEquals(new SubmitOutcome.Unknown<>(cause), ports.await(call).join());
+        assertFalse(ports.await(call).isCompletedExceptionally(), call::toString);
+        assertEquals(new SubmitOutcome.Unknown<>(cause), call.join());
     }
 
     private void membersAnswer(SubmitOutcome<String> outcome) {

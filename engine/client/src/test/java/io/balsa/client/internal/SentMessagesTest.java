@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.balsa.raft.SubmitOutcome.Reason;
 import org.junit.jupiter.api.Test;
 
 /** Reads and writes the messages between clients and ports of the commits fcb8a450 and 5df88623. */
@@ -38,5 +39,13 @@ class SentMessagesTest {
             final byte[] bytes = HexFormat.of().parseHex(words[1]);
             assertArrayEquals(bytes, samples.get(i).reread().apply(bytes), words[0]);
         }
+    }
+
+    @Test
+    void theCallsOnSessionsKeepTheirNumbersAndTheirRejection() {
+        assertEquals(List.of(6, 7, 8),
+            Stream.of(PortOperation.OPEN_SESSION, PortOperation.SUBMIT_ONCE, PortOperation.CLOSE_SESSION)
+                .map(PortOperation::number).toList());
+        assertEquals("it rejects the call as TOO_LARGE", Result.rejected(Reason.TOO_LARGE, true).why());
     }
 }
