@@ -251,9 +251,11 @@ public final class StreamAgent<R extends @Nullable Object> {
             @Override
             public CompletableFuture<SubmitOutcome<R>> submitAsync(C command, Duration timeout) {
                 final byte[] bytes = encoder.apply(Objects.requireNonNull(command, "command"));
-                final CompletableFuture<SubmitOutcome<R>> outcome =
-                    submit(bytes, timeout, mayWait.getAsBoolean(), futures);
-                wake.run();
+                final boolean waitsForRoom = mayWait.getAsBoolean();
+                final CompletableFuture<SubmitOutcome<R>> outcome = submit(bytes, timeout, waitsForRoom, futures);
+                if (!waitsForRoom || !outcome.isDone()) { // under overload most callers wait in vain, and bring no work
+                    wake.run();
+                }
                 return outcome;
             }
 
