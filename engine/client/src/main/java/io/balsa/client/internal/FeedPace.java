@@ -8,7 +8,7 @@ final class FeedPace {
     private static final int FIRST_BYTES = 32 << 10;
     private static final int MIN_BYTES = 4 << 10;
     /** Batches grow while they take less than this beyond a round trip, and shrink above three times as much. */
-    private static final long QUICK_NS = 200_000_000;
+    private static final long QUICK_NS = 250_000_000;
     /** A first batch on a narrow path looks like a long round trip. */
     private static final long MAX_ROUND_TRIP_NS = 750_000_000;
 

@@ -46,6 +46,7 @@ class FlowSeedsTest {
     void aConsumerCatchesUpOverANarrowPath() {
         playFeed(0);
         playFeed(THROTTLED);
+        playFeed(1_000_093);
     }
 
     /** More: {@code mvn -pl engine/client -am -Psoak verify -Dtest=FlowSeedsTest -Dseeds=5000 -Dseeds.first=N}. */
