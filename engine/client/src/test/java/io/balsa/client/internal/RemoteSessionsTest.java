@@ -14,6 +14,8 @@ import io.balsa.aeron.ClientGrant;
 import io.balsa.client.ClientException.Kind;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.Leadership;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.Outcome;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
@@ -86,6 +88,25 @@ class RemoteSessionsTest {
     void aMemberThatStopsWithTheCommandLeavesItUnknown() {
         membersAnswer(new SubmitOutcome.Rejected<>(Reason.OVERLOADED));
         first.outcomes = (id, command) -> new SubmitOutcome.Unknown<>(Cause.STOPPED);
+        assertUnknown(Cause.TIMEOUT, submit());
+    }
+
+    @Test
+    void aPortThatClosesWithTheCommandLeavesItUnknown() {
+        membersAnswer(new SubmitOutcome.Rejected<>(Reason.TOO_LARGE));
+        first.commandsHang = true;
+        ports.schedule.after(ScriptedMember.TIMEOUT_NS / 10, first::closePort);
+        assertUnknown(Cause.STOPPED, submit());
+        assertEquals(List.of(ID), first.submitted);
+    }
+
+    @Test
+    @SuppressWarnings("unchecked") // the future is that of a look
+    void overloadAfterTheCommandWasAppliedLeavesItUnknown() {
+        membersAnswer(new SubmitOutcome.Rejected<>(Reason.OVERLOADED));
+        first.outcomes = (id, command) -> new SubmitOutcome.Unknown<>(Cause.REPLY_GONE);
+        first.turns = (look, function) -> ((CompletableFuture<Object>) look)
+            .complete(new LookOutcome.NotReadable<>(Outcome.Reason.OVERLOADED, 0));
         assertUnknown(Cause.TIMEOUT, submit());
     }
 
