@@ -40,6 +40,7 @@ import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.driver.ConnectionCap;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.aeron.internal.link.KeyWatch;
+import io.balsa.aeron.internal.link.LinkFrame;
 import io.balsa.aeron.internal.link.LinkLimits;
 import io.balsa.aeron.internal.link.LinkRole;
 import io.balsa.harness.Launch;
@@ -359,21 +360,10 @@ final class ClientLinkTest {
         final RequestLink port = open(LinkRole.port(Optional.empty(), new LinkLimits(8, 1 << 20, 1 << 20, 1 << 20),
             this::tellGrant));
         final int stream = LinkRole.client(Optional.empty()).stream();
-        final SetupFlyweight setup = new SetupFlyweight(ByteBuffer.allocate(SetupFlyweight.HEADER_LENGTH));
-        setup.sessionId(1).streamId(stream).termLength(BufferPlan.CONTROL_TERM).mtuLength(1024)
-            .headerType(HeaderFlyweight.HDR_TYPE_SETUP).frameLength(SetupFlyweight.HEADER_LENGTH);
         final DataHeaderFlyweight data = new DataHeaderFlyweight(ByteBuffer.allocate(64));
         data.sessionId(1).streamId(stream).headerType(HeaderFlyweight.HDR_TYPE_DATA)
             .flags(DataHeaderFlyweight.BEGIN_FLAG).frameLength(length);
-        try (DatagramChannel socket = DatagramChannel.open().bind(new InetSocketAddress(HOST, 0))) {
-            final InetSocketAddress to = new InetSocketAddress(HOST, port.address().port());
-            socket.configureBlocking(false);
-            Poll.await("a status message shows the image", () -> {
-                socket.send(ByteBuffer.wrap(setup.byteArray()), to);
-                return socket.receive(ByteBuffer.allocate(1024)) != null;
-            });
-            socket.send(ByteBuffer.wrap(data.byteArray()), to);
-        }
+        sendFrames(port, stream, data.byteArray());
         final RequestLink client = keep(RequestLink.openAsClient(HOST, dir, Optional.empty(), new Patient()));
         final byte[] manyWindows = new byte[1 << 18];
         final CompletableFuture<byte[]> answer = client.ask(port.address(), manyWindows, PATIENCE);
@@ -381,6 +371,41 @@ final class ClientLinkTest {
         assertEquals(Optional.empty(), port.failure());
         assertFalse(answer.isCompletedExceptionally());
         assertEquals(1, heard.size());
+    }
+
+    @Test
+    void anAbandonedRequestDoesNotCountAgainstTheNext() throws IOException {
+        final RequestLink port = open(LinkRole.port(Optional.empty(), new LinkLimits(8, 40, 40, 40),
+            (grant, request, reply) -> heard.add(request.length + " bytes")));
+        final int stream = LinkRole.client(Optional.empty()).stream();
+        final int[][] idLengthAndStart = {{1, 48, 0}, {2, 32, 0}, {2, 32, 16}, {3, 16, 0}};
+        final ByteBuffer frames = ByteBuffer.allocate(64 * idLengthAndStart.length);
+        for (final int[] part : idLengthAndStart) {
+            final DataHeaderFlyweight header = new DataHeaderFlyweight(ByteBuffer.allocate(32));
+            header.sessionId(1).streamId(stream).termOffset(frames.position()).headerType(HeaderFlyweight.HDR_TYPE_DATA)
+                .flags(DataHeaderFlyweight.BEGIN_AND_END_FLAGS).frameLength(64);
+            frames.put(header.byteArray());
+            frames.put(LinkFrame.part(part[0], 0, 1, new byte[part[1]], part[2], 16).byteArray());
+        }
+        sendFrames(port, stream, frames.array());
+        Poll.await("the last request arrives", () -> heard.contains("16 bytes"));
+        assertEquals(List.of("32 bytes", "16 bytes"), List.copyOf(heard));
+    }
+
+    /** Connects as session 1 of a stream, and sends one datagram. */
+    private static void sendFrames(RequestLink port, int stream, byte[] frames) throws IOException {
+        final SetupFlyweight setup = new SetupFlyweight(ByteBuffer.allocate(SetupFlyweight.HEADER_LENGTH));
+        setup.sessionId(1).streamId(stream).termLength(BufferPlan.CONTROL_TERM).mtuLength(1024)
+            .headerType(HeaderFlyweight.HDR_TYPE_SETUP).frameLength(SetupFlyweight.HEADER_LENGTH);
+        try (DatagramChannel socket = DatagramChannel.open().bind(new InetSocketAddress(HOST, 0))) {
+            final InetSocketAddress to = new InetSocketAddress(HOST, port.address().port());
+            socket.configureBlocking(false);
+            Poll.await("a status message shows the image", () -> {
+                socket.send(ByteBuffer.wrap(setup.byteArray()), to);
+                return socket.receive(ByteBuffer.allocate(1024)) != null;
+            });
+            socket.send(ByteBuffer.wrap(frames), to);
+        }
     }
 
     private void tellGrant(ClientGrant grant, byte[] request, RequestHandler.Reply reply) {

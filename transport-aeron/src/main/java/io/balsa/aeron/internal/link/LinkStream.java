@@ -200,6 +200,9 @@ public final class LinkStream {
                 sender = new Origin(new Endpoint(host, LinkFrame.port(buffer, offset)), Origin.NO_PATH);
             }
             final int flags = LinkFrame.flags(buffer, offset);
+            if ((flags & LinkFrame.BEGIN) != 0) {
+                assembly.drop(); // a message that its sender gave up must not count against this one
+            }
             if ((flags & LinkFrame.END) == 0
                 && !listener.onPart(LinkFrame.id(buffer, offset), assembly.heldBytes(), length)) {
                 assembly.drop();
