@@ -53,8 +53,8 @@ import org.jspecify.annotations.NullMarked;
  * a handler. An answer returns to the address that its question came from, so an asker may be behind a firewall or NAT.
  *
  * <p>A question may be lost, and so may its answer; then the asker's time runs out, and it may ask again: handlers must
- * tolerate duplicates. Questions of one link to another keep their order while the connection lasts.
- * A link without a {@link ClusterKey} trusts every host that reaches its port.
+ * tolerate duplicates. The link itself delivers a question once at most. Questions of one link to another keep their
+ * order while the connection lasts. A link without a {@link ClusterKey} trusts every host that reaches its port.
  *
  * <p>{@link #openForClients} and {@link #openAsClient} connect processes that do not share the cluster's key: each
  * client has a {@link ClientKey}, and the port's handler learns what that key allows.

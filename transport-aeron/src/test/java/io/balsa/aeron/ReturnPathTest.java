@@ -16,10 +16,14 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
+import io.aeron.Aeron;
+import io.aeron.driver.MediaDriver;
+import io.balsa.aeron.internal.Timeouts;
 import io.balsa.aeron.internal.flow.Bottleneck;
 import io.balsa.harness.OwnThread;
 import io.balsa.harness.Poll;
@@ -156,6 +160,32 @@ final class ReturnPathTest {
             .allMatch(logs -> logs.length < 2));
         reply.send(message);
         assertArrayEquals(message, answer.join());
+    }
+
+    @Test
+    void aLateRequestToConnectDeliversNoQuestionAgain() throws IOException {
+        final List<Integer> heard = new CopyOnWriteArrayList<>();
+        final RequestLink port = answering(LinkKind.NO_KEY, new Distant() {
+            @Override
+            public void apply(MediaDriver.Context driver, Aeron.Context client) {
+                super.apply(driver, client);
+                driver.imageLivenessTimeoutNs(Timeouts.IMAGE_NS);
+            }
+        }, (request, reply) -> {
+            heard.add(request.length);
+            reply.send(request);
+        });
+        final RequestLink client = keep(LinkKind.NO_KEY.asking(HOST, dir, new Distant()));
+        try (ShapedRelay nat = new ShapedRelay(port.address(), CLEAN)) {
+            final CompletableFuture<byte[]> answer = client.ask(nat.address, new byte[1], PATIENCE);
+            turn(nat, () -> answer.isDone() && port.peerCount() == 1);
+            nat.out.shape = CUT;
+            turn(nat, () -> port.peerCount() == 0);
+            nat.repeatFirst();
+            nat.out.shape = CLEAN;
+            turn(nat, client.ask(nat.address, new byte[2], PATIENCE)::isDone);
+            assertEquals(List.of(1, 2), heard);
+        }
     }
 
     private static void turn(ShapedRelay nat, BooleanSupplier until) {

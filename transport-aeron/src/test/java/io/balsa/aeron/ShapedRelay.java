@@ -26,6 +26,7 @@ final class ShapedRelay implements AutoCloseable {
     private final DatagramChannel inside = open(address.port());
     private DatagramChannel outside = open(0);
     private InetSocketAddress sender;
+    private ByteBuffer first;
 
     ShapedRelay(Endpoint target, Bottleneck.Shape shape) throws IOException {
         this.target = new InetSocketAddress(target.host(), target.port());
@@ -40,11 +41,17 @@ final class ShapedRelay implements AutoCloseable {
         former.close();
     }
 
+    /** Delivers a late copy of the sender's first datagram. */
+    void repeatFirst() {
+        DriverSockets.sendQuietly(outside, first.duplicate(), target);
+    }
+
     void turn(long nowNs) {
         try {
             while (inside.receive(buffer.clear()) instanceof InetSocketAddress source) {
                 sender = source;
                 final ByteBuffer datagram = copy();
+                first = first == null ? datagram.duplicate() : first;
                 longestSeen = Math.max(longestSeen, datagram.limit());
                 if (datagram.limit() <= longestPassed) {
                     out.send(datagram.limit(), nowNs, () -> DriverSockets.sendQuietly(outside, datagram, target));

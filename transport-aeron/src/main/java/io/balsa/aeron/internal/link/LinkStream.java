@@ -1,8 +1,10 @@
 package io.balsa.aeron.internal.link;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 import io.aeron.Aeron;
 import io.aeron.Image;
@@ -19,6 +21,7 @@ import io.balsa.aeron.internal.driver.DriverSockets;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.aeron.internal.driver.Origin;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -29,6 +32,7 @@ public final class LinkStream {
     private static final int POLL_LIMIT = 64;
     /** Aeron's limit with the shortest terms. */
     private static final int LONGEST_FRAME = BufferPlan.CONTROL_TERM / 8;
+    private static final int REMEMBERED_SESSIONS = 1024;
 
     private final Aeron client;
     private final DriverSockets sockets;
@@ -36,6 +40,8 @@ public final class LinkStream {
     private final long registration;
     private final Listener listener;
     private final Long2ObjectHashMap<Connection> connections = new Long2ObjectHashMap<>();
+    /** How far the latest ended sessions were read. A late setup frame opens one again at an earlier position. */
+    private final SequencedMap<Long, Long> readPositions = new LinkedHashMap<>();
     /** Null until the driver has made it. */
     private Subscription subscription;
     private ClientGrant grant;
@@ -123,9 +129,21 @@ public final class LinkStream {
 
     private void onGone(Image image) {
         final Connection gone = connections.remove(image.correlationId());
-        if (gone != null && gone.sender != null && !hears(gone.sender)) {
+        if (gone == null) {
+            return;
+        }
+        readPositions.putLast(sessionOf(image), gone.readPosition);
+        if (readPositions.size() > REMEMBERED_SESSIONS) {
+            readPositions.pollFirstEntry();
+        }
+        if (gone.sender != null && !hears(gone.sender)) {
             listener.onGone(this, gone.sender);
         }
+    }
+
+    /** Adds the random first term, since two senders may draw one session id. */
+    private static long sessionOf(Image image) {
+        return Hashing.compoundKey(image.sessionId(), image.initialTermId());
     }
 
     private boolean hears(Origin sender) {
@@ -147,6 +165,7 @@ public final class LinkStream {
         private final ImageFragmentAssembler fragments = new ImageFragmentAssembler(this::onFrame);
         private final List<Arrived> arrived = new ArrayList<>();
         private final LinkAssembly assembly = new LinkAssembly();
+        private long readPosition;
         private long frameBytes;
         private boolean isRejected;
         /** For a sender without a path, null until the first frame has named its port. */
@@ -157,6 +176,7 @@ public final class LinkStream {
             this.image = image;
             host = image.sourceIdentity().substring(0, image.sourceIdentity().lastIndexOf(':'));
             sender = sockets.origin(image.sessionId(), id).orElse(null);
+            readPosition = readPositions.getOrDefault(sessionOf(image), 0L);
         }
 
         /** Calls the listener after the poll, so that its failures end the link and a sender's do not. */
@@ -186,6 +206,10 @@ public final class LinkStream {
 
         @Override
         public void onFragment(DirectBuffer buffer, int offset, int length, Header header) {
+            if (header.position() <= readPosition) {
+                return;
+            }
+            readPosition = header.position();
             frameBytes = (header.flags() & FrameDescriptor.BEGIN_FRAG_FLAG) != 0 ? length : frameBytes + length;
             if (frameBytes <= LONGEST_FRAME) { // Aeron's assembler would grow without limit
                 fragments.onFragment(buffer, offset, length, header);
