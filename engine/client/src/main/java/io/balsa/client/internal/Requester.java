@@ -472,6 +472,7 @@ public final class Requester {
                         lastRefusal = new Response(member, result);
                     }
                     if (only.isPresent() || noneIsLeft(result.status())) {
+                        onLastWord(nowNs);
                         giveUp();
                     } else {
                         goOn(attempt, Optional.empty(), nowNs);
@@ -511,14 +512,21 @@ public final class Requester {
                 return;
             }
             if (result.status() == Result.Status.DONE || result.status() == Result.Status.REFUSED) {
-                seat.onAnswered(nowNs);
-                servedQueryNs = nowNs;
+                onLastWord(nowNs);
             } else if (result.isOverloaded()) {
                 seat.onOverloaded();
                 servedQueryNs = nowNs;
             } else if (result.status() == Result.Status.ELSEWHERE) {
                 queryRefusal = new Response(member, result);
                 queryRefusalNs = nowNs;
+            }
+        }
+
+        /** A final refusal opens the window as an answer does, or the calls behind it would never learn the reason. */
+        private void onLastWord(long nowNs) {
+            if (seat != null) {
+                seat.onAnswered(nowNs);
+                servedQueryNs = nowNs;
             }
         }
 

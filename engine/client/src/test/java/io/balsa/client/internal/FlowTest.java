@@ -185,6 +185,26 @@ class FlowTest {
     }
 
     @Test
+    void aBurstOfAnUnknownQueryIsToldSo() {
+        final List<CompletableFuture<?>> queries = Stream.<CompletableFuture<?>>generate(
+            () -> client.agent.query("unknown", new byte[1], Reading.LEADER, 2 * SECOND)).limit(300).toList();
+        world.run(3 * SECOND);
+        assertEquals(List.of(Kind.NOT_SERVED), queries.stream().map(FlowTest::kindOf).distinct().toList());
+    }
+
+    @Test
+    void aFullWindowLeavesAClosingPortAtOnce() {
+        world.members.forEach(member -> member.advertise("n:1", "n:2", "n:3"));
+        world.looks.takeNs = 10 * MS;
+        final List<CompletableFuture<?>> queries = Stream.<CompletableFuture<?>>generate(
+            () -> client.agent.query("echo", new byte[1], Reading.ANYWHERE, 60 * SECOND)).limit(500).toList();
+        world.run(SECOND);
+        world.leader.closePort();
+        world.run(40 * MS);
+        assertTrue(queries.stream().allMatch(query -> query.isDone() && world.await(query)));
+    }
+
+    @Test
     void theBytesOfWaitingRequestsAreBounded() {
         final List<CompletableFuture<?>> queries = Stream.<CompletableFuture<?>>generate(
             () -> client.query(MIB, SECOND)).limit(Requester.MAX_BYTES / MIB).toList();
