@@ -77,17 +77,17 @@ public final class EmbeddedAeron implements AutoCloseable {
     /**
      * Starts a driver in the first of the directory's places that has room.
      *
-     * @param isSparse whether it has few connections, and so is a {@link SparseDriver}
+     * @param isClient whether it serves a remote client, which has few connections and so a {@link SparseDriver}
      * @param onDisk   takes one line when logs begin to go to the fallback
      * @throws TransportException when no place has room, or the driver fails for another reason
      */
     public static EmbeddedAeron launch(Optional<Predicate<InetSocketAddress>> faults, Gates gates,
-                                       BufferDirectory first, Tuning tuning, boolean isSparse,
+                                       BufferDirectory first, Tuning tuning, boolean isClient,
                                        Consumer<String> onDisk) {
         final Space space = tuning.space();
         for (BufferDirectory directory = first;; directory = directory.next(space)) {
             final Optional<EmbeddedAeron> started =
-                tryLaunch(faults, gates, directory, tuning, isSparse, new LogFiles(directory, space, onDisk));
+                tryLaunch(faults, gates, directory, tuning, isClient, new LogFiles(directory, space, onDisk));
             if (started.isPresent()) {
                 return started.get();
             }
@@ -96,7 +96,7 @@ public final class EmbeddedAeron implements AutoCloseable {
 
     /** Returns empty if the directory lacks room. */
     private static Optional<EmbeddedAeron> tryLaunch(Optional<Predicate<InetSocketAddress>> faults, Gates gates,
-                                                     BufferDirectory directory, Tuning tuning, boolean isSparse,
+                                                     BufferDirectory directory, Tuning tuning, boolean isClient,
                                                      LogFiles logs) {
         final TransportThreads threads = tuning.threads();
         final Errors errors = new Errors(new Shortage(directory.path(), threads::warn),
@@ -111,8 +111,12 @@ public final class EmbeddedAeron implements AutoCloseable {
                 new LogAllocator(logs, directory.plan(), tuning::offLoop), threads);
             final DriverSockets sockets = new DriverSockets(bell, gates, flows, faults);
             sockets.installIn(driverContext);
+            if (isClient) {
+                // Answers arrive at the sending sockets, which Aeron otherwise skips in most turns that send.
+                driverContext.sendToStatusMessagePollRatio(1);
+            }
             tuning.apply(driverContext, clientContext);
-            driver = DriverStart.launch(driverContext, directory, tuning.space(), isSparse).orElse(null);
+            driver = DriverStart.launch(driverContext, directory, tuning.space(), isClient).orElse(null);
             if (driver == null) {
                 CloseHelper.quietClose(bell);
                 return Optional.empty();
