@@ -34,7 +34,6 @@ public final class ClientAgent {
 
     private final Timers timers;
     private final Requester requester;
-    private final SessionOpener opener;
     private final RemoteSessions sessions;
     private final FeedPace feedPace = new FeedPace();
     private final List<RemoteStream<?>> streams = new ArrayList<>();
@@ -55,8 +54,7 @@ public final class ClientAgent {
     public ClientAgent(List<Endpoint> addresses, String group, Wire wire, LongSupplier clock, RandomGenerator random) {
         timers = new Timers(clock);
         requester = new Requester(addresses, group, wire, timers, random);
-        opener = new SessionOpener(requester);
-        sessions = new RemoteSessions(requester, opener);
+        sessions = new RemoteSessions(requester);
     }
 
     /** Returns what sends the requests, for further operations. */
@@ -75,9 +73,10 @@ public final class ClientAgent {
 
     /** Opens a session, and returns the stream that has it. The stream runs in {@link #doWork} until it has ended. */
     public <R extends @Nullable Object> CompletableFuture<StreamAgent<R>> openStream(Codec<R> replies, long timeoutNs) {
-        final CompletableFuture<Response> asked = askAwaited(() -> opener.ask(PortOperation.OPEN_STREAM, timeoutNs));
+        final CompletableFuture<Response> asked =
+            askAwaited(() -> requester.ask(PortOperation.OPEN_STREAM, new byte[0], timeoutNs));
         return ClientRunner.cancelling(asked, asked.thenApply(response -> {
-            final RemoteStream<R> stream = new RemoteStream<>(requester, opener, replies, response);
+            final RemoteStream<R> stream = new RemoteStream<>(requester, replies, response);
             streams.add(stream);
             return stream.agent();
         }));

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 import io.balsa.aeron.ClientGrant;
-import io.balsa.raft.spi.Codec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +21,7 @@ final class RecentOpenings implements ServedGroup.Handler {
     private final LongSupplier clock;
     private final SequencedMap<Name, Opening> openings = new LinkedHashMap<>();
 
-    /** The number is the body that a {@link SessionOpener} sends; for older clients it is that of the ticket. */
+    /** Names one call by its ticket. A later call gets a new session, since an unused one may have expired by then. */
     private record Name(String key, long client, long number) {
     }
 
@@ -45,8 +44,7 @@ final class RecentOpenings implements ServedGroup.Handler {
         if (!request.isWatched()) {
             return handle(request);
         }
-        final Name name = new Name(grant.name(), request.ticket().client(),
-            request.body().length == Long.BYTES ? Codec.LONG.decode(request.body()) : request.ticket().number());
+        final Name name = new Name(grant.name(), request.ticket().client(), request.ticket().number());
         final Opening earlier = find(name);
         if (earlier != null) {
             return CompletableFuture.completedFuture(earlier.result);

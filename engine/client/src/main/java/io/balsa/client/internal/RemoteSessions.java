@@ -23,19 +23,17 @@ final class RemoteSessions {
     private static final int BYTES_BESIDE = 4 << 10;
 
     private final Requester requester;
-    private final SessionOpener opener;
     private final ReplyReader reader;
     private final Quota underWay = new Quota(MAX_BYTES);
     private boolean hasWarned;
 
-    RemoteSessions(Requester requester, SessionOpener opener) {
+    RemoteSessions(Requester requester) {
         this.requester = requester;
-        this.opener = opener;
         reader = new ReplyReader(requester.group());
     }
 
     CompletableFuture<SubmitOutcome<Long>> open(long timeoutNs) {
-        final CompletableFuture<Response> asked = opener.ask(PortOperation.OPEN_SESSION, timeoutNs);
+        final CompletableFuture<Response> asked = requester.ask(PortOperation.OPEN_SESSION, new byte[0], timeoutNs);
         return ClientRunner.cancelling(asked, asked.thenApply(response -> {
             final Result result = response.result();
             return switch (result.status()) {

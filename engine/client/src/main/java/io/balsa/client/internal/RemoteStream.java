@@ -30,7 +30,6 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
     private static final long FIRST_CLOSE_NS = 300_000_000;
 
     private final Requester requester;
-    private final SessionOpener opener;
     private final Codec<R> replies;
     private final ReplyReader reader;
     private final StreamMessages.Opened opened;
@@ -67,9 +66,8 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
     private record Sent<R extends @Nullable Object>(List<Attempt<R>> attempts, CompletableFuture<Response> response) {
     }
 
-    RemoteStream(Requester requester, SessionOpener opener, Codec<R> replies, Response opening) {
+    RemoteStream(Requester requester, Codec<R> replies, Response opening) {
         this.requester = requester;
-        this.opener = opener;
         this.replies = replies;
         reader = new ReplyReader(requester.group());
         opened = StreamMessages.readOpened(opening.orElseThrow());
@@ -84,7 +82,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
 
     @Override
     public CompletableFuture<SubmitOutcome<Long>> openSession() {
-        final CompletableFuture<Response> asked = opener.ask(PortOperation.OPEN_STREAM, Long.MAX_VALUE);
+        final CompletableFuture<Response> asked = requester.ask(PortOperation.OPEN_STREAM, new byte[0], Long.MAX_VALUE);
         if (asked.isDone()) { // the client has too many requests under way, which ends no stream
             return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.OVERLOADED));
         }

@@ -159,22 +159,20 @@ class RemoteSessionsTest {
     }
 
     @Test
-    void openingsWhoseAnswersAreLostLeaveOneSessionAtEachPort() {
+    void anOpeningWhoseAnswersAreLostLeavesOneSessionAtEachPort() {
         ports.path = (member, answer) -> null;
         for (int call = 0; call < 2; call++) {
             assertEquals(Kind.TIMEOUT, ports.failureOf(ports.agent.openStream(Codec.STRING, PATIENCE_NS)));
         }
-        assertEquals(3, openings());
+        assertEquals(2 * 3, openings());
         assertUnknown(Cause.TIMEOUT, ports.agent.openSession(PATIENCE_NS));
         ports.path = (member, answer) -> answer;
         ports.await(ports.agent.openSession(PATIENCE_NS)).join().orElseThrow();
-        assertEquals(6, openings());
-        ports.await(ports.agent.openSession(PATIENCE_NS)).join().orElseThrow();
-        assertEquals(7, openings(), "the next caller gets a session of its own");
+        assertEquals(3 * 3 + 1, openings(), "a later call gets a new session");
     }
 
     @Test
-    void anOlderClientsOpeningIsRememberedForItsKeyAlone() {
+    void anOpeningIsRememberedForItsKeyAlone() {
         final byte[] request = new PortRequest(PortOperation.OPEN_STREAM.number(), ScriptedMember.GROUP,
             OptionalLong.empty(), 0, new byte[0], new Ticket(1, 1, PATIENCE_NS)).encode();
         for (final String key : List.of("one", "other", "one")) {

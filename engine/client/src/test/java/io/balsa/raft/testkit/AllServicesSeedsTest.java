@@ -118,6 +118,11 @@ class AllServicesSeedsTest {
     }
 
     @Test
+    void aStreamNeverGetsTheExpiredSessionOfAnEarlierCall() {
+        assertReached(Milestone.IDLE_STREAM_RENEWED, 6_703_920, 6_704_595);
+    }
+
+    @Test
     void aNewLeaderTakesCommandsBetweenSlowLooks() {
         assertReached(Milestone.TURN_OF_NEW_LEADER, 70, 315);
     }
