@@ -1,8 +1,10 @@
 package io.balsa.raft.testkit;
 
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -10,27 +12,23 @@ import java.util.function.LongConsumer;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestHandler;
-import io.balsa.aeron.internal.link.LinkAssembly;
-import io.balsa.aeron.internal.link.LinkFrame;
-import io.balsa.aeron.internal.link.LinkQueue;
-import io.balsa.aeron.internal.link.PendingAnswer;
 import io.balsa.client.internal.Wire;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Carries one client's messages at a rate, through the link's real queues at both ends. Behind each queue lies a buffer
- * like Aeron's, which sends all that it has taken.
+ * Carries one client's messages at a rate, through a queue at each end. As the link's queue does, it sends in parts and
+ * drops a message whose future is done. Behind it lies a buffer like Aeron's, which sends all that it has taken.
  */
 public final class SimWire implements Wire {
     private static final int BUFFER_BYTES = 32 << 10;
-    private static final int HEADER_BYTES = 64;
+    private static final int HEADER_BYTES = 80;
+    private static final int PART_BYTES = 8144;
     private static final long TRANSFER_PAUSE_NS = 500_000_000;
 
     private final Schedule schedule;
     private final Path path;
     private final Ends ends;
     private final Map<Endpoint, Connection> connections = new HashMap<>();
-    private final Map<Long, PendingAnswer> questions = new HashMap<>();
+    private final Map<Long, Message> questions = new HashMap<>();
     private long lastId;
 
     /** Has one rate in each direction, which all its links share. */
@@ -73,23 +71,24 @@ public final class SimWire implements Wire {
     @Override
     public Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
         final long id = ++lastId;
-        final PendingAnswer pending = new PendingAnswer(schedule.now());
+        final Message question = new Message(id, request, new CompletableFuture<>());
         final Connection connection = connections.computeIfAbsent(port, Connection::new);
-        questions.put(id, pending);
+        questions.put(id, question);
         connection.receivers.put(id, onAnswer);
-        connection.up.queue.addQuestion(id, 1, request, pending);
+        connection.up.queue.add(question);
         connection.up.flush();
         return new Attempt() {
             @Override
             public void giveUp() {
-                pending.complete(request); // as good as cancelling, without a stack trace
+                question.departure.complete(null);
                 questions.remove(id);
                 connection.receivers.remove(id);
             }
 
             @Override
             public boolean isInTransit() {
-                return pending.isInTransit(schedule.now());
+                return questions.containsKey(id)
+                    && (!question.departure.isDone() || schedule.now() < question.answerArrivesUntilNs);
             }
         };
     }
@@ -102,6 +101,21 @@ public final class SimWire implements Wire {
     @Override
     public boolean isTransferring(Endpoint port) {
         return connections.containsKey(port) && schedule.now() < connections.get(port).transfersUntilNs;
+    }
+
+    private static final class Message {
+        private final long id;
+        private final byte[] bytes;
+        /** Done once the message is sent or given up. A long question counts as sent when it has arrived. */
+        private final CompletableFuture<?> departure;
+        private int sentBytes;
+        private long answerArrivesUntilNs;
+
+        Message(long id, byte[] bytes, CompletableFuture<?> departure) {
+            this.id = id;
+            this.bytes = bytes;
+            this.departure = departure;
+        }
     }
 
     private interface Receiver {
@@ -130,7 +144,7 @@ public final class SimWire implements Wire {
 
                 @Override
                 public void send(byte[] answer, CompletableFuture<?> departure) {
-                    down.queue.addAnswer(id, 1, answer, departure);
+                    down.queue.add(new Message(id, answer, departure));
                     down.flush();
                 }
             });
@@ -139,7 +153,7 @@ public final class SimWire implements Wire {
         private void onPartOfAnswer(long id) {
             if (questions.containsKey(id)) {
                 transfersUntilNs = schedule.now() + TRANSFER_PAUSE_NS;
-                questions.get(id).onPart(transfersUntilNs);
+                questions.get(id).answerArrivesUntilNs = transfersUntilNs;
             }
         }
 
@@ -147,7 +161,7 @@ public final class SimWire implements Wire {
             ends.toClient(port, () -> {
                 final boolean isWanted = questions.containsKey(id);
                 if (isWanted) {
-                    questions.remove(id).complete(answer);
+                    questions.remove(id);
                     receivers.remove(id).accept(answer);
                 }
                 return isWanted;
@@ -156,9 +170,8 @@ public final class SimWire implements Wire {
     }
 
     private final class Direction {
-        private final LinkQueue queue = new LinkQueue();
+        private final Queue<Message> queue = new ArrayDeque<>();
         private final int number;
-        private final LinkAssembly assembly = new LinkAssembly();
         private final LongConsumer onPart;
         private final Receiver receiver;
         private int bufferedBytes;
@@ -170,26 +183,37 @@ public final class SimWire implements Wire {
         }
 
         void flush() {
-            for (UnsafeBuffer next = queue.peek(); next != null && bufferedBytes < BUFFER_BYTES; next = queue.peek()) {
-                final UnsafeBuffer frame = next;
-                final PendingAnswer longQuestion = queue.onTaken();
-                final int bytes = HEADER_BYTES + frame.capacity();
-                bufferedBytes += bytes;
-                schedule.at(path.crossedNs(number, bytes, schedule.now()), () -> {
-                    bufferedBytes -= bytes;
-                    if (longQuestion != null) {
-                        longQuestion.onQuestionLeft();
-                    }
-                    receive(frame);
-                    flush();
-                });
+            while (!queue.isEmpty() && bufferedBytes < BUFFER_BYTES) {
+                if (queue.element().departure.isDone()) {
+                    queue.remove();
+                } else {
+                    sendPart(queue.element());
+                }
             }
         }
 
-        private void receive(UnsafeBuffer frame) {
-            final long id = LinkFrame.id(frame, 0);
-            assembly.onPart(LinkFrame.flags(frame, 0), frame, LinkFrame.HEADER, frame.capacity() - LinkFrame.HEADER)
-                .ifPresentOrElse(message -> receiver.onMessage(id, message), () -> onPart.accept(id));
+        private void sendPart(Message message) {
+            final int length = Math.min(PART_BYTES, message.bytes.length - message.sentBytes);
+            message.sentBytes += length;
+            final boolean isLast = message.sentBytes == message.bytes.length;
+            final boolean isLongQuestion = number == 0 && message.bytes.length > PART_BYTES;
+            if (isLast) {
+                queue.remove();
+                if (!isLongQuestion) {
+                    message.departure.complete(null);
+                }
+            }
+            bufferedBytes += HEADER_BYTES + length;
+            schedule.at(path.crossedNs(number, HEADER_BYTES + length, schedule.now()), () -> {
+                bufferedBytes -= HEADER_BYTES + length;
+                if (isLast) {
+                    message.departure.complete(null);
+                    receiver.onMessage(message.id, message.bytes.clone());
+                } else {
+                    onPart.accept(message.id);
+                }
+                flush();
+            });
         }
     }
 }
