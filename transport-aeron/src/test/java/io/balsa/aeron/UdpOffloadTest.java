@@ -23,6 +23,7 @@ import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.balsa.aeron.internal.driver.SegmentingSocket;
 import io.balsa.harness.Jvm;
+import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Transport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -150,6 +151,7 @@ class UdpOffloadTest {
         Group.turnUntil("the frame is delivered", () -> !received.isEmpty() && sender.undeliveredBytes(1, stream) == 0,
             this::turn);
         assertArrayEquals(frame, received.removeFirst());
+        GuardedLogger.flush(); // another thread writes the lines
         return count;
     }
 
