@@ -2,6 +2,7 @@ package io.balsa.benchmarks.rig;
 
 import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -17,21 +18,28 @@ final class EvenLeaders {
 
     /** Returns when the even counts have stayed the same for a while, with the time at which they were first seen. */
     static long await(int groups, Supplier<double[]> leadersOfHosts) throws InterruptedException {
+        return awaitAtMost(LIMIT_SECONDS, groups, leadersOfHosts).orElseThrow(() -> new IllegalStateException(
+            "after " + LIMIT_SECONDS + " s the hosts lead " + Arrays.toString(leadersOfHosts.get()) + " of " + groups
+                + " groups; use an idle machine, or lower --groups"));
+    }
+
+    /** Waits as {@link #await} does, and returns nothing once {@code seconds} have passed. */
+    static OptionalLong awaitAtMost(int seconds, int groups, Supplier<double[]> leadersOfHosts)
+        throws InterruptedException {
         final long startNs = System.nanoTime();
         long sinceNs = startNs;
         double[] last = {};
-        while (System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(LIMIT_SECONDS)) {
+        while (System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(seconds)) {
             final double[] counts = leadersOfHosts.get();
             final DoubleSummaryStatistics all = Arrays.stream(counts).summaryStatistics();
             if (all.getSum() != groups || all.getMax() - all.getMin() > 1 || !Arrays.equals(counts, last)) {
                 sinceNs = System.nanoTime();
             } else if (System.nanoTime() - sinceNs >= STABLE_NS) {
-                return sinceNs;
+                return OptionalLong.of(sinceNs);
             }
             last = counts;
             Thread.sleep(POLL_MS);
         }
-        throw new IllegalStateException("after " + LIMIT_SECONDS + " s the hosts lead " + Arrays.toString(last) + " of "
-            + groups + " groups; use an idle machine, or lower --groups");
+        return OptionalLong.empty();
     }
 }

@@ -14,10 +14,12 @@ import java.util.function.Consumer;
 import java.util.function.IntToDoubleFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.balsa.benchmarks.JvmArguments;
+import io.balsa.benchmarks.rig.GroupsPlan.Costs.Part;
 import io.balsa.benchmarks.rig.HostProcess.Request;
 import io.balsa.harness.Child;
 import io.balsa.harness.Jvm;
@@ -25,12 +27,15 @@ import io.balsa.harness.Launch;
 import io.balsa.harness.report.Spread;
 import io.balsa.raft.spi.Trees;
 
-/** Takes three {@link HostProcess}es through a start, a rest, a kill and each {@link Disturbance}. */
+/** Takes three {@link HostProcess}es through a start, a rest, a load, a kill and each {@link Disturbance}. */
 final class GroupCosts implements AutoCloseable {
     /** Each host submits so many commands to each group before it is weighed. */
     private static final int FEW_COMMANDS = 3;
+    /** The hosts found their groups in step, since a host that is ahead would win most elections. */
+    private static final int FOUNDED_AT_ONCE = 10;
     /** Lets what follows a disturbance count for it, such as an election. */
     private static final int AFTERMATH_MS = 1000;
+    private static final int SETTLE_SECONDS = 30;
 
     private final GroupsPlan.Costs plan;
     private final Setting setting;
@@ -44,17 +49,31 @@ final class GroupCosts implements AutoCloseable {
     }
 
     void measure() throws IOException, InterruptedException {
-        launchAll(false);
-        grow(1);
-        sharedMemory("a single member");
-        close();
-        launchAll(true);
-        furtherMembers();
-        idle();
-        kill();
-        warmUp();
-        for (Disturbance disturbance : Disturbance.values()) {
-            disturb(disturbance);
+        if (plan.parts.contains(Part.SIZES)) {
+            launchAll(false);
+            grow(1);
+            sharedMemory("a single member");
+            close();
+            launchAll(true);
+            furtherMembers();
+        } else {
+            launchAll(true);
+            found(plan.groups);
+        }
+        if (plan.parts.contains(Part.IDLE)) {
+            idle();
+        }
+        if (plan.parts.contains(Part.LOAD)) {
+            load("warming up", plan.warmUpSeconds);
+            load("under load", plan.seconds);
+        }
+        if (plan.parts.contains(Part.FAULTS)) {
+            awaitEven();
+            kill();
+            warmUp();
+            for (Disturbance disturbance : Disturbance.values()) {
+                disturb(disturbance);
+            }
         }
     }
 
@@ -70,13 +89,20 @@ final class GroupCosts implements AutoCloseable {
     /** Starts with a small heap, so that the resident memory follows what is used. */
     private void launch(int id, boolean asHost) throws IOException {
         final List<String> options = new ArrayList<>(JvmArguments.ofBalsa());
-        options.addAll(plan.jvmOptions("-Xms16m", "-Xmx1g", "-D" + Ports.PROPERTY + '=' + Ports.of(0, 0)));
+        options.addAll(plan.jvmOptions("-Xms16m", "-Xmx" + Math.max(1024, 2 * plan.groups) + 'm',
+            "-D" + Ports.PROPERTY + '=' + Ports.of(0, 0)));
         hosts[id] = Jvm.of(HostProcess.class, options).with(id, asHost).with(setting.arguments())
             .errorsTo(Redirect.INHERIT).start();
     }
 
+    private void found(int groups) {
+        for (int founded = 0; founded < groups; founded += FOUNDED_AT_ONCE) {
+            askAll(Request.FOUND, Math.min(groups, founded + FOUNDED_AT_ONCE));
+        }
+    }
+
     private void grow(int groups) {
-        askAll(Request.START, groups, true);
+        found(groups);
         for (int i = 0; i < FEW_COMMANDS; i++) {
             askAll(Request.WRITE);
         }
@@ -87,7 +113,6 @@ final class GroupCosts implements AutoCloseable {
         final Results one = askAll(Request.WEIGH);
         final double diskOfOne = mibOfHost(setting.dir());
         grow(plan.groups);
-        awaitEven();
         final Results all = askAll(Request.WEIGH);
         final int further = plan.groups - 1;
         final ToDoubleFunction<String> mib = name -> mostGrowth(one, all, name) / 1024 / further;
@@ -96,9 +121,14 @@ final class GroupCosts implements AutoCloseable {
         tell("each further member: resident memory, MiB", mib.applyAsDouble("residentKib"));
         tell("each further member: resident without mapped files, MiB", mib.applyAsDouble("anonymousKib"));
         tell("each further member: disk, MiB", (mibOfHost(setting.dir()) - diskOfOne) / further);
+        for (String name : List.of("descriptors", "mappings")) {
+            tell("each further member: " + name, mostGrowth(one, all, name) / further);
+        }
     }
 
     private void idle() throws IOException, InterruptedException {
+        askAll(Request.WRITE);
+        awaitEven();
         final Results before = askAll(Request.COUNT);
         TimeUnit.NANOSECONDS.sleep(GroupsPlan.ns(plan.idleSeconds));
         final long[] cpuNs = Stream.of(hosts).mapToLong(Child::cpuNs).toArray();
@@ -115,13 +145,29 @@ final class GroupCosts implements AutoCloseable {
         tell("leaders of a host, most", spread(after, "leaders").greatest());
     }
 
+    /** Goes on with uneven leaders too. Their counts then show that some of the new terms are hand-overs. */
+    private void load(String when, double seconds) throws InterruptedException {
+        EvenLeaders.awaitAtMost(SETTLE_SECONDS, plan.groups, this::leaders);
+        final Results before = askAll(Request.COUNT);
+        final Results loads = askAll(Request.LOAD, seconds);
+        Thread.sleep(AFTERMATH_MS);
+        final Results after = askAll(Request.COUNT);
+        final Spread leaders = spread(before, "leaders");
+        tell(when + ": difference of the hosts' leaders before", leaders.greatest() - leaders.least());
+        tell(when + ": elections", mostGrowth(before, after, "terms"));
+        tell(when + ": commands a second", sum(loads, "perSecond"));
+        tell(when + ": p99, ms", spread(loads, "p99Ms").greatest());
+        tell(when + ": failed commands", sum(loads, "failed"));
+        tell(when + ": garbage collection, ms", mostGrowth(before, after, "gcMs"));
+    }
+
     private void kill() throws IOException, InterruptedException {
         final long killNs = System.nanoTime();
         hosts[0].kill();
         ask(List.of(1, 2), Request.WRITE);
         final long returnNs = System.nanoTime();
         launch(0, true);
-        final double timeoutNs = spread(ask(List.of(0), Request.START, plan.groups, false), "timeoutNs").median();
+        final double timeoutNs = spread(ask(List.of(0), Request.START, plan.groups), "timeoutNs").median();
         final long startedNs = System.nanoTime();
         tell("kill -9 until all groups serve, election timeouts", (returnNs - killNs) / timeoutNs);
         tell("its return until all its members run, s", (startedNs - returnNs) / 1e9);
@@ -129,7 +175,11 @@ final class GroupCosts implements AutoCloseable {
     }
 
     private long awaitEven() throws InterruptedException {
-        return EvenLeaders.await(plan.groups, () -> askAll(Request.COUNT).values(any -> true, "leaders"));
+        return EvenLeaders.await(plan.groups, this::leaders);
+    }
+
+    private double[] leaders() {
+        return askAll(Request.COUNT).values(any -> true, "leaders");
     }
 
     /** Floods for half of the time, and leaves the compilers the other half. */
@@ -179,6 +229,10 @@ final class GroupCosts implements AutoCloseable {
 
     private static Spread spread(Results answers, String name) {
         return Spread.of(answers.values(any -> true, name));
+    }
+
+    private static double sum(Results answers, String name) {
+        return DoubleStream.of(answers.values(any -> true, name)).sum();
     }
 
     private double mostGrowth(Results before, Results after, String name) {

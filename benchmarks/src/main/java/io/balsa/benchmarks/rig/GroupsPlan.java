@@ -82,6 +82,16 @@ abstract sealed class GroupsPlan {
         double idleSeconds = 15;
         @Option(names = "--snapshot-mib", paramLabel = "N", description = "the size of the large snapshot")
         int snapshotMib = 256;
+        @Option(names = "--parts", paramLabel = "NAME", description = "sizes, idle, load, faults")
+        List<Part> parts = List.of(Part.values());
+
+        /** Names what can be measured alone. */
+        enum Part {
+            SIZES,
+            IDLE,
+            LOAD,
+            FAULTS
+        }
 
         Costs() {
             super(100);
@@ -93,6 +103,7 @@ abstract sealed class GroupsPlan {
             super.check();
             requireWithin("--idle", idleSeconds, 0.1, MOST_SECONDS);
             requireWithin("--snapshot-mib", snapshotMib, 1, 16_384);
+            require(!parts.isEmpty(), "--parts needs a name");
         }
 
         @Override
@@ -102,7 +113,7 @@ abstract sealed class GroupsPlan {
 
         @Override
         double plannedSeconds() {
-            return warmUpSeconds + 2 * idleSeconds + Disturbance.values().length * seconds;
+            return 2 * warmUpSeconds + 2 * idleSeconds + (1 + Disturbance.values().length) * seconds;
         }
 
         @Override

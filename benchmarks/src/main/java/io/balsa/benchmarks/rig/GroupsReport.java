@@ -49,6 +49,9 @@ final class GroupsReport {
         final Function<String, double[]> values = row -> results.values(cell -> cell.is("figure", row), "value");
         new Table<String>().text("figure", row -> row).spread("value", "%,.2f", values)
             .text("starts", row -> values.apply(row).length).print(out, rows(results, "figure"));
+        if (!plan.parts.contains(GroupsPlan.Costs.Part.FAULTS)) {
+            return;
+        }
         out.println();
         final Function<String, Function<String, double[]>> figure =
             name -> row -> results.values(cell -> cell.is("disturbance", row), name);

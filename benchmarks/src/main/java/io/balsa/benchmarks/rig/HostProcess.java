@@ -14,12 +14,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.IntFunction;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.balsa.mmap.MmapConfig;
 import io.balsa.node.BalsaHost;
@@ -50,13 +55,17 @@ final class HostProcess {
 
     /** Begins a line, which goes on with the arguments named here. */
     enum Request {
-        /** Starts members until there are so many: the number, and whether they found their groups. */
+        /** Founds groups side by side until there are so many: the number. */
+        FOUND,
+        /** Starts the members of existing groups one after the other: the number. */
         START,
         /** Submits a command to every group at once, and waits for all. */
         WRITE,
+        /** Runs a {@link LeaderLoad}: the seconds. */
+        LOAD,
         /** Tells the leaderships, terms, threads and times. */
         COUNT,
-        /** Collects the garbage, and tells the memory. */
+        /** Collects the garbage, and tells the memory, the descriptors and the mappings. */
         WEIGH,
         /** Begins to call two quiet groups. */
         PROBE,
@@ -101,15 +110,16 @@ final class HostProcess {
     private Map<String, Double> answer(String[] words) throws IOException, InterruptedException, ExecutionException {
         final Map<String, Double> figures = new HashMap<>();
         switch (Request.valueOf(words[0])) {
+            case FOUND -> found(Integer.parseInt(words[1]));
             case START -> {
                 while (nodes.size() < Integer.parseInt(words[1])) {
-                    nodes.add(members.apply(nodes.size()).bootstrap(Boolean.parseBoolean(words[2]))
-                        .start(ExactlyOnce.of(new Disturbance.Replica(), Codec.LONG)));
+                    nodes.add(start(nodes.size(), false));
                 }
                 figures.put("timeoutNs", (double) nodes.getFirst().config().electionTimeout().toNanos());
             }
             case WRITE -> nodes.stream().map(node -> node.submitAsync(PLAIN, TIMEOUT)).toList()
                 .forEach(outcome -> outcome.join().orElseThrow());
+            case LOAD -> figures.putAll(LeaderLoad.run(nodes, Double.parseDouble(words[1])));
             case COUNT -> count(figures);
             case WEIGH -> weigh(figures);
             case PROBE -> {
@@ -131,6 +141,19 @@ final class HostProcess {
             }
         }
         return figures;
+    }
+
+    private void found(int groups) {
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            IntStream.range(nodes.size(), groups)
+                .mapToObj(group -> CompletableFuture.supplyAsync(() -> start(group, true), threads)).toList()
+                .forEach(started -> nodes.add(started.join()));
+        }
+    }
+
+    private RaftNode<Long> start(int group, boolean isFirstStart) {
+        return members.apply(group).bootstrap(isFirstStart)
+            .start(ExactlyOnce.of(new Disturbance.Replica(), Codec.LONG));
     }
 
     private void count(Map<String, Double> figures) throws IOException {
@@ -159,6 +182,10 @@ final class HostProcess {
             .filter(pool -> pool.getName().equals("direct")).mapToDouble(BufferPoolMXBean::getMemoryUsed).sum() / 1024);
         figures.put("residentKib", kernelFigure("VmRSS"));
         figures.put("anonymousKib", kernelFigure("RssAnon"));
+        figures.put("mappings", (double) Files.readAllLines(Path.of("/proc/self/maps")).size());
+        try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+            figures.put("descriptors", (double) descriptors.count());
+        }
     }
 
     private void probe(String name, Runnable call) {

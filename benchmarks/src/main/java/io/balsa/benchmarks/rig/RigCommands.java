@@ -115,7 +115,7 @@ public final class RigCommands {
     }
 
     @Command(name = GroupsPlan.Costs.COMMAND, showDefaultValues = true,
-        description = "What many groups cost three host processes: idle, after a kill, and beside a faulty group.")
+        description = "What many groups cost three host processes: idle, loaded, after a kill, and beside a fault.")
     Benchmark groupCosts(@Mixin GroupsPlan.Costs plan) {
         plan.check();
         return () -> GroupsReport.costs(plan, GroupsJob.runAll(plan, List.of(Contender.SEALED), words), System.out);

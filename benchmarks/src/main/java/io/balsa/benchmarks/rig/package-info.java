@@ -120,6 +120,8 @@
  * their allocated blocks; all other figures are those of the worst host.
  * <li>A further member's cost is the growth from one group to all, after nine commands in each and a full collection.
  * Resident memory includes spare heap, compiled code, and the touched pages of logs and network buffers.
+ * <li>Under load, each leader has one {@code submitAsync} under way. The rate and the failures are sums of all hosts.
+ * Elections are new terms, so they include hand-overs.
  * <li>After the kill, both other hosts submit a command to every group, and the last answer counts.
  * <li>A disturbance is caused at its group's leader. Meanwhile, and for a second more, each host writes one quiet group
  * and reads another, with pauses of 5 ms. The reads wait for no disk, which all hosts share here. The flood offers

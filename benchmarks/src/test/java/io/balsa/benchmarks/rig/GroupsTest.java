@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class GroupsTest {
     @ParameterizedTest
     @ValueSource(strings = {"groups --groups 0", "groups --systems etcd", "groups --outstanding 205",
-        "groups --seconds NaN", "group-costs --groups 8", "group-costs --idle 0"})
+        "groups --seconds NaN", "group-costs --groups 8", "group-costs --idle 0", "group-costs --parts ,"})
     void aWrongOptionIsNamed(String line) {
         final List<String> words = List.of(line.split(" ", -1));
         final String refusal =
