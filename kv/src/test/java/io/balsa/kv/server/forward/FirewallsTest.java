@@ -181,13 +181,21 @@ class FirewallsTest {
     }
 
     @Test
-    void theClientLeavesAForgottenConnectionAndWaitsForANarrowLink() {
+    void theClientLeavesAForgottenConnection() {
         final byte[] key = {'k'};
         try (KvClient client = clock.client(List.of(path.address()), DEADLINE)) {
             client.set(key, new byte[0]);
             path.forget(true);
             clock.expireNextWait();
             assertEquals(LARGE, client.append(key, new byte[LARGE]));
+        }
+    }
+
+    @Test
+    void theClientWaitsForANarrowLink() {
+        final byte[] key = {'k'};
+        try (KvClient client = clock.client(List.of(path.address()), DEADLINE)) {
+            client.set(key, new byte[0]);
             final long applied = nodes.cluster.applied();
             path.nanosPerByte = 1_000;
             clock.takeLongestWaitNs();
