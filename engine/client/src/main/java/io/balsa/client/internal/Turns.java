@@ -41,8 +41,13 @@ final class Turns {
 
     /** Holds back a caller that is faster than the agent. It must be outside a turn. */
     void awaitRoom() {
+        boolean wasInterrupted = false;
         while (queued.get() >= MOST_QUEUED) {
+            wasInterrupted |= Thread.interrupted(); // a thread with the interrupt flag would spin instead of parking
             LockSupport.parkNanos(this, LOOK_NS);
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 import io.balsa.harness.Poll;
@@ -68,5 +69,22 @@ class TurnsTest {
         Poll.await("the caller waits", () -> caller.getState() == Thread.State.TIMED_WAITING);
         relief.remove().run();
         assertTrue(caller.join(Poll.PATIENCE));
+    }
+
+    @Test
+    @Tag("system")
+    void anInterruptedCallerParksAndKeepsItsInterrupt() throws InterruptedException {
+        flood();
+        final AtomicBoolean keptInterrupt = new AtomicBoolean();
+        final Thread caller = Thread.ofPlatform().daemon().start(() -> {
+            Thread.currentThread().interrupt();
+            turns.awaitRoom();
+            keptInterrupt.set(Thread.interrupted());
+        });
+        Poll.await("the caller parks",
+            () -> caller.getState() == Thread.State.TIMED_WAITING && !caller.isInterrupted());
+        relief.remove().run();
+        assertTrue(caller.join(Poll.PATIENCE));
+        assertTrue(keptInterrupt.get());
     }
 }
