@@ -2,6 +2,8 @@ package io.balsa.raft.internal.host;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -11,7 +13,7 @@ import io.balsa.raft.spi.Transport;
 
 /**
  * Runs the turns of a host. A turn sends, receives, and then visits the members that are due, for a millisecond at
- * most. The next turn goes on with the next member, so all get their share.
+ * most. The member that has been due longest comes first, so all get their share.
  */
 public final class HostLoop<M extends HostedMember> {
     /** {@link #turn}: the calling thread has lost the loop in a visit, and must not touch it any more. */
@@ -25,8 +27,9 @@ public final class HostLoop<M extends HostedMember> {
     private final PeerHosts hosts;
     private final Switchboard switchboard;
     private final LeaderSpread spread;
+    private final VisitQueue queue = new VisitQueue();
+    private final Map<Visits, M> membersByVisits = new ConcurrentHashMap<>();
     private volatile List<M> members = List.of();
-    private int next;
     private long tickNs;
 
     /**
@@ -50,7 +53,7 @@ public final class HostLoop<M extends HostedMember> {
     // ---- any thread ------------------------------------------------------------------------------------------------
 
     public Visits newVisits() {
-        return new Visits(wakeLoop);
+        return new Visits(queue, wakeLoop);
     }
 
     /**
@@ -64,10 +67,13 @@ public final class HostLoop<M extends HostedMember> {
 
     public synchronized void add(M member) {
         members = Stream.concat(members.stream(), Stream.of(member)).toList();
+        membersByVisits.put(member.visits(), member);
+        queue.post(member.visits());
         wakeLoop.run();
     }
 
     public synchronized void remove(M member) {
+        membersByVisits.remove(member.visits());
         members = members.stream().filter(other -> !other.equals(member)).toList();
     }
 
@@ -89,20 +95,19 @@ public final class HostLoop<M extends HostedMember> {
      * @return how much was done, or {@link #LOOP_IS_GONE}. Another turn must follow unless it is 0
      */
     public int turn(Predicate<M> visitor) {
-        final List<M> all = members;
         long nowNs = clock.getAsLong();
         if (nowNs >= tickNs) {
             tickNs = nowNs + TICK_NS;
             hosts.poll();
-            spread.tick(all);
+            spread.tick(members);
         }
         int work = switchboard.doWork(nowNs);
         nowNs = clock.getAsLong();
         final long endNs = nowNs + TURN_NS;
-        for (int left = all.size(); left > 0 && nowNs < endNs; left--) {
-            next = next + 1 < all.size() ? next + 1 : 0;
-            final M member = all.get(next);
-            if (member.visits().begin(nowNs)) {
+        queue.collect(nowNs);
+        while (queue.firstDueNs() <= nowNs && nowNs < endNs) {
+            final M member = membersByVisits.get(queue.removeFirst()); // null unless it is added
+            if (member != null && member.visits().begin(nowNs)) {
                 if (!visitor.test(member)) {
                     return LOOP_IS_GONE;
                 }
@@ -116,11 +121,8 @@ public final class HostLoop<M extends HostedMember> {
     /** Returns how long the loop may sleep after a turn that did nothing. */
     public long restNs() {
         final long nowNs = clock.getAsLong();
-        long dueNs = switchboard.isBackPressured() ? nowNs + TURN_NS : tickNs;
-        final List<M> all = members;
-        for (int i = 0; i < all.size(); i++) {
-            dueNs = Math.min(dueNs, all.get(i).visits().dueNs());
-        }
-        return Math.max(0, dueNs - nowNs);
+        queue.collect(nowNs);
+        final long ownDueNs = switchboard.isBackPressured() ? nowNs + TURN_NS : tickNs;
+        return Math.max(0, Math.min(ownDueNs, queue.firstDueNs()) - nowNs);
     }
 }

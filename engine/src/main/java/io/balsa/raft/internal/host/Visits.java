@@ -2,6 +2,8 @@ package io.balsa.raft.internal.host;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Says when one member is visited next, and whether it is too slow for the shared loop. One visit is under way at a
  * time. Its end publishes the member's state to the next one, whatever threads run them.
@@ -15,6 +17,13 @@ public final class Visits {
     private static final long WIDEST_GRID_NS = 1 << 24;
     private static final int GRIDS_PER_REST = 8;
 
+    // These four belong to the queue.
+    final AtomicBoolean isPosted = new AtomicBoolean();
+    @Nullable Visits nextPosted;
+    int heapIndex = VisitQueue.ABSENT;
+    long queuedNs;
+
+    private final VisitQueue queue;
     private final Runnable wakeLoop;
     private final AtomicBoolean isCalled = new AtomicBoolean();
     private volatile boolean isUnderWay;
@@ -22,13 +31,15 @@ public final class Visits {
     /** A member begins as slow, since its first visit restores its state. */
     private long debtNs = SLOW_DEBT_NS;
 
-    Visits(Runnable wakeLoop) {
+    Visits(VisitQueue queue, Runnable wakeLoop) {
+        this.queue = queue;
         this.wakeLoop = wakeLoop;
     }
 
     /** Asks for a visit that begins after this call. Any thread. */
     public void wake() {
         if (!isCalled.getAndSet(true)) {
+            queue.post(this);
             wakeLoop.run();
         }
     }
@@ -67,5 +78,6 @@ public final class Visits {
         final long gridNs = Math.clamp(Long.highestOneBit(restNs / GRIDS_PER_REST), 1, WIDEST_GRID_NS);
         dueNs = (begunNs + restNs + gridNs - 1) & -gridNs;
         isUnderWay = false;
+        queue.post(this);
     }
 }

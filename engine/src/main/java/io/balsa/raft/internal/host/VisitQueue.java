@@ -1,0 +1,103 @@
+package io.balsa.raft.internal.host;
+
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Orders a host's members by when their next visit is due, so the loop never looks at one that rests. Any thread posts
+ * a member whose time has changed, without a lock or an allocation. All else belongs to the loop.
+ *
+ * <p>A member is at most once in the stack {@code posted}, and at most once in the binary {@code heap}. A member that
+ * is woken is due from the turn that finds it, so it stays behind all that have waited longer.
+ */
+final class VisitQueue {
+    /** The heap index of a member that is not in the heap. */
+    static final int ABSENT = -1;
+
+    private static final int FIRST_CAPACITY = 16;
+
+    private final AtomicReference<@Nullable Visits> posted = new AtomicReference<>();
+    private @Nullable Visits[] heap = new Visits[FIRST_CAPACITY];
+    private int size;
+
+    /** Has the next {@link #collect} read this member's time. Any thread. */
+    void post(Visits member) {
+        if (!member.isPosted.getAndSet(true)) {
+            do {
+                member.nextPosted = posted.get();
+            } while (!posted.compareAndSet(member.nextPosted, member));
+        }
+    }
+
+    /** Sorts the posted members into the heap. One whose visit is under way is posted again at its end. */
+    void collect(long nowNs) {
+        Visits next = posted.get() == null ? null : posted.getAndSet(null);
+        while (next != null) {
+            final Visits member = next;
+            next = member.nextPosted;
+            member.nextPosted = null;
+            member.isPosted.set(false); // before the time is read, so that a later change posts it again
+            final long dueNs = Math.max(member.dueNs(), nowNs);
+            if (member.heapIndex == ABSENT && dueNs != Long.MAX_VALUE) {
+                if (size == heap.length) {
+                    heap = Arrays.copyOf(heap, 2 * size);
+                }
+                member.queuedNs = dueNs;
+                siftUp(member, size++);
+            } else if (member.heapIndex != ABSENT && dueNs < member.queuedNs) {
+                member.queuedNs = dueNs;
+                siftUp(member, member.heapIndex);
+            }
+        }
+    }
+
+    /** Returns when the first member is due, or {@link Long#MAX_VALUE} if there is none. */
+    long firstDueNs() {
+        return size == 0 ? Long.MAX_VALUE : at(0).queuedNs;
+    }
+
+    Visits removeFirst() {
+        final Visits first = at(0);
+        final Visits last = at(--size);
+        heap[size] = null;
+        if (size > 0) {
+            siftDownFromTop(last);
+        }
+        first.heapIndex = ABSENT;
+        return first;
+    }
+
+    private void siftUp(Visits member, int from) {
+        int index = from;
+        while (index > 0 && at((index - 1) / 2).queuedNs > member.queuedNs) {
+            put(at((index - 1) / 2), index);
+            index = (index - 1) / 2;
+        }
+        put(member, index);
+    }
+
+    private void siftDownFromTop(Visits member) {
+        int index = 0;
+        for (int left = 1; left < size; left = 2 * index + 1) {
+            final int child = left + 1 < size && at(left + 1).queuedNs < at(left).queuedNs ? left + 1 : left;
+            if (at(child).queuedNs >= member.queuedNs) {
+                break;
+            }
+            put(at(child), index);
+            index = child;
+        }
+        put(member, index);
+    }
+
+    private Visits at(int index) {
+        return Objects.requireNonNull(heap[index]);
+    }
+
+    private void put(Visits member, int index) {
+        heap[index] = member;
+        member.heapIndex = index;
+    }
+}
