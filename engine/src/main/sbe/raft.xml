@@ -27,7 +27,7 @@
       <type name="from" primitiveType="uint16"/>
       <type name="to" primitiveType="uint16"/>
       <type name="reserved" primitiveType="uint32"
-            description="in a Hello, bit 0: the sender has sessions; bit 1: it buffers 16 MiB of a snapshot, not 2; for the others see Credentials and StorageFence. In a Forward, bit 0: the sender takes a ForwardRefusal"/>
+            description="in a Hello, bit 0: the sender has sessions; bit 1: it buffers 16 MiB of a snapshot, not 2; for the others see Credentials, StorageFence and FoundingFence. In a Forward, bit 0: the sender takes a ForwardRefusal"/>
     </composite>
     <enum name="BooleanType" encodingType="uint8">
       <validValue name="NO">0</validValue>

@@ -726,6 +726,15 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return runner.await(runner.parts().levels.askWhetherRising(), config().electionTimeout(), () -> true);
     }
 
+    /**
+     * Names the founders that a new hosted group lacks, and the way out. It returns at once.
+     *
+     * @hidden
+     */
+    public Optional<String> foundingTrouble() {
+        return runner.parts().levels.foundingTrouble();
+    }
+
     /** Returns the settings that this node was started with. */
     public RaftConfig config() {
         return agent.config();

@@ -78,6 +78,11 @@ public final class StreamAgent<R extends @Nullable Object> {
         /** Asks for a session, as {@link RaftNode#openSession} does. {@code NOT_UPGRADED} ends the stream. */
         CompletableFuture<SubmitOutcome<Long>> openSession();
 
+        /** Returns {@link RaftNode#foundingTrouble}, which explains a {@code NOT_UPGRADED}. */
+        default Optional<String> foundingTrouble() {
+            return Optional.empty();
+        }
+
         /** Makes one attempt, as {@link RaftNode#submitInOrder} does. The array must stay unchanged. */
         CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command);
 
@@ -449,8 +454,9 @@ public final class StreamAgent<R extends @Nullable Object> {
             if (session.onPrepared(outcome)) {
                 pauseNs = 0;
             } else if (outcome instanceof SubmitOutcome.Rejected<?> no && no.reason() == Reason.NOT_UPGRADED) {
-                fail("a stream needs a group of level 5: run this version on all members, then ask for"
-                    + " Change.upgrade() or `member upgrade`", new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
+                fail(route.foundingTrouble().orElse("a stream needs a group of level 5: run this version on all"
+                    + " members, then ask for Change.upgrade() or `member upgrade`"),
+                    new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
             } else {
                 pause();
             }

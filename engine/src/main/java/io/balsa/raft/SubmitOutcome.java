@@ -59,9 +59,10 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
     enum Reason {
         /** The time ran out before a leader could be given the command, or this member was removed. */
         NO_LEADER("this member reached no leader in time, still catches up, or was removed; its status() says which"),
-        /** The time ran out while the group lacked an upgrade, or a member lacked sessions. */
-        NOT_UPGRADED("start all members with ExactlyOnce; a new group first needs all its founders to start, and one"
-            + " of an older version needs Change.upgrade() or `member upgrade`"),
+        /** The time ran out while the group lacked a founder or an upgrade, or a member lacked sessions. */
+        NOT_UPGRADED("a new group waits for all its founders: start those that its leader's log names as missing, or"
+            + " found a group on those that are up. Any other group needs ExactlyOnce on all members, and the level"
+            + " that docs/upgrading.md gives for the call"),
         /** Too many commands or bytes are under way at this member, or the wait for them would be too long. */
         OVERLOADED("too much is under way; try again later"),
         /** The command is longer than {@link RaftConfig#maxCommandBytes()} less {@link ExactlyOnce#HEADER_BYTES}. */

@@ -12,6 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 import io.balsa.mmap.internal.directory.CommittedFile;
 import io.balsa.mmap.internal.directory.DirectoryLock;
+import io.balsa.mmap.internal.directory.FoundersFile;
 import io.balsa.mmap.internal.directory.MembersFile;
 import io.balsa.mmap.internal.directory.NodeFolder;
 import io.balsa.mmap.internal.directory.StoreMark;
@@ -444,6 +445,25 @@ public final class MmapStorage implements Storage {
     @Override
     public void requireFounders(Set<Integer> ids) {
         MembersFile.requireFounders(dir, ids, disk);
+    }
+
+    /**
+     * Returns the ids that {@link #requireFounders} insists on, or an empty set if there are none.
+     *
+     * @hidden
+     */
+    public Set<Integer> requiredIds() {
+        return MembersFile.ids(dir, disk);
+    }
+
+    @Override
+    public Set<Integer> founders() {
+        return FoundersFile.read(dir, identity.storeId(), disk);
+    }
+
+    @Override
+    public void keepFounders(Set<Integer> ids) {
+        Threads.uninterrupted(() -> FoundersFile.write(dir, identity.storeId(), ids, disk));
     }
 
     /**

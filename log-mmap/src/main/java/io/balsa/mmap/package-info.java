@@ -14,6 +14,7 @@
  *                                    it was emptied to be rebuilt, where they were then, a line for each; not
  *                                    looked at once log or snapshot name the members
  *    .founder                        the store id, where the directory was formatted to found a group
+ *    .founders                       of a hosted member: the store id, the ids of the group's founders, a checksum
  *    .committed                      how far the log was known to be committed at the last clean stop
  *    .second-founding                the store id, where that group has turned out to exist already
  *    .named                          the store id, where this directory has replaced another one for good

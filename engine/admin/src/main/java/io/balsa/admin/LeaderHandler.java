@@ -81,8 +81,8 @@ public final class LeaderHandler {
         }
         final int level = before.members().membership().level();
         if (level < Levels.MEMBERS) {
-            return new Verdict.Refused("the group is at level " + level
-                + ", which cannot transfer leadership; upgrade it first, when all members run the newest program");
+            return new Verdict.Refused(before.quorumTrouble().orElse("the group is at level " + level
+                + ", which cannot transfer leadership; upgrade it first, when all members run the newest program"));
         }
         final long deadlineNs = System.nanoTime() + timeout.toNanos();
         final Optional<String> failure = handOvers.apply(to, timeout);

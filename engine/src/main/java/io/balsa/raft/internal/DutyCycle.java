@@ -251,6 +251,9 @@ public final class DutyCycle {
             parts.identity.timers.readRoundTrips();
             parts.identity.timers.pollSilentPeers(nowNs);
             parts.identity.registrar.poll(nowNs);
+            if (parts.identity.missingFounders.isPresent()) {
+                parts.identity.missingFounders.get().poll(nowNs);
+            }
             if (sessions != null) {
                 sessions.submissions.checkTimers(nowNs, applier.appliedIndex());
             }

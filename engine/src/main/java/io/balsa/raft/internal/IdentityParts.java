@@ -1,11 +1,15 @@
 package io.balsa.raft.internal;
 
+import java.util.Optional;
+
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.internal.identity.FoundingFence;
 import io.balsa.raft.internal.identity.HandshakeReceiver;
 import io.balsa.raft.internal.identity.HandshakeTimers;
 import io.balsa.raft.internal.identity.Introduction;
+import io.balsa.raft.internal.identity.MissingFounders;
 import io.balsa.raft.internal.identity.Registrar;
 import io.balsa.raft.internal.identity.StorageFence;
 import io.balsa.raft.internal.identity.Upgrades;
@@ -21,6 +25,8 @@ final class IdentityParts {
     final Registrar registrar;
     final HandshakeReceiver receiver;
     final HandshakeTimers timers;
+    /** Only a hosted founder has this part. */
+    final Optional<MissingFounders> missingFounders;
 
     IdentityParts(RaftConfig config, Storage storage, Transport transport, Startup startup, RaftCore core,
                   PeerParts peers, long nowNs) {
@@ -29,7 +35,7 @@ final class IdentityParts {
         final long electionTimeoutNs = config.electionTimeout().toNanos();
         final boolean isFounder = storage.upgradesByItself();
         final String address = transport.addressOf(config.nodeId());
-        upgrades = new Upgrades(config, core, storage.log(), peers.links, peers.credentials, isFounder);
+        upgrades = new Upgrades(config, core, storage.log(), peers.links, peers.credentials, peers.trouble, isFounder);
         final StorageFence fence =
             new StorageFence(core, configurations, peers.links, peers.credentials, electionTimeoutNs, isFounder);
         // The storage id is random. The incarnation and the time tell copies of one directory apart.
@@ -37,10 +43,16 @@ final class IdentityParts {
         registrar = new Registrar(core, configurations, peers.links, peers.credentials, fence, peers.addresses,
             new Membership.Member(config.nodeId(), false, false, false, identity.storeId(), address), upgrades,
             Foundings.idOf(identity.clusterId(), chance));
+        final Optional<FoundingFence> founding = !transport.isShared() ? Optional.empty()
+            : Optional.of(new FoundingFence(storage, config.members(), configurations, peers.links, peers.trouble));
+        missingFounders = transport.isShared() && isFounder && identity.voter() && config.noOpPerTerm()
+            ? Optional.of(new MissingFounders(configurations, peers.links, peers.credentials, peers.trouble,
+                2 * electionTimeoutNs))
+            : Optional.empty();
         receiver = new HandshakeReceiver(core, peers.links, peers.outbox, peers.trouble, storage, peers.credentials,
-            fence, peers.addresses, configurations);
-        peers.outbox.introduceItself(new Introduction(core, configurations, peers.credentials, fence, peers.addresses,
-            identity, startup.recovers(), address), core::persistedIndex);
+            fence, founding, peers.addresses, configurations);
+        peers.outbox.introduceItself(new Introduction(core, configurations, peers.credentials, fence, founding,
+            peers.addresses, identity, startup.recovers(), address), core::persistedIndex);
         timers = new HandshakeTimers(core, configurations, peers.links, peers.outbox, peers.trouble, peers.addresses,
             transport, electionTimeoutNs);
     }

@@ -10,6 +10,7 @@ import io.balsa.raft.internal.call.ForwardedChanges;
 import io.balsa.raft.internal.call.PeerChanges;
 import io.balsa.raft.internal.call.Reads;
 import io.balsa.raft.internal.identity.Credentials;
+import io.balsa.raft.internal.identity.FoundingFence;
 import io.balsa.raft.internal.identity.HandshakeReceiver;
 import io.balsa.raft.internal.identity.StorageFence;
 import io.balsa.raft.internal.peer.DeferredAppends;
@@ -68,6 +69,8 @@ public final class Inbox implements Transport.FrameHandler {
     private final Storage storage;
     private final Credentials credentials;
     private final HandshakeReceiver handshakes;
+    /** Null unless the member is hosted. */
+    private final FoundingFence founding;
     private final PublishedLeadership leadership;
     private final SnapshotReceiver receiver;
     private final SnapshotSender sender;
@@ -121,6 +124,7 @@ public final class Inbox implements Transport.FrameHandler {
         this.handshakes = handshakes;
         this.receiver = receiver;
         this.leadership = leadership;
+        founding = handshakes.founding().orElse(null);
         log = storage.log();
         links = peers.links;
         outbox = peers.outbox;
@@ -179,6 +183,9 @@ public final class Inbox implements Transport.FrameHandler {
         } else if (header.templateId() == HelloDecoder.TEMPLATE_ID) {
             dropped += handshakes.take(header, envelope, row, buffer, offset, length, nowNs) ? 0 : 1;
             leadership.onHandshake();
+        } else if (founding != null && founding.fences(row)) {
+            dropped++;
+            sendHandshake();
         } else if (handshakes.fence().fences(row) || !links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
             dropped++;
             sendHandshake(); // one side has restarted, and the other must learn its incarnation
@@ -190,6 +197,9 @@ public final class Inbox implements Transport.FrameHandler {
                 trouble.onRivalFounder(envelope.from(), nowNs);
             }
             sendHandshake(); // tells the peer that it is out, or fetches a newer claim
+        } else if (founding != null && !admitByFounding()) {
+            dropped++;
+            sendHandshake(); // the answer names the peer's founders
         } else {
             links.heard(row, nowNs);
             dispatch(buffer, offset, offset + length);
@@ -203,6 +213,16 @@ public final class Inbox implements Transport.FrameHandler {
             case RequestVoteDecoder.TEMPLATE_ID, AppendPartDecoder.TEMPLATE_ID, InstallSnapshotDecoder.TEMPLATE_ID,
                 TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> fence.mayNotLead(row);
             default -> false;
+        };
+    }
+
+    /** Shows the frame of a leader or a candidate to the fence between foundings, and returns whether it passes. */
+    private boolean admitByFounding() {
+        return switch (header.templateId()) {
+            case RequestVoteDecoder.TEMPLATE_ID -> founding.admitLeader(row, core.isVoter() || admitsUs());
+            case AppendEntriesDecoder.TEMPLATE_ID, AppendPartDecoder.TEMPLATE_ID, InstallSnapshotDecoder.TEMPLATE_ID,
+                TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> founding.admitLeader(row, true);
+            default -> true;
         };
     }
 

@@ -104,6 +104,9 @@ final class Startup {
 
     /** Refuses a transport that lacks a founder. From level 2 on the log and the peers say where members are. */
     static void requirePeers(RaftConfig config, Members members, Transport transport) {
+        if (transport.isShared()) {
+            return; // a host may learn the address later
+        }
         for (final int id : config.members()) {
             if (members.level() < Levels.MEMBERS && id != config.nodeId() && !transport.hasPeer(id)) {
                 throw new RaftException("node " + id + " is among the members " + config.members()

@@ -169,6 +169,24 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
+     * Returns what {@link #keepFounders} was given under this store id, in any run, or an empty set.
+     *
+     * @hidden
+     */
+    default Set<Integer> founders() {
+        return Set.of();
+    }
+
+    /**
+     * Makes durable on which hosts the group of a hosted member was founded. It may wait for the disk.
+     *
+     * @throws RaftException when that could not be forced
+     * @hidden
+     */
+    default void keepFounders(Set<Integer> ids) {
+    }
+
+    /**
      * Returns what {@link #keepCommitted} was given last, by this process or an earlier one. The engine applies the log
      * that far without a leader, if it holds that very entry.
      */

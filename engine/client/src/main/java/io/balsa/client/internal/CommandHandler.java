@@ -72,10 +72,10 @@ public final class CommandHandler<R extends @Nullable Object> {
     private CompletableFuture<Result> openStream(PortRequest request) {
         // The client asks the ports in turn until its timeout. A wait for the level would hold it at a lagging member.
         if (member.leadership().level() < Levels.ORDERED_COMMANDS) {
-            return completedFuture(Result.elsewhere(member.leadership().hasLeader()
+            return completedFuture(Result.elsewhere(member.foundingTrouble().orElse(member.leadership().hasLeader()
                 ? "a stream needs a group of level 5: run this version on all members, then `member upgrade`; a member"
                     + " that still catches up says this too"
-                : "it knows no leader"));
+                : "it knows no leader")));
         }
         return open(request);
     }

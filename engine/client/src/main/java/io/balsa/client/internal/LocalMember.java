@@ -2,6 +2,7 @@ package io.balsa.client.internal;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -22,6 +23,11 @@ public interface LocalMember<R extends @Nullable Object> {
 
     /** As {@link RaftNode#leadership}. */
     Leadership leadership();
+
+    /** As {@link RaftNode#foundingTrouble}. */
+    default Optional<String> foundingTrouble() {
+        return Optional.empty();
+    }
 
     /** As {@link RaftNode#lookAsync}. */
     <T> CompletableFuture<LookOutcome<T>> look(Supplier<T> function, Reading reading);
@@ -58,6 +64,11 @@ public interface LocalMember<R extends @Nullable Object> {
             @Override
             public Leadership leadership() {
                 return node.leadership();
+            }
+
+            @Override
+            public Optional<String> foundingTrouble() {
+                return node.foundingTrouble();
             }
 
             @Override

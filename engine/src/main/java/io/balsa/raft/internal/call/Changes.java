@@ -270,8 +270,8 @@ public final class Changes {
     private void begin(Asked one, Members newest, long nowNs) {
         if (one.change.kind() == ChangeKind.UPGRADE) {
             final List<String> reasons = upgrades.obstacles(newest.membership(), nowNs);
-            refuseIf(!reasons.isEmpty(), "the group stays at level " + newest.level() + ": "
-                + String.join(", ", reasons) + "; start the newest program on all nodes, then ask again");
+            refuseIf(!reasons.isEmpty(), upgrades.foundingTrouble().orElse("the group stays at level " + newest.level()
+                + ": " + String.join(", ", reasons) + "; start the newest program on all nodes, then ask again"));
             one.readyNs = Math.min(one.readyNs, nowNs);
             if (precedeUpgrade.test(nowNs - one.readyNs)) {
                 write(one, registrar.at(upgrades.target()), nowNs);
@@ -281,6 +281,8 @@ public final class Changes {
         if (newest.level() == Levels.FIRST && awaitsRise(one, newest.voters(), nowNs)) {
             return;
         }
+        final Optional<String> wait = upgrades.foundingTrouble();
+        refuseIf(newest.level() == Levels.FIRST && wait.isPresent(), wait.orElse(""));
         if (one.change.isPolicy()) {
             refuseIf(newest.level() < Levels.LEADER_POLICY, ForwardedChanges.NEEDS_UPGRADE);
             final Members wanted = new Members(one.change.from(newest.membership()));

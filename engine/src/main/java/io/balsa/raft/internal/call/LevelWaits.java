@@ -76,6 +76,11 @@ public final class LevelWaits {
         return new Wait(level);
     }
 
+    /** Returns {@link Upgrades#foundingTrouble}. Any thread may call it. */
+    public Optional<String> foundingTrouble() {
+        return upgrades.foundingTrouble();
+    }
+
     /** Asks for a level, as {@link io.balsa.raft.RaftNode#awaitLevelAsync} does; the loop answers. Any thread. */
     public CompletableFuture<Optional<Reason>> ask(int level, long timeoutNs, boolean awaitsFounders) {
         final Request request = new Request(new Wait(level), timeoutNs, awaitsFounders);

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.identity;
 
 import java.nio.ByteOrder;
+import java.util.Optional;
 
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
@@ -35,6 +36,7 @@ public final class HandshakeReceiver {
     private final Storage storage;
     private final Credentials credentials;
     private final StorageFence fence;
+    private final Optional<FoundingFence> founding;
     private final PeerAddresses addresses;
     private final Configurations configurations;
     private final CountsWhen countsWhen;
@@ -43,8 +45,9 @@ public final class HandshakeReceiver {
     private final UnsafeBuffer voters = new UnsafeBuffer(new byte[2 * Membership.MOST_MEMBERS * Short.BYTES]);
 
     public HandshakeReceiver(RaftCore core, Links links, Outbox outbox, QuorumTrouble trouble, Storage storage,
-                             Credentials credentials, StorageFence fence, PeerAddresses addresses,
-                             Configurations configurations) {
+                             Credentials credentials, StorageFence fence, Optional<FoundingFence> founding,
+                             PeerAddresses addresses, Configurations configurations) {
+        this.founding = founding;
         this.fence = fence;
         this.core = core;
         this.links = links;
@@ -60,7 +63,8 @@ public final class HandshakeReceiver {
 
     /**
      * Takes the handshake of an unknown server. If the log holds the membership, this member's may be stale, or the
-     * sender's. Otherwise the two were started with different members.
+     * sender's. Otherwise the two were started with different members. A hosted member of another founding gets a row,
+     * so that it can be told.
      *
      * @return whether that server has a row now
      */
@@ -71,13 +75,20 @@ public final class HandshakeReceiver {
         }
         final boolean belongs =
             hello.wish() == Wish.TO_JOIN || hello.configurationIndex() > 0 || acceptsStrangers();
+        final boolean isForeign =
+            founding.isPresent() && founding.get().isForeign(FoundingFence.claimOf(hello, offset + length));
         hello.skipAdvertised();
-        return belongs && addresses.addStranger(envelope.from(), hello.at());
+        return (belongs || isForeign) && addresses.addStranger(envelope.from(), hello.at());
     }
 
     /** Returns the fence that the handshakes feed. */
     public StorageFence fence() {
         return fence;
+    }
+
+    /** Returns the fence between foundings, which only a hosted member has. */
+    public Optional<FoundingFence> founding() {
+        return founding;
     }
 
     /** Notes a candidate, whose address later handshakes may pass on. */
@@ -151,6 +162,11 @@ public final class HandshakeReceiver {
             handshakeAnyRun(row, nowNs);
             return false;
         }
+        final FoundingFence.Claim founders = founding.isEmpty() ? null : FoundingFence.claimOf(hello, offset + length);
+        if (founding.isPresent() && founding.get().refuses(row, founders, nowNs)) {
+            handshakeAnyRun(row, nowNs);
+            return false;
+        }
         stopIfCopy(envelope);
         final boolean isNewRun = envelope.fromBoot() != links.boot(row);
         if (hello.countsWhen() != countsWhen) {
@@ -175,6 +191,9 @@ public final class HandshakeReceiver {
             return false;
         }
         fence.onHello(row, claim);
+        if (founding.isPresent()) {
+            founding.get().onHello(row, founders);
+        }
         final boolean isAnswer = hello.answer() == BooleanType.YES;
         if (links.isOlderCopy(row)) {
             core.onLoss(envelope.from(), hello.keptIndex(), nowNs);

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.identity;
 
 import java.nio.ByteOrder;
+import java.util.Optional;
 
 import io.balsa.raft.core.Configuration;
 import io.balsa.raft.core.Configurations;
@@ -23,6 +24,7 @@ public final class Introduction implements Outbox.HandshakeWriter {
     private final Configurations configurations;
     private final Credentials credentials;
     private final StorageFence fence;
+    private final Optional<FoundingFence> founding;
     private final PeerAddresses addresses;
     private final CountsWhen countsWhen;
     private final boolean recovers;
@@ -38,7 +40,9 @@ public final class Introduction implements Outbox.HandshakeWriter {
      * @param address  where its peers find it
      */
     public Introduction(RaftCore core, Configurations configurations, Credentials credentials, StorageFence fence,
-                        PeerAddresses addresses, Identity identity, boolean recovers, String address) {
+                        Optional<FoundingFence> founding, PeerAddresses addresses, Identity identity, boolean recovers,
+                        String address) {
+        this.founding = founding;
         this.fence = fence;
         this.core = core;
         this.configurations = configurations;
@@ -65,12 +69,16 @@ public final class Introduction implements Outbox.HandshakeWriter {
             .leaderId(Math.max(0, leader))
             .advertised(advertised).at(address).putVoters(voters, 0, writeVoters())
             .leaderAt(leader < 0 ? "" : addresses.addressOf(leader));
+        if (founding.isPresent()) {
+            founding.get().appendTo(hello);
+        }
     }
 
     @Override
     public long flags() {
         final Members committed = (Members) configurations.at(configurations.committedIndex(core.commitIndex()));
-        return ((long) committed.level() << Credentials.LEVEL_SHIFT) | fence.flags();
+        return ((long) committed.level() << Credentials.LEVEL_SHIFT) | fence.flags()
+            | (founding.isPresent() ? FoundingFence.STATES_FOUNDERS : 0);
     }
 
     private Wish wish() {

@@ -2,11 +2,13 @@ package io.balsa.raft.internal.identity;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.peer.Links;
+import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Membership.Member;
@@ -25,6 +27,7 @@ public final class Upgrades {
     private final RaftLog log;
     private final Links links;
     private final Credentials credentials;
+    private final QuorumTrouble trouble;
     private final boolean isFounder;
     /** Without no-ops a program expects only its own entries in the log. */
     private final boolean writesOwnEntries;
@@ -33,7 +36,8 @@ public final class Upgrades {
 
     /** Takes {@link io.balsa.raft.spi.Storage#upgradesByItself} of this node as {@code isFounder}. */
     public Upgrades(RaftConfig config, RaftCore core, RaftLog log, Links links, Credentials credentials,
-                    boolean isFounder) {
+                    QuorumTrouble trouble, boolean isFounder) {
+        this.trouble = trouble;
         this.core = core;
         this.log = log;
         this.links = links;
@@ -46,6 +50,11 @@ public final class Upgrades {
     /** Returns the level that an upgrade reaches: the newest that this node knows. */
     public int target() {
         return credentials.ownLevel();
+    }
+
+    /** Names the founders for which a new hosted group waits, and the way out. Any thread may call it. */
+    public Optional<String> foundingTrouble() {
+        return trouble.foundingTrouble();
     }
 
     /** Returns how long callers give a new group with a leader to leave level 1. */

@@ -47,6 +47,9 @@
  * other's notices. If an operator adds a member of one to the other, it may follow that leader, and then stops at the
  * first conflict with a committed entry.
  *
+ * <p>Hosted members also compare their founders: {@code FoundingFence} keeps foundings on different hosts apart, grown
+ * or not. {@code MissingFounders} finds the hosts for which a new group waits.
+ *
  * <p>docs/operations.md lists the cases in which a member that is out is not told.
  */
 package io.balsa.raft.internal.identity;

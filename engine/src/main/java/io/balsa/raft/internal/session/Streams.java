@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -122,6 +123,11 @@ public final class Streams {
                 case OPEN, MAY_RISE -> rejected(SubmitOutcome.Reason.NO_LEADER); // the stream asks again
                 case STAYS -> rejected(SubmitOutcome.Reason.NOT_UPGRADED);
             };
+        }
+
+        @Override
+        public Optional<String> foundingTrouble() {
+            return levels.foundingTrouble();
         }
 
         private static CompletableFuture<SubmitOutcome<Long>> rejected(SubmitOutcome.Reason reason) {

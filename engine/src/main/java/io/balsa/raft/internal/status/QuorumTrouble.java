@@ -2,6 +2,8 @@ package io.balsa.raft.internal.status;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -13,7 +15,7 @@ import io.balsa.raft.spi.Durability;
 /**
  * Explains why this member cannot help to form a quorum, if an operator must act: too many members ended without a
  * clean stop under {@link Durability#MEMORY_QUORUM}, members differ in their durability or in their founding members,
- * or the group was founded twice.
+ * the group was founded twice, or a new hosted group waits for a founder.
  */
 public final class QuorumTrouble implements Rows.Table {
     private static final int NO_STRANGER = -1;
@@ -41,6 +43,10 @@ public final class QuorumTrouble implements Rows.Table {
     private long strangerNs;
     /** Whether that one has a member's id, and has founded the group in another directory. */
     private boolean isRivalFounder;
+    /** The words for a {@code stranger} that states other founders, and null for any other. */
+    private String disagreement;
+    private List<Integer> missingFounders = List.of();
+    private volatile Optional<String> foundingTrouble = Optional.empty();
     private boolean suspected;
     private long suspectedSinceNs;
     private Optional<String> words = Optional.empty();
@@ -89,6 +95,36 @@ public final class QuorumTrouble implements Rows.Table {
         stranger = nodeId;
         strangerNs = nowNs;
         isRivalFounder = false;
+        disagreement = null;
+    }
+
+    /** Notes a host that states other founders. Of several such hosts the first is named, for as long as it sends. */
+    public void onOtherFounders(int host, Set<Integer> its, Set<Integer> own, long nowNs) {
+        if (stranger == NO_STRANGER || stranger == host || disagreement == null) {
+            onStranger(host, nowNs);
+            disagreement = "this group was founded on the hosts " + new TreeSet<>(own) + ", but host " + host
+                + " has it as founded on " + new TreeSet<>(its) + ": the two exchange no votes or entries. If one of"
+                + " them serves, close the other's members, move their directories away, and let those hosts join."
+                + " Otherwise delete the group, and found its next generation with the same members on each host";
+        }
+    }
+
+    /** Takes the hosts for which a new group waits. The list is empty once the wait is over. */
+    public void onMissingFounders(List<Integer> hosts) {
+        if (hosts.isEmpty()) {
+            foundingTrouble = Optional.empty();
+        } else if (!hosts.equals(missingFounders)) {
+            foundingTrouble = Optional.of("this new group waits for all its founders, and lacks "
+                + hosts.stream().map(host -> "host " + host).collect(Collectors.joining(" and "))
+                + ". Start the group there with the same members. Or, if it has never served, delete it, found its next"
+                + " generation on the hosts that are up (BalsaHost.heardHosts), and add the others when they return");
+        }
+        missingFounders = hosts;
+    }
+
+    /** Names the founders for which a new hosted group waits, and the way out. Any thread may call it. */
+    public Optional<String> foundingTrouble() {
+        return foundingTrouble;
     }
 
     /** Notes a founder that tries to lead, for whose id this log lists another storage id. */
@@ -110,7 +146,8 @@ public final class QuorumTrouble implements Rows.Table {
             stranger = NO_STRANGER; // it was stopped, or started anew as it should be
         }
         final boolean mayLackAQuorum = waits && durability != Durability.FORCED;
-        if (!mayLackAQuorum && stranger == NO_STRANGER && !someDiffer()) { // nearly always, and without garbage
+        final boolean lacksMembers = mayLackAQuorum || !missingFounders.isEmpty();
+        if (!lacksMembers && stranger == NO_STRANGER && !someDiffer()) { // nearly always, and without garbage
             suspected = false;
             words = Optional.empty();
             worthTelling = null;
@@ -140,6 +177,9 @@ public final class QuorumTrouble implements Rows.Table {
     }
 
     private Optional<String> describe(boolean mayLackAQuorum) {
+        if (stranger != NO_STRANGER && disagreement != null) {
+            return Optional.of(disagreement);
+        }
         if (stranger != NO_STRANGER && isRivalFounder) {
             return Optional.of("node " + stranger + " has founded this group in another directory than this node's log "
                 + "names for it: this node does not follow it, and keeps its data. Stop the nodes that were wiped and "
@@ -156,7 +196,7 @@ public final class QuorumTrouble implements Rows.Table {
                 + durability + ": its messages are dropped; give all members the same durability");
         }
         if (!mayLackAQuorum) {
-            return Optional.empty();
+            return foundingTrouble;
         }
         final boolean[] missing = new boolean[Rows.MAX];
         long mayVote = 0;

@@ -1,6 +1,8 @@
 package io.balsa.raft.testkit;
 
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
@@ -64,6 +66,8 @@ public final class SimDisk implements CommittedLog.Disk {
     private long foundingStoreId;
     private long secondFoundingStoreId;
     private long namedStoreId;
+    /** The founders that were kept last, under the store id of that time. */
+    private Map<Long, Set<Integer>> founders = Map.of();
     private Storage.Standing standing = Storage.Standing.VOTER;
     private Durability durability = Durability.FORCED;
     private boolean recoversUnsafely;
@@ -195,6 +199,16 @@ public final class SimDisk implements CommittedLog.Disk {
         @Override
         public void keepNaming(boolean isCommitted) {
             disk.namedStoreId = isCommitted ? identity.storeId() : 0;
+        }
+
+        @Override
+        public Set<Integer> founders() {
+            return disk.founders.getOrDefault(identity.storeId(), Set.of());
+        }
+
+        @Override
+        public void keepFounders(Set<Integer> ids) {
+            disk.founders = Map.of(identity.storeId(), ids);
         }
 
         @Override
@@ -386,6 +400,7 @@ public final class SimDisk implements CommittedLog.Disk {
         other.committed = committed;
         other.storeId = storeId;
         other.namedStoreId = namedStoreId;
+        other.founders = founders;
         return other;
     }
 

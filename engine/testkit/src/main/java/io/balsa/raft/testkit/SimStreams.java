@@ -175,7 +175,7 @@ final class SimStreams<R> implements SimWorkload<R> {
             final boolean isSound = why.isEmpty() || (why.contains("expired") && sessionsExpire)
                 || (why.contains("node has stopped") && homeMayHaveStopped)
                 || (why.contains("was removed") && home.filter(this::wasRemoved).isPresent())
-                || (why.contains("member upgrade") && mayBeBelowLevel)
+                || ((why.contains("member upgrade") || why.contains("all its founders")) && mayBeBelowLevel)
                 || why.equals(RUN_IS_OVER);
             if (!isSound) {
                 throw new Violation(taken + " has ended without cause: " + why);

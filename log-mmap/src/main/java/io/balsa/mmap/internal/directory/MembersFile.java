@@ -7,10 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 import io.balsa.mmap.internal.disk.Disk;
@@ -30,10 +30,11 @@ import io.balsa.raft.spi.RaftException;
  * </ul>
  */
 public final class MembersFile {
-    private static final String NAME = "members";
-    private static final String UNFINISHED_NAME = "members.new";
     // Possessive: the matcher would recurse for every repetition that it may have to give back.
-    private static final String IDS = "\\d++(?:,\\d++)*+\n";
+    static final String ID_LIST = "\\d{1,5}+(?:,\\d{1,5}+)*+";
+
+    private static final String NAME = "members";
+    private static final String IDS = ID_LIST + "\n";
     private static final String ADDRESSES = "(?:\\d{1,5}=.*+\n)++";
     private static final int LONGEST = 1 << 16;
 
@@ -49,7 +50,7 @@ public final class MembersFile {
      * writes one: the directory was just formatted, or is older than such files.
      */
     public static void requireFounders(Path dir, Set<Integer> ids, Disk disk) {
-        final String given = new TreeSet<>(ids).stream().map(String::valueOf).collect(Collectors.joining(",")) + "\n";
+        final String given = formatIds(ids) + "\n";
         final Path file = path(dir);
         try {
             final String kept = read(file, disk);
@@ -67,15 +68,35 @@ public final class MembersFile {
                     + "while the group runs");
             }
         } catch (NoSuchFileException e) {
-            write(dir, given, disk);
+            write(dir, NAME, given, disk);
         } catch (IOException e) {
             throw unreadable(file, e);
         }
     }
 
+    /** Returns the ids that the directory was made for, or an empty set if the file names none. */
+    public static Set<Integer> ids(Path dir, Disk disk) {
+        try {
+            final String kept = read(path(dir), disk);
+            return kept.matches(IDS) ? parseIds(kept.strip()) : Set.of();
+        } catch (NoSuchFileException e) {
+            return Set.of();
+        } catch (IOException e) {
+            throw unreadable(path(dir), e);
+        }
+    }
+
+    static String formatIds(Set<Integer> ids) {
+        return ids.stream().sorted().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    static Set<Integer> parseIds(String list) {
+        return Arrays.stream(list.split(",")).map(Integer::valueOf).collect(Collectors.toUnmodifiableSet());
+    }
+
     /** Remembers where the members are, in place of the ids that the directory was made for. */
     public static void keepAddresses(Path dir, Membership membership, Disk disk) {
-        write(dir, membership.members().stream().map(member -> member.id() + "=" + member.address() + "\n")
+        write(dir, NAME, membership.members().stream().map(member -> member.id() + "=" + member.address() + "\n")
             .collect(Collectors.joining()), disk);
     }
 
@@ -98,12 +119,12 @@ public final class MembersFile {
         }
     }
 
-    private static RaftException unreadable(Path file, IOException e) {
+    static RaftException unreadable(Path file, IOException e) {
         return new RaftException(file + " cannot be read: " + Causes.of(e)
             + "; check the disk's health and the file's rights", e);
     }
 
-    private static String read(Path file, Disk disk) throws IOException {
+    static String read(Path file, Disk disk) throws IOException {
         try (FileChannel channel = disk.open(file, StandardOpenOption.READ)) {
             final ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(LONGEST, channel.size()));
             while (bytes.hasRemaining() && disk.read(channel, bytes, bytes.position()) >= 0) {
@@ -114,8 +135,8 @@ public final class MembersFile {
     }
 
     /** All or nothing, durably: the name appears when the content is on disk. */
-    private static void write(Path dir, String content, Disk disk) {
-        final Path unfinished = dir.resolve(UNFINISHED_NAME);
+    static void write(Path dir, String name, String content, Disk disk) {
+        final Path unfinished = dir.resolve(name + ".new");
         try {
             try (FileChannel channel = disk.open(unfinished, StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
@@ -125,7 +146,7 @@ public final class MembersFile {
                 }
                 disk.force(channel, true);
             }
-            disk.rename(unfinished, path(dir));
+            disk.rename(unfinished, dir.resolve(name));
             disk.forceDirectory(dir);
         } catch (IOException e) {
             throw new RaftException("directory " + dir + " cannot be written: " + Causes.of(e)
