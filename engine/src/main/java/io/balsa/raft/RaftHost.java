@@ -3,6 +3,8 @@ package io.balsa.raft;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
@@ -46,6 +48,36 @@ public final class RaftHost {
             transport.close();
             throw e;
         }
+    }
+
+    /** Names another host, so that it stays known without a group. */
+    public void addHost(int id, String address) {
+        runner.hosts().add(id, address);
+    }
+
+    /** Gives a known host another address. */
+    public void moveHost(int id, String address) {
+        runner.hosts().move(id, address);
+    }
+
+    /** Takes a host from the named ones. */
+    public void retireHost(int id) {
+        runner.hosts().retire(id);
+    }
+
+    /** Returns the addresses of the other hosts that the program has named, in a new map. */
+    public SortedMap<Integer, String> namedHosts() {
+        return runner.hosts().named();
+    }
+
+    /** Returns the addresses of the named hosts and of those that groups have introduced, in a new map. */
+    public SortedMap<Integer, String> knownHosts() {
+        return runner.hosts().known();
+    }
+
+    /** Returns the named hosts that are heard now. */
+    public Set<Integer> heardHosts() {
+        return runner.hosts().heard();
     }
 
     /** Returns the pool on which the logs write and force. */

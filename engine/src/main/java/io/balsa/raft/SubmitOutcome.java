@@ -61,8 +61,8 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         NO_LEADER("this member reached no leader in time, still catches up, or was removed; its status() says which"),
         /** The time ran out while the group lacked a founder or an upgrade, or a member lacked sessions. */
         NOT_UPGRADED("a new group waits for all its founders: start those that its leader's log names as missing, or"
-            + " found a group on those that are up. Any other group needs ExactlyOnce on all members, and the level"
-            + " that docs/upgrading.md gives for the call"),
+            + " found a group on those that are up. All members need ExactlyOnce. Only a group that an older version"
+            + " founded needs Change.upgrade() or `member upgrade`"),
         /** Too many commands or bytes are under way at this member, or the wait for them would be too long. */
         OVERLOADED("too much is under way; try again later"),
         /** The command is longer than {@link RaftConfig#maxCommandBytes()} less {@link ExactlyOnce#HEADER_BYTES}. */

@@ -19,7 +19,9 @@ import java.util.stream.Stream;
 
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
+import io.balsa.mmap.internal.directory.FoundersFile;
 import io.balsa.mmap.internal.directory.VoteFile;
+import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore;
@@ -150,6 +152,22 @@ class MmapStorageTest {
         Files.writeString(dir.resolve("members"), "0,1,");
         Directories.use(dir,
             storage -> assertRefused("members is damaged", () -> storage.requireFounders(Set.of(0, 1, 2))));
+    }
+
+    @Test
+    void theFoundersAreKeptForOneStoreAndCheckedForDamage() throws IOException {
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        Directories.use(dir, storage -> {
+            assertEquals(Set.of(), storage.founders());
+            storage.keepFounders(Set.of(65535, 0, 1));
+        });
+        Directories.use(dir, storage -> {
+            assertEquals(Set.of(0, 1, 65535), storage.founders());
+            assertEquals(Set.of(), FoundersFile.read(dir, storage.identity().storeId() + 1, RealDisk.REAL));
+        });
+        final Path file = dir.resolve(".founders");
+        Files.writeString(file, Files.readString(file).replace(",1,", ",3,"));
+        Directories.use(dir, storage -> assertRefused(".founders is damaged", storage::founders));
     }
 
     @Test

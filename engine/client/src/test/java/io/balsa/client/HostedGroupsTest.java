@@ -100,6 +100,15 @@ final class HostedGroupsTest {
     }
 
     @Test
+    void aStreamIsToldWhichFounderIsMissing() {
+        host.addHost(7, "127.0.0.1:" + FreePorts.neighbours(2));
+        start("a", true);
+        Poll.await("the port names the host", () -> assertThrows(RaftException.class,
+            () -> client.group("a").stream(Tally.CODECS, Duration.ofMillis(300))).getMessage()
+            .contains("lacks host 7"));
+    }
+
+    @Test
     void aGroupsClientClosesAloneAndTheFirstClientClosesAll() {
         start("a", true);
         start("b", true);

@@ -3,13 +3,14 @@ package io.balsa.node;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -45,13 +46,13 @@ public final class BalsaHost implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final int id;
-    private final SortedMap<Integer, Endpoint> hosts;
+    private final HostList hosts;
     private final Path dir;
     private final Hosting hosting;
 
     private BalsaHost(Builder builder, Hosting hosting) {
         id = builder.id;
-        hosts = builder.hosts;
+        hosts = new HostList(id, Objects.requireNonNull(builder.hosts.get(id)), hosting.host());
         dir = builder.dir;
         this.hosting = hosting;
     }
@@ -149,9 +150,55 @@ public final class BalsaHost implements AutoCloseable {
         return endpoint.toString();
     }
 
+    /** Returns the present addresses of the hosts that were given or added and are not retired, with this one. */
+    public SortedMap<Integer, String> hosts() {
+        return Collections.unmodifiableSortedMap(hosts.named());
+    }
+
     /**
-     * Describes this host's member of a group that was founded on all hosts. Start it as any other member. Closing its
-     * node frees the name for another start.
+     * Returns the ids of this host and of those among {@link #hosts} that it hears. A host appears about a second after
+     * it opens, and disappears about a second after it falls silent. Two hosts may get different answers, so let one
+     * place choose the founders of a group.
+     */
+    public SortedSet<Integer> heardHosts() {
+        return Collections.unmodifiableSortedSet(hosts.heard());
+    }
+
+    /**
+     * Adds a host for new groups to use. Call it on each running host. Nothing is stored, so name the host in
+     * {@link #of} from then on. A repeated call has no effect.
+     *
+     * @throws IllegalArgumentException when the address cannot be read or is another host's, the id is at another
+     *                                  address, or there are 63 hosts
+     */
+    public void addHost(int host, String address) {
+        hosts.add(host, address);
+    }
+
+    /**
+     * Gives another host a new address, for all groups. Nothing is stored, so give it to {@link #of} from then on.
+     *
+     * @throws IllegalArgumentException when the host is unknown, this one would move, or the address is unreadable or
+     *                                  another host's
+     */
+    public void moveHost(int host, String address) {
+        hosts.move(host, address);
+    }
+
+    /**
+     * Takes a host from {@link #hosts}, so that new groups leave it out. Groups keep their members there until they
+     * remove them. Once none is left and the host is silent, its address is no longer called. An unknown id has no
+     * effect.
+     *
+     * @throws IllegalArgumentException when it is this host
+     */
+    public void retireHost(int host) {
+        hosts.retire(host);
+    }
+
+    /**
+     * Describes this host's member of a group. A new group is founded on all of {@link #hosts}, and one that exists
+     * starts with its stored members. Start it as any other member. Closing its node frees the name for another start.
      *
      * <p>The member has an election timeout of 1 s, heartbeats every 250 ms, and smaller sizes than a single member:
      * segments of 2 MiB, commands of up to 256 KiB, a snapshot every 8 MiB, and 2 MiB of kept log. All sizes follow the
@@ -163,29 +210,29 @@ public final class BalsaHost implements AutoCloseable {
      * @throws IllegalArgumentException when it is no such name
      */
     public BalsaNode group(String name) {
-        return group(name, hosts.keySet());
+        return group(name, hosts().keySet());
     }
 
     /**
      * Describes this host's member of a group that was founded on some of the hosts, as {@link #group(String)} does.
      *
-     * @param members the ids of those hosts, this one among them. Once the member's log names the members, they are
-     *                hints
-     * @throws IllegalArgumentException when it is no name of a group, or an id is no host's
+     * @param members the ids of those hosts, this one among them, and the same on each. A host that a running group has
+     *                introduced may be named too. Once the member's directory stores the members, they are hints
+     * @throws IllegalArgumentException when it is no name of a group, or the member is new and an id is no host's
      */
     public BalsaNode group(String name, Set<Integer> members) {
         if (!NAME.matcher(Objects.requireNonNull(name, "name")).matches()) {
             throw new IllegalArgumentException("group: '" + name.replaceAll("\\p{Cntrl}", "?") + "' cannot name a"
                 + " directory; use 1 to 64 letters and digits of ASCII, and . _ - after the first");
         }
-        if (!members.contains(id) || !hosts.keySet().containsAll(members)) {
-            throw new IllegalArgumentException("group " + name + ": the members are " + new TreeSet<>(members)
-                + "; name this host, " + id + ", and otherwise only hosts among " + hosts.keySet());
+        final Map<Integer, String> addresses = hosts.known();
+        final Runnable checkMembers = hosts.checkOf(name, members, addresses.keySet());
+        if (!Files.isDirectory(dir.resolve(name))) {
+            checkMembers.run();
         }
-        final Map<Integer, String> addresses = new TreeMap<>();
-        hosts.forEach((host, address) -> addresses.put(host, address.toString()));
-        addresses.keySet().retainAll(members);
-        return BalsaNode.of(id, addresses, dir.resolve(name)).cluster(name).hostedBy(hosting);
+        addresses.keySet().removeIf(host -> host != id && !members.contains(host));
+        return BalsaNode.of(id, addresses, dir.resolve(name)).cluster(name).hostedBy(hosting)
+            .withoutStoredMembers(checkMembers);
     }
 
     /**

@@ -70,6 +70,7 @@ public final class BalsaNode {
     private ThreadOptions logThread = ThreadOptions.defaults();
     private Optional<Consumer<RaftConfig.Builder>> raftChange = Optional.empty();
     private Optional<Consumer<AeronConfig.Builder>> networkChange = Optional.empty();
+    private Runnable checkGivenMembers = () -> {};
     private Consumer<RaftNode<?>> afterStart = node -> {};
     private Optional<Hosting> hosting = Optional.empty();
 
@@ -107,6 +108,12 @@ public final class BalsaNode {
     BalsaNode hostedBy(Hosting host) {
         hosting = Optional.of(host);
         return log(Hosting.LOG);
+    }
+
+    /** Names a check of the given members, which runs only if the directory stores none. */
+    BalsaNode withoutStoredMembers(Runnable check) {
+        checkGivenMembers = check;
+        return this;
     }
 
     private void refuseOnHost(String setter, String remedy) {
@@ -361,7 +368,10 @@ public final class BalsaNode {
             ids.add(id); // the directory will say where it is
         }
         final boolean recovers = raftConfig(ids).unsafeRecovery();
-        if (members.containsKey(id)) {
+        if (hosting.isPresent() && MmapStorage.isEmpty(dir)) {
+            checkGivenMembers.run();
+        }
+        if (hosting.isEmpty() && members.containsKey(id)) {
             networkConfig(0, members); // so that wrong addresses show before the directory is touched
         }
         if (bootstrap && rebuild) {
@@ -400,9 +410,12 @@ public final class BalsaNode {
                 throw new RaftException("directory " + dir + " does not say where node " + id
                     + " is found by its peers; name its address" + (named.isEmpty() ? " and all other members'" : ""));
             }
-            final RaftConfig raft = raftConfig(new TreeSet<>(places.keySet()));
-            if (named.isEmpty() && storage.identity().standing() != Storage.Standing.JOINING) {
-                storage.requireFounders(places.keySet());
+            final boolean goesByFounders = named.isEmpty() && storage.identity().standing() != Storage.Standing.JOINING;
+            final RaftConfig raft =
+                raftConfig(new TreeSet<>(goesByFounders ? founders(storage, places.keySet()) : places.keySet()));
+            if (goesByFounders) {
+                storage.requireFounders(raft.members());
+                places.keySet().retainAll(raft.members());
             }
             final AeronTransport transport = hosting.map(Hosting::transport).orElseGet(() -> AeronTransport
                 .open(networkConfig(storage.identity().clusterId(), places), storage.groupName() + "-" + id));
@@ -416,6 +429,16 @@ public final class BalsaNode {
             }
             throw e;
         }
+    }
+
+    /** Returns the members while the log names none. Hosts come and go, so a hosted member takes the stored ids. */
+    private Set<Integer> founders(MmapStorage storage, Set<Integer> given) {
+        final Set<Integer> stored = hosting.isPresent() ? storage.requiredIds() : Set.of();
+        if (stored.contains(id)) {
+            return stored;
+        }
+        checkGivenMembers.run();
+        return given;
     }
 
     private static void clear(OnDisk state) {

@@ -90,7 +90,7 @@ record NamedMembers(List<SortedMap<Integer, String>> configurations) {
     }
 
     /** Each member takes its port and the next one. */
-    private static boolean shareAPort(Endpoint one, Endpoint other) {
+    static boolean shareAPort(Endpoint one, Endpoint other) {
         return one.host().equals(other.host()) && Math.abs(one.port() - other.port()) <= 1;
     }
 }

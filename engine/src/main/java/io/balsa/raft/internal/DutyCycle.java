@@ -148,7 +148,9 @@ public final class DutyCycle {
         parts.inbox.meters().publishContact(nowNs);
         parts.reads.tell();
         if (askedForRoomNs == nowNs) { // once in a heartbeat interval
-            parts.attendance.poll(core.role() == Role.LEADER, parts.newestMembers(), nowNs);
+            // A group that waits for a founder has a warning of its own.
+            final boolean watchesFollowers = core.role() == Role.LEADER && peers.trouble.foundingTrouble().isEmpty();
+            parts.attendance.poll(watchesFollowers, parts.newestMembers(), nowNs);
         }
         work += core.hasForced() ? 1 : 0; // the next cycle sees at once how long that took
         if (peers.outbox.hasSpoken()) {

@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.internal.host.GroupTransport;
 import io.balsa.raft.internal.host.HostLoop;
+import io.balsa.raft.internal.host.PeerHosts;
 import io.balsa.raft.internal.host.Visits;
 import io.balsa.raft.internal.thread.HostPools;
 import io.balsa.raft.internal.thread.LoopIdle;
@@ -75,6 +76,10 @@ public final class HostRunner {
     /** Starts the threads, which close the transport at their end. */
     public void start() {
         watcher.start();
+    }
+
+    public PeerHosts hosts() {
+        return loop.hosts();
     }
 
     public HostPools pools() {

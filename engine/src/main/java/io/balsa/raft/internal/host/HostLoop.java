@@ -81,6 +81,14 @@ public final class HostLoop<M extends HostedMember> {
         return members;
     }
 
+    public PeerHosts hosts() {
+        return hosts;
+    }
+
+    private boolean hasMemberOn(int host) {
+        return members.stream().anyMatch(member -> member.membership().find(host).isPresent());
+    }
+
     /** Asks the other hosts to hand this one no more leaderships. */
     public void refuseLeaderships() {
         spread.close();
@@ -98,6 +106,7 @@ public final class HostLoop<M extends HostedMember> {
         long nowNs = clock.getAsLong();
         if (nowNs >= tickNs) {
             tickNs = nowNs + TICK_NS;
+            hosts.suspendRetired(this::hasMemberOn);
             hosts.poll();
             spread.tick(members);
         }

@@ -50,6 +50,7 @@ final class LeaderCounts {
         for (final PeerHost host : hosts.all()) {
             encoder.groups(tick > SILENT_TICKS ? count : CLOSING).surplus(surplus);
             encoder.unheard((short) (++host.silentTicks > STEADY_TICKS ? 1 : 0)).envelope().from(selfId).to(host.id);
+            host.isHeard = reports.containsKey(host.id) && !host.hearsNothing;
             host.ownFrames.offer(frame, 0, FRAME_BYTES);
         }
     }

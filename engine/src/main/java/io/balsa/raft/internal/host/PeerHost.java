@@ -6,7 +6,11 @@ import io.balsa.raft.spi.Transport;
 final class PeerHost {
     final int id;
     /** Whether the program has named it; otherwise a group has. */
-    final boolean isConfigured;
+    volatile boolean isConfigured;
+    /** Whether the program has retired it, and has not added it since. */
+    volatile boolean isRetired;
+    /** Whether it has lately said that it runs and hears this host. */
+    volatile boolean isHeard;
     final Lane[] lanes = new Lane[Transport.STREAMS];
     /** For the frames of the host itself. */
     final Lane.Queue ownFrames;
@@ -24,6 +28,7 @@ final class PeerHost {
     private final Transport transport;
     /** The address that the transport has. */
     private String located;
+    private boolean isSuspended;
 
     PeerHost(Transport transport, int id, String address, boolean isConfigured, Runnable wakeLoop) {
         this.transport = transport;
@@ -44,7 +49,7 @@ final class PeerHost {
     /** Sends what the groups have queued, and returns the number of frames. For the loop. */
     int flush(long nowNs) {
         final String wanted = address;
-        if (!wanted.equals(located)) {
+        if (!isSuspended && !wanted.equals(located)) {
             located = wanted;
             transport.locate(id, wanted);
         }
@@ -53,6 +58,15 @@ final class PeerHost {
             sent += lane.flush(nowNs);
         }
         return sent;
+    }
+
+    /** Has the transport forget this host, or call it again from the next flush on. The loop calls it. */
+    void setSuspended(boolean suspended) {
+        if (suspended && !isSuspended) {
+            located = "";
+            transport.forget(id);
+        }
+        isSuspended = suspended;
     }
 
     boolean isBackPressured() {

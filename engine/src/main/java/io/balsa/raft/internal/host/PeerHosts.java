@@ -2,6 +2,12 @@ package io.balsa.raft.internal.host;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -18,9 +24,14 @@ import org.jspecify.annotations.Nullable;
  * <li>A host that is connected keeps its address, unless it says that it hears nothing from here.
  * <li>Otherwise a handshake moves it: its own, or one that names it as the leader.
  * So does a membership, unless the program has named the host.
+ * <li>The program may add, move and retire any host, on any thread. A retired host is called for as long as it answers,
+ * or a group has a member there.
  * </ul>
  */
-final class PeerHosts {
+public final class PeerHosts {
+    /** A retired host counts as closed after so many ticks of silence. */
+    private static final int RETIREMENT_TICKS = 4;
+
     private final Transport transport;
     private final UnaryOperator<String> addressCheck;
     private final Runnable wakeLoop;
@@ -37,6 +48,58 @@ final class PeerHosts {
 
     List<PeerHost> all() {
         return all;
+    }
+
+    /**
+     * Names a host for the program. One that a group has introduced gets this address.
+     *
+     * @throws IllegalArgumentException as {@link #introduce} does, or when the host is named and at another address
+     */
+    public synchronized void add(int id, String address) {
+        final String checked = addressCheck.apply(address);
+        final PeerHost host = introduce(id, checked);
+        release(host);
+        if (host.isConfigured && !host.address.equals(checked)) {
+            throw new IllegalArgumentException("host " + id + " is at " + host.address + " already; call moveHost if it"
+                + " has moved to " + checked + ", or give a new host an id of its own");
+        }
+        host.address = checked;
+        host.isConfigured = true;
+        host.isRetired = false;
+        wakeLoop.run();
+    }
+
+    /** Takes a host from those that the program has named. An unknown id has no effect. */
+    public synchronized void retire(int id) {
+        find(id).ifPresent(host -> {
+            host.isConfigured = false;
+            host.isRetired = true;
+        });
+    }
+
+    /** Returns the present addresses of the other hosts that the program has named, in a new map. */
+    public SortedMap<Integer, String> named() {
+        return addressesOf(host -> host.isConfigured);
+    }
+
+    /** Returns those of {@link #named}, and the hosts that a group has introduced and the program has not retired. */
+    public SortedMap<Integer, String> known() {
+        return addressesOf(host -> !host.isRetired);
+    }
+
+    /** Returns the named hosts that were heard within the last second or so, and neither start nor close. */
+    public Set<Integer> heard() {
+        return addressesOf(host -> host.isConfigured && host.isHeard).keySet();
+    }
+
+    private synchronized SortedMap<Integer, String> addressesOf(Predicate<PeerHost> which) {
+        final SortedMap<Integer, String> addresses = new TreeMap<>();
+        all.stream().filter(which).forEach(host -> addresses.put(host.id, host.address));
+        return addresses;
+    }
+
+    private Optional<PeerHost> find(int id) {
+        return all.stream().filter(host -> host.id == id).findAny();
     }
 
     /** Returns this host for a group, which calls {@link #release} later; null if it is unknown. */
@@ -70,6 +133,18 @@ final class PeerHosts {
         return host;
     }
 
+    /**
+     * Moves a host on the program's word, even while its old address answers.
+     *
+     * @throws IllegalArgumentException when it is no address, or the host is unknown
+     */
+    public synchronized void move(int id, String address) {
+        final PeerHost host = find(id).orElseThrow(
+            () -> new IllegalArgumentException("host " + id + " is unknown here; call addHost for a new host"));
+        host.address = addressCheck.apply(address);
+        wakeLoop.run();
+    }
+
     /** Moves a host if the rules allow it, and returns whether it is at this address now. */
     boolean move(PeerHost host, String address, boolean isFromHandshake) {
         final String checked = addressCheck.apply(address);
@@ -81,6 +156,16 @@ final class PeerHosts {
 
     synchronized void release(PeerHost host) {
         host.users--;
+    }
+
+    /**
+     * Stops calling the retired hosts that are silent and have no member. A group knows such a host until its log is
+     * compacted, which an idle group never does. The loop calls it at intervals.
+     */
+    void suspendRetired(IntPredicate hasMember) {
+        for (final PeerHost host : all) {
+            host.setSuspended(host.isRetired && host.silentTicks > RETIREMENT_TICKS && !hasMember.test(host.id));
+        }
     }
 
     /** Polls each host, and drops those that no group knows. The loop calls it at intervals. */

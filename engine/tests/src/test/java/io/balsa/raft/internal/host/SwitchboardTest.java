@@ -253,6 +253,44 @@ class SwitchboardTest {
         assertFalse(first.hasPeer(2));
     }
 
+    @Test
+    void aRetiredHostIsCalledWhileItAnswersOrHasAMember() {
+        assertTrue(first.hasPeer(PEER));
+        hosts.retire(PEER);
+        assertEquals(Map.of(), hosts.known());
+        assertEquals("old", addressAfterTicks(1, false));
+        assertEquals("old", addressAfterTicks(8, true));
+        assertEquals("", addressAfterTicks(1, false));
+        assertEquals("old", addressAfterTicks(1, true));
+        assertEquals("", addressAfterTicks(1, false));
+        hosts.add(PEER, "new");
+        first.close();
+        assertEquals("new", addressAfterTicks(1, false));
+        hosts.move(PEER, "newer");
+        assertEquals("newer", addressAfterTicks(1, false));
+    }
+
+    @Test
+    void aHostIsHeardUntilItClosesOrFallsSilent() {
+        for (final int groups : List.of(0, LeaderCounts.CLOSING, 0)) {
+            receive(count(PEER, groups));
+            counts.tell(0, 0);
+            assertEquals(groups == 0, hosts.heard().contains(PEER));
+        }
+        addressAfterTicks(4, false);
+        assertTrue(hosts.heard().isEmpty());
+    }
+
+    private String addressAfterTicks(int ticks, boolean hasMember) {
+        for (int tick = 0; tick < ticks; tick++) {
+            hosts.suspendRetired(host -> hasMember);
+            hosts.poll();
+            counts.tell(0, 0);
+            switchboard.doWork(0);
+        }
+        return wire.addressOf(PEER);
+    }
+
     private String addressAfterHandshakeFrom(String address) {
         receive(handshake(1));
         first.poll((buffer, offset, length) -> first.locate(PEER, address), 1);
