@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +16,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 
 /** Holds one request of HTTP/1.x and writes its response. A body is never read: it ends the connection. */
 final class Exchange {
@@ -23,6 +26,8 @@ final class Exchange {
     private static final Pattern REQUEST =
         Pattern.compile("([A-Z]+) (?:https?://[^/ ]+)?(/[^? ]*)(?:\\?([^ ]*))? HTTP/1\\.([01])");
     private static final Pattern FIELD = Pattern.compile("([!-9;-~]+):([\\t -~\\x80-\\xFF]*)");
+    /** Matches an item of {@code Accept-Encoding} that names gzip with a weight above zero. */
+    private static final Pattern GZIP = Pattern.compile("(?i)gzip(\\s*;\\s*q=(1|0\\.0*[1-9])[.\\d]*)?");
     private static final Map<Integer, String> PHRASES = Map.of(200, "OK", 400, "Bad Request", 401, "Unauthorized",
         403, "Forbidden", 404, "Not Found", 405, "Method Not Allowed", 421, "Misdirected Request",
         500, "Internal Server Error", 503, "Service Unavailable");
@@ -33,6 +38,7 @@ final class Exchange {
     private final boolean isWellFormed;
     private final Map<String, String> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final StringBuilder responseFields = new StringBuilder();
+    private boolean compresses;
 
     /** Holds an answer in text. */
     record Reply(int status, String type, String body) {
@@ -118,8 +124,28 @@ final class Exchange {
         responseFields.append(name).append(": ").append(value).append("\r\n");
     }
 
+    /** Has the response's body compressed, if the client accepts gzip. */
+    void compressIfAccepted() {
+        compresses = Stream.of(header("Accept-Encoding").split(",", -1)).map(String::strip)
+            .anyMatch(GZIP.asMatchPredicate());
+        if (compresses) {
+            add("Content-Encoding", "gzip");
+        }
+    }
+
+    private static byte[] compressed(byte[] plain) {
+        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
+            gzip.write(plain);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
     byte[] response(Reply reply) {
-        final byte[] body = reply.body.getBytes(UTF_8);
+        final byte[] plain = reply.body.getBytes(UTF_8);
+        final byte[] body = compresses ? compressed(plain) : plain;
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.writeBytes(("HTTP/1.1 " + reply.status + " " + PHRASES.getOrDefault(reply.status, "") + "\r\n"
             + responseFields + "Content-Type: " + reply.type + "; charset=utf-8\r\nContent-Length: " + body.length

@@ -6,6 +6,7 @@ import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 import io.balsa.monitor.shared.Descriptors;
@@ -18,6 +19,16 @@ final class PrometheusText implements MetricSink {
 
     /** The format wants the lines of one name together. */
     private final Map<String, StringBuilder> families = new LinkedHashMap<>();
+    private final Predicate<String> hasBuckets;
+
+    PrometheusText() {
+        this(name -> true);
+    }
+
+    /** Writes only the sum, the count and the last bucket of a histogram whose name fails {@code hasBuckets}. */
+    PrometheusText(Predicate<String> hasBuckets) {
+        this.hasBuckets = hasBuckets;
+    }
 
     @Override
     public void gauge(String name, String help, double value, String... labels) {
@@ -34,11 +45,15 @@ final class PrometheusText implements MetricSink {
         final StringBuilder text = family(name, "histogram", help);
         final String[] withBound = Arrays.copyOf(labels, labels.length + 2);
         withBound[labels.length] = "le";
+        final int last = Durations.BUCKETS - 1;
+        final int first = hasBuckets.test(name) ? 0 : last;
         long count = 0;
         for (int i = 0; i < Durations.BUCKETS; i++) {
             count += value.count(i);
-            withBound[labels.length + 1] = i == Durations.BUCKETS - 1 ? "+Inf" : number(Durations.boundNs(i) / 1e9);
-            line(text, name + "_bucket", (double) count, withBound);
+            if (i >= first) {
+                withBound[labels.length + 1] = i == last ? "+Inf" : number(Durations.boundNs(i) / 1e9);
+                line(text, name + "_bucket", (double) count, withBound);
+            }
         }
         line(text, name + "_sum", value.sumNs() / 1e9, labels);
         line(text, name + "_count", (double) count, labels);

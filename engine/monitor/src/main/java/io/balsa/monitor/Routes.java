@@ -26,6 +26,7 @@ final class Routes {
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; "
         + "connect-src *; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
     private static final Pattern AFTER = Pattern.compile("after=(\\d{1,18})");
+    private static final Pattern BUCKETS = Pattern.compile("(?:^|&)buckets=([^&]*)");
     private static final Pattern OF_GROUP = Pattern.compile("/groups/([^/]+)(/.*)");
     private static final String BASIC = "Basic ";
 
@@ -119,7 +120,7 @@ final class Routes {
         final Served node = nodes.getFirst();
         final boolean isOfHost = node.monitor.group().isPresent() && path.equals(exchange.path());
         return switch (path) {
-            case "/metrics" -> refusal(exchange, nodes).orElseGet(() -> metrics(nodes));
+            case "/metrics" -> refusal(exchange, nodes).orElseGet(() -> metrics(exchange, nodes));
             // Basic would open the browser's dialog for each member; the page asks once for all of them.
             case "/state" -> isOfHost ? Reply.line(404, "name a group, as in /groups/NAME/state")
                 : refusal(exchange, node.access, "Form").orElseGet(() -> state(exchange, node.monitor));
@@ -134,8 +135,12 @@ final class Routes {
         };
     }
 
-    private static Reply metrics(List<Served> nodes) {
-        final PrometheusText text = new PrometheusText();
+    private static Reply metrics(Exchange exchange, List<Served> nodes) {
+        final List<String> named = BUCKETS.matcher(exchange.query()).results().map(found -> found.group(1)).toList();
+        if (!named.stream().allMatch(name -> name.matches("\\w+"))) {
+            return Reply.line(400, "buckets takes the name of one histogram, or none; repeat it for several");
+        }
+        final PrometheusText text = named.isEmpty() ? new PrometheusText() : new PrometheusText(named::contains);
         for (final Served node : nodes) {
             try {
                 node.monitor.collect(text);
@@ -148,6 +153,9 @@ final class Routes {
             }
         }
         text.addJvm();
+        if (nodes.size() > 1) {
+            exchange.compressIfAccepted();
+        }
         return new Reply(200, PrometheusText.CONTENT_TYPE, text.toString());
     }
 

@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.logging.Logger;
+import java.util.zip.GZIPInputStream;
 
 import io.balsa.harness.Poll;
 import io.balsa.node.BalsaHost;
@@ -89,6 +95,30 @@ class HostedMonitorsTest {
         a.close();
         assertAnswers("/ready", 200, "ready");
         assertAnswers("/groups/a/", 404, "no such group");
+    }
+
+    @Test
+    void aScrapeOfManyGroupsIsCompressedAndMayLeaveOutBuckets() throws IOException {
+        show(start("a"), "a");
+        show(start("b"), "b");
+        final String all = Watched.ask(http, "GET /metrics", "Host: localhost", "Accept-Encoding: gzip;q=0.0, br");
+        final String forces = "raft_fsync_duration_seconds";
+        final String few = assertAnswers("/metrics?buckets=" + forces + "&buckets=other", 200,
+            "raft_snapshot_create_duration_seconds_bucket{group=\"b\",le=\"+Inf\"} 0");
+        assertEquals(List.of(forces + "_bucket"), few.lines().filter(line -> line.contains(",le=\"0"))
+            .map(line -> line.substring(0, line.indexOf('{'))).distinct().toList());
+        assertTrue(all.contains("raft_snapshot_create_duration_seconds_bucket{group=\"b\",le=\"0"));
+        assertFalse(assertAnswers("/metrics?buckets=none", 200, forces + "_sum").contains(",le=\"0"));
+        assertAnswers("/metrics?buckets=a,b", 400, "one histogram");
+
+        final URLConnection scrape = URI.create(http.url()).resolve("/metrics").toURL().openConnection(Proxy.NO_PROXY);
+        scrape.setRequestProperty("Accept-Encoding", "br, gzip");
+        assertEquals("gzip", scrape.getContentEncoding());
+        try (InputStream body = new GZIPInputStream(scrape.getInputStream())) {
+            final String text = new String(body.readAllBytes(), StandardCharsets.UTF_8);
+            assertTrue(text.contains("raft_live{group=\"b\"}"), text);
+            assertTrue(scrape.getContentLength() < text.length() / 5);
+        }
     }
 
     @Test
