@@ -285,6 +285,8 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         private Duration applyBudget = Duration.ofNanos(500_000);
         private int stateHashEvery = 1024;
         private long snapshotEveryBytes = 256 << 20;
+        /** Whether {@code snapshotEveryBytes} is still a host's default, which grows with the snapshots. */
+        boolean followsSnapshotLength;
         private long keepLogBytes = 64 << 20;
         private long snapshotBytesPerSecond = 128 << 20;
         private Duration diskStallTimeout = Duration.ofSeconds(5);
@@ -382,6 +384,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         /** Sets after how many bytes of entries a snapshot is taken; 256 MiB by default, and 0 for only on request. */
         public Builder snapshotEveryBytes(long snapshotEveryBytes) {
             this.snapshotEveryBytes = snapshotEveryBytes;
+            followsSnapshotLength = false;
             return this;
         }
 

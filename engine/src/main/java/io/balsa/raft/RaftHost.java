@@ -80,6 +80,17 @@ public final class RaftHost {
         return runner.hosts().heard();
     }
 
+    /** Makes a snapshot due after {@code minBytes} of log or the last one's length, whichever is larger. */
+    public static void setDefaultSnapshotDistance(RaftConfig.Builder raft, long minBytes) {
+        raft.snapshotEveryBytes(minBytes);
+        raft.followsSnapshotLength = true;
+    }
+
+    /** Returns whether {@link #setDefaultSnapshotDistance} still holds, since the program has set no distance. */
+    public static boolean followsSnapshotLength(RaftConfig.Builder raft) {
+        return raft.followsSnapshotLength;
+    }
+
     /** Returns the pool on which the logs write and force. */
     public Executor forces() {
         return runner.pools().forces;
@@ -103,9 +114,15 @@ public final class RaftHost {
      */
     public <R> RaftNode<R> start(RaftConfig config, Storage storage, Map<Integer, String> addresses,
                                  StateMachine<R> stateMachine) {
+        return start(config, false, storage, addresses, stateMachine);
+    }
+
+    /** Starts a member, with the answer of {@link #followsSnapshotLength} for the builder of {@code config}. */
+    public <R> RaftNode<R> start(RaftConfig config, boolean followsSnapshotLength, Storage storage,
+                                 Map<Integer, String> addresses, StateMachine<R> stateMachine) {
         return Threads.uninterrupted(() -> {
             try {
-                return new RaftNode<>(runner.add(config, storage, addresses, stateMachine));
+                return new RaftNode<>(runner.add(config, followsSnapshotLength, storage, addresses, stateMachine));
             } catch (Throwable e) {
                 storage.close();
                 throw e;

@@ -203,7 +203,8 @@ public final class BalsaHost implements AutoCloseable {
      * <p>The member has an election timeout of 1 s, heartbeats every 250 ms, and smaller sizes than a single member:
      * segments of 2 MiB, commands of up to 256 KiB, a snapshot every 8 MiB, and 2 MiB of kept log. All sizes follow the
      * log's, so {@code log(MmapConfig.defaults())} gives it those of a single member. Key, network and threads are the
-     * host's, and the description refuses to set them.
+     * host's, and the description refuses to set them. Unless the program sets {@code snapshotEveryBytes}, the log
+     * between two snapshots is also at least as long as the earlier of them.
      *
      * @param name 1 to 64 letters and digits of ASCII, and {@code . _ -} after the first. The cluster id follows from
      *             it, as with {@link BalsaNode#cluster}

@@ -28,6 +28,7 @@ import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
@@ -367,7 +368,7 @@ public final class BalsaNode {
         if (!members.containsKey(id) && !MmapStorage.isEmpty(dir)) {
             ids.add(id); // the directory will say where it is
         }
-        final boolean recovers = raftConfig(ids).unsafeRecovery();
+        final boolean recovers = raftConfig(raftBuilder(ids), ids).unsafeRecovery();
         if (hosting.isPresent() && MmapStorage.isEmpty(dir)) {
             checkGivenMembers.run();
         }
@@ -411,8 +412,9 @@ public final class BalsaNode {
                     + " is found by its peers; name its address" + (named.isEmpty() ? " and all other members'" : ""));
             }
             final boolean goesByFounders = named.isEmpty() && storage.identity().standing() != Storage.Standing.JOINING;
-            final RaftConfig raft =
-                raftConfig(new TreeSet<>(goesByFounders ? founders(storage, places.keySet()) : places.keySet()));
+            final Set<Integer> memberIds = goesByFounders ? founders(storage, places.keySet()) : places.keySet();
+            final RaftConfig.Builder settings = raftBuilder(memberIds);
+            final RaftConfig raft = raftConfig(settings, memberIds);
             if (goesByFounders) {
                 storage.requireFounders(raft.members());
                 places.keySet().retainAll(raft.members());
@@ -420,7 +422,7 @@ public final class BalsaNode {
             final AeronTransport transport = hosting.map(Hosting::transport).orElseGet(() -> AeronTransport
                 .open(networkConfig(storage.identity().clusterId(), places), storage.groupName() + "-" + id));
             return new OpenNode(dir, raft, storage, transport, preparation, places, loopThread,
-                hosting.map(Hosting::host));
+                hosting.map(Hosting::host), RaftHost.followsSnapshotLength(settings));
         } catch (RuntimeException | Error e) {
             try {
                 storage.close();
@@ -455,12 +457,16 @@ public final class BalsaNode {
         return bootstrap ? Storage.Standing.VOTER : joining ? Storage.Standing.JOINING : Storage.Standing.FOLLOWER;
     }
 
-    private RaftConfig raftConfig(SortedSet<Integer> ids) {
+    private RaftConfig.Builder raftBuilder(Set<Integer> ids) {
         final RaftConfig.Builder builder = RaftConfig.builder(id, ids);
         if (hosting.isPresent()) {
             Hosting.setDefaults(builder, log);
         }
         raftChange.ifPresent(change -> change.accept(builder));
+        return builder;
+    }
+
+    private RaftConfig raftConfig(RaftConfig.Builder builder, Set<Integer> ids) {
         final Set<EntryId> named = new HashSet<>(builder.build().passedOver());
         named.addAll(passedOver);
         final RaftConfig raft = builder.passedOver(named).build();

@@ -23,7 +23,7 @@ record Hosting(RaftHost host, AeronTransport transport) {
             .proposalBytes((int) Math.min(single.proposalBytes(), 2L * log.tailBytes()))
             .windowBytes(Math.min(single.windowBytes(), log.tailBytes() / 4))
             .maxPending(Math.min(single.maxPending(), log.segmentBytes() / 512))
-            .snapshotEveryBytes(4L * log.segmentBytes())
             .keepLogBytes(log.segmentBytes());
+        RaftHost.setDefaultSnapshotDistance(raft, 4L * log.segmentBytes());
     }
 }

@@ -47,11 +47,13 @@ public final class OpenNode implements AutoCloseable {
     private final ThreadOptions loopThread;
     /** Present where the transport is a host's. */
     private final Optional<RaftHost> host;
+    private final boolean followsSnapshotLength;
     private RaftConfig config;
     private boolean done;
 
     OpenNode(Path dir, RaftConfig config, MmapStorage storage, AeronTransport transport, Preparation preparation,
-             SortedMap<Integer, Endpoint> places, ThreadOptions loopThread, Optional<RaftHost> host) {
+             SortedMap<Integer, Endpoint> places, ThreadOptions loopThread, Optional<RaftHost> host,
+             boolean followsSnapshotLength) {
         this.dir = dir;
         this.config = config;
         this.storage = storage;
@@ -60,6 +62,7 @@ public final class OpenNode implements AutoCloseable {
         this.places = places;
         this.loopThread = loopThread;
         this.host = host;
+        this.followsSnapshotLength = followsSnapshotLength;
     }
 
     /** What is in the directory, and whose it is. Belongs to the member once that is started. */
@@ -105,7 +108,7 @@ public final class OpenNode implements AutoCloseable {
         final String name = storage.groupName() + "-" + config.nodeId();
         final RaftNode<R> node;
         try {
-            node = host.isPresent() ? host.get().start(config, storage, members(), machine)
+            node = host.isPresent() ? host.get().start(config, followsSnapshotLength, storage, members(), machine)
                 : RaftNode.start(config, storage, transport, machine, loopThread);
         } catch (OutOfMemoryError e) {
             GuardedLogger.flush();

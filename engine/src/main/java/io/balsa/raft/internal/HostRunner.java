@@ -16,6 +16,7 @@ import io.balsa.raft.internal.host.GroupTransport;
 import io.balsa.raft.internal.host.HostLoop;
 import io.balsa.raft.internal.host.PeerHosts;
 import io.balsa.raft.internal.host.Visits;
+import io.balsa.raft.internal.snapshot.WriteSlots;
 import io.balsa.raft.internal.thread.HostPools;
 import io.balsa.raft.internal.thread.LoopIdle;
 import io.balsa.raft.internal.thread.NodeThread;
@@ -48,6 +49,7 @@ public final class HostRunner {
     private final LoopIdle idle;
     private final HostLoop<HostedRunner<?>> loop;
     private final HostedRunner.Host shared;
+    private final WriteSlots snapshotWrites = new WriteSlots(this::nowNs);
     private final Thread watcher;
     private final long startedNs = System.nanoTime();
     /** The number of the visit that the loop is in. Who resets it has the loop. */
@@ -114,8 +116,8 @@ public final class HostRunner {
     }
 
     /** Starts a member, which closes its storage at its end. After a failure the storage is still the caller's. */
-    public <R> NodeRunner<R> add(RaftConfig config, Storage storage, Map<Integer, String> addresses,
-                                 StateMachine<R> stateMachine) {
+    public <R> NodeRunner<R> add(RaftConfig config, boolean followsSnapshotLength, Storage storage,
+                                 Map<Integer, String> addresses, StateMachine<R> stateMachine) {
         final Visits visits = loop.newVisits();
         final GroupTransport share = loop.newTransport(storage.groupName(), storage.identity().clusterId(), visits);
         try {
@@ -125,6 +127,7 @@ public final class HostRunner {
                 }
             });
             final HostedRunner<R> member = new HostedRunner<>(shared, config, storage, visits, share, stateMachine);
+            member.parts.snapshots.shareDisk(snapshotWrites.new Slot(visits::wake), followsSnapshotLength);
             synchronized (this) {
                 requirePlaceFor(storage.groupName(), storage.identity().clusterId());
                 member.logStartAndEvents();

@@ -25,7 +25,8 @@ import io.balsa.raft.spi.StorageException;
 /**
  * When this node writes its state down, and what comes of it: the log before goes (§7). Every member does so for
  * itself, not only the leader (thesis §5.1). The state is frozen between two commands and written beside the loop: at
- * once where somebody asked for it, and otherwise in this member's {@link WritingTurn}.
+ * once where somebody asked for it, and otherwise in this member's {@link WritingTurn}. A hosted member then waits
+ * for one of its host's {@link WriteSlots}.
  *
  * <p>A follower that is sent a snapshot needs the log behind it next. {@link HeldLog} keeps it.
  *
@@ -41,10 +42,17 @@ public final class Snapshots {
     private Optional<Configurations> configurations = Optional.empty();
     private final SnapshotRequests requests = new SnapshotRequests();
     private final HeldLog held = new HeldLog();
-    private final WritingTurn turn;
+    private final WritingTurn turn = new WritingTurn();
 
     /** The state that waits for its turn; null if there is none. */
     private Frozen waiting;
+    /** The state that waits for {@code slot}, or null. It counts as {@code writing}, so nothing replaces it. */
+    private Frozen queued;
+    /** Null unless the member is hosted. */
+    private WriteSlots.Slot slot;
+    private boolean followsLength;
+    /** The log between two snapshots; 0 if they are taken on request only. */
+    private long everyBytes;
     /** Null unless the state is on disk. */
     private OnDemand onDemand;
     /** Of the newest forced mark. */
@@ -77,10 +85,31 @@ public final class Snapshots {
         this.store = store;
         this.lane = lane;
         this.events = events;
-        turn = new WritingTurn(config.snapshotEveryBytes());
+        everyBytes = config.snapshotEveryBytes();
         newest = store.newest();
         compactionIsDue = newest.isPresent(); // the last process may have ended between the two
-        dueAtBytes = config.snapshotEveryBytes() == 0 ? Long.MAX_VALUE : config.snapshotEveryBytes();
+        scheduleNext();
+    }
+
+    /**
+     * Makes this member take turns with the others of its host. Called before the first cycle.
+     *
+     * @param followsLength whether the log between two snapshots is at least as long as the earlier of them
+     */
+    public void shareDisk(WriteSlots.Slot slot, boolean followsLength) {
+        this.slot = slot;
+        this.followsLength = followsLength && everyBytes > 0;
+        scheduleNext();
+    }
+
+    private void scheduleNext() {
+        final long bytes =
+            Math.max(config.snapshotEveryBytes(), followsLength ? newest.map(Snapshot::length).orElse(0L) : 0);
+        if (bytes != everyBytes) {
+            everyBytes = bytes;
+            bytesSinceDue = bytesSinceNewest % bytes; // During a long write it has wrapped at the former distance.
+        }
+        dueAtBytes = everyBytes == 0 ? Long.MAX_VALUE : everyBytes;
     }
 
     /** From here on a snapshot says who belonged to the group by these. */
@@ -140,7 +169,8 @@ public final class Snapshots {
 
     /** Writes the members as of the frozen entry, in the form that all of them can read. */
     private Snapshot save(Frozen state) {
-        final StateMachine.View view = StateStreams.writing(state.view);
+        final StateMachine.View plain = StateStreams.writing(state.view);
+        final StateMachine.View view = slot == null ? plain : out -> plain.writeTo(slot.watch(out));
         if (state.members.filter(entry -> entry.membership().level() >= Levels.MEMBERS).isPresent()) {
             return store.save(state.index, state.term, state.stateHash, state.members.get(), view);
         }
@@ -160,7 +190,7 @@ public final class Snapshots {
     /** An entry of so many bytes was applied. */
     public void applied(int bytes) {
         bytesSinceNewest += bytes;
-        bytesSinceDue = bytesSinceDue + bytes >= config.snapshotEveryBytes() ? 0 : bytesSinceDue + bytes;
+        bytesSinceDue = bytesSinceDue + bytes >= everyBytes ? 0 : bytesSinceDue + bytes;
         held.onApplied(bytes);
     }
 
@@ -188,6 +218,7 @@ public final class Snapshots {
         if (waiting != null && (turn.hasCome(bytesSinceNewest - bytesWhenFrozen) || !waiting.view.canWait())) {
             writeNow();
         }
+        writeQueued();
     }
 
     /** Also while none can be taken, so that whoever asked does not keep the loop awake. */
@@ -208,21 +239,38 @@ public final class Snapshots {
         }
     }
 
-    /** Has a frozen state written whether or not its turn has come. */
+    /** Has a frozen state written whether or not its turn in the group has come. */
     public void writeNow() {
         final Frozen state = waiting;
         if (state != null) {
             waiting = null;
             writing = true;
+            queued = state;
             turn.onBegun();
+            writeQueued();
+        }
+    }
+
+    private void writeQueued() {
+        final Frozen state = queued;
+        if (state != null && (slot == null || slot.tryAcquire() || !state.view.canWait())) {
+            queued = null;
             events.snapshotBegun(state.index);
             lane.run(() -> save(state), snapshot -> {
+                releaseSlot();
                 state.view.release();
                 saved(snapshot);
             }, cause -> {
+                releaseSlot();
                 state.view.release();
                 notSaved(cause);
             });
+        }
+    }
+
+    private void releaseSlot() {
+        if (slot != null) {
+            slot.release();
         }
     }
 
@@ -309,7 +357,7 @@ public final class Snapshots {
             final Optional<Membership.Entry> members = membersAt(index);
             waiting = new Frozen(index, term, stateHash, view.get(), members);
             final SortedSet<Integer> ids = idsOf(members);
-            turn.onFrozen(isUrgent ? 0 : ids.headSet(config.nodeId()).size(), Math.max(1, ids.size()));
+            turn.onFrozen(isUrgent ? 0 : ids.headSet(config.nodeId()).size(), Math.max(1, ids.size()), everyBytes);
             if (turn.hasCome(0)) {
                 writeNow();
             }
@@ -334,8 +382,8 @@ public final class Snapshots {
         meters.written(snapshot, events.snapshotAgeNs());
         failure = Optional.empty();
         worthTelling = null;
-        become(snapshot);
         bytesSinceNewest -= bytesWhenFrozen;
+        become(snapshot);
         requests.answer(newest.orElseThrow().index());
     }
 
@@ -347,8 +395,8 @@ public final class Snapshots {
             throw new RaftException("the state could not be written (" + cause + "): this node stops, since its "
                 + "snapshot would be wrong; fix the state machine's view", cause);
         }
-        if (config.snapshotEveryBytes() > 0) {
-            dueAtBytes = bytesSinceNewest + Math.max(1, config.snapshotEveryBytes() / 4);
+        if (everyBytes > 0) {
+            dueAtBytes = bytesSinceNewest + Math.max(1, everyBytes / 4);
         }
         final String why = noMemory ? "this process is out of memory; give it more heap (-Xmx)" : cause.getMessage();
         failure = Optional.of(why);
@@ -385,7 +433,7 @@ public final class Snapshots {
             return; // a newer one was received while this one was written
         }
         newest = Optional.of(snapshot);
-        dueAtBytes = config.snapshotEveryBytes() == 0 ? Long.MAX_VALUE : config.snapshotEveryBytes();
+        scheduleNext();
         held.moveUp();
         compactionIsDue = true;
     }
@@ -426,7 +474,9 @@ public final class Snapshots {
     /** Nothing more is taken: whoever waits is told. The loop, or whoever ends it. */
     public void stop() {
         waiting = null;
+        queued = null;
         requests.stop();
+        releaseSlot();
     }
 
     public RaftStatus.Snapshots status() {

@@ -13,7 +13,6 @@ final class WritingTurn {
     /** What a write is expected to last until one was timed. */
     private static final long FIRST_WRITE_NS = 3_000_000_000L;
 
-    private final long everyBytes;
     private boolean hasTime;
     private boolean hasWritten;
     private long nowNs;
@@ -22,11 +21,6 @@ final class WritingTurn {
     private long writeNs = FIRST_WRITE_NS;
     private long waitNs;
     private long waitBytes;
-
-    /** @param everyBytes how much the log grows between two freezes */
-    WritingTurn(long everyBytes) {
-        this.everyBytes = everyBytes;
-    }
 
     void at(long cycleNs) {
         nowNs = cycleNs;
@@ -39,9 +33,10 @@ final class WritingTurn {
     /**
      * Begins the wait for this member's turn.
      *
-     * @param place how many of the {@code members} write before this one
+     * @param place      how many of the {@code members} write before this one
+     * @param everyBytes how much the log grows between two freezes
      */
-    void onFrozen(int place, int members) {
+    void onFrozen(int place, int members, long everyBytes) {
         final long intervalNs = nowNs - frozenNs;
         final long turnNs = writeNs + writeNs / 2;
         waitNs = place * Math.min(turnNs, intervalNs / (2L * members));
