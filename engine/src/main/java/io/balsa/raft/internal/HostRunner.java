@@ -16,9 +16,11 @@ import io.balsa.raft.internal.host.GroupTransport;
 import io.balsa.raft.internal.host.HostLoop;
 import io.balsa.raft.internal.host.PeerHosts;
 import io.balsa.raft.internal.host.Visits;
+import io.balsa.raft.internal.peer.SilentHosts;
 import io.balsa.raft.internal.snapshot.WriteSlots;
 import io.balsa.raft.internal.thread.HostPools;
 import io.balsa.raft.internal.thread.LoopIdle;
+import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.spi.RaftException;
@@ -50,6 +52,7 @@ public final class HostRunner {
     private final HostLoop<HostedRunner<?>> loop;
     private final HostedRunner.Host shared;
     private final WriteSlots snapshotWrites = new WriteSlots(this::nowNs);
+    private final SilentHosts silentHosts;
     private final Thread watcher;
     private final long startedNs = System.nanoTime();
     /** The number of the visit that the loop is in. Who resets it has the loop. */
@@ -72,6 +75,7 @@ public final class HostRunner {
         idle = new LoopIdle(wake -> true, transport.bell(), false);
         loop = new HostLoop<>(id, peers, transport, addressCheck, this::nowNs, idle::wake);
         shared = new HostedRunner.Host(loop, pools, this::nowNs, logger);
+        silentHosts = new SilentHosts(loop.hosts()::isHeard, this::nowNs, new NodeLog(logger, name));
         watcher = Thread.ofPlatform().name(name + "-watch").unstarted(this::watch);
     }
 
@@ -128,6 +132,7 @@ public final class HostRunner {
             });
             final HostedRunner<R> member = new HostedRunner<>(shared, config, storage, visits, share, stateMachine);
             member.parts.snapshots.shareDisk(snapshotWrites.new Slot(visits::wake), followsSnapshotLength);
+            member.parts.attendance.deferTo(silentHosts);
             synchronized (this) {
                 requirePlaceFor(storage.groupName(), storage.identity().clusterId());
                 member.logStartAndEvents();
@@ -217,6 +222,9 @@ public final class HostRunner {
                 pools.loops.callThread(); // again, if a thread could not start before
                 lastVisit = visitOnLoop.get();
                 watchMembers(polls % POLLS_PER_LOGGING == 0);
+                if (!closing) {
+                    silentHosts.logNews(Warnings.NOTICES_HELD_NS);
+                }
             } catch (OutOfMemoryError e) {
                 // the loop finds it out as well, and says so
             }

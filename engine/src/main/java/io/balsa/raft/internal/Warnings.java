@@ -18,7 +18,7 @@ final class Warnings {
     private static final long THROWN_EVERY_NS = 10_000_000_000L;
     private static final long LONG_COMPLETION_NS = 1_000_000_000L;
     /** A closed peer is as silent as a lost one. A group that is closed member by member is gone within this time. */
-    private static final long NOTICES_HELD_NS = 3_000_000_000L;
+    static final long NOTICES_HELD_NS = 3_000_000_000L;
 
     private final NodeLog log;
     private final Wiring<?> parts;
@@ -99,7 +99,8 @@ final class Warnings {
     private void logNotices(long madeByNs) {
         Attendance.Notice notice = parts.attendance.nextNotice(madeByNs);
         while (notice != null) {
-            if (isClosing) { // the last member of a group that stops misses the others
+            // The last member of a group that stops misses the others.
+            if (isClosing || parts.attendance.isLeftToHost(notice)) {
                 log.debug(notice.describe());
             } else if (notice.kind() == Attendance.Kind.BACK) {
                 log.info(notice.describe());

@@ -92,6 +92,11 @@ public final class PeerHosts {
         return addressesOf(host -> host.isConfigured && host.isHeard).keySet();
     }
 
+    /** Returns whether this host is heard as {@link #heard} means it, also if only a group has introduced it. */
+    public boolean isHeard(int id) {
+        return all.stream().anyMatch(host -> host.id == id && host.isHeard);
+    }
+
     private synchronized SortedMap<Integer, String> addressesOf(Predicate<PeerHost> which) {
         final SortedMap<Integer, String> addresses = new TreeMap<>();
         all.stream().filter(which).forEach(host -> addresses.put(host.id, host.address));

@@ -25,6 +25,8 @@ public final class Attendance implements Rows.Table {
     private final long[] expectedNs = new long[Rows.MAX];
     /** Since when a follower has been silent that was reported as lost. */
     private final long[] lostNs = new long[Rows.MAX];
+    /** Null unless the member is hosted. */
+    private SilentHosts hosts;
 
     /** What a notice reports. */
     public enum Kind { LOST, BACK, NO_MAJORITY }
@@ -58,6 +60,11 @@ public final class Attendance implements Rows.Table {
         links.rows().register(this);
     }
 
+    /** Leaves it to {@code silentHosts} to report members whose whole host is silent. Called before the first poll. */
+    public void deferTo(SilentHosts silentHosts) {
+        hosts = silentHosts;
+    }
+
     @Override
     public void clear(int row) {
         expectedNs[row] = NEVER;
@@ -79,13 +86,24 @@ public final class Attendance implements Rows.Table {
 
     private void pollFollower(int row, Members members, long nowNs) {
         final long heardNs = Math.max(expectedNs[row], links.heardNs(row));
-        if (lostNs[row] == NEVER && nowNs - heardNs >= 2 * electionTimeoutNs && members.isMember(links.id(row))) {
+        if (lostNs[row] == NEVER && nowNs - heardNs >= 2 * electionTimeoutNs && members.isMember(links.id(row))
+            && !isLeftToHost(links.id(row), nowNs - heardNs)) {
             lostNs[row] = heardNs;
             notices.offer(new Notice(Kind.LOST, List.of(peer(row)), nowNs - heardNs, nowNs));
         } else if (lostNs[row] != NEVER && heardNs > lostNs[row]) {
             notices.offer(new Notice(Kind.BACK, List.of(peer(row)), heardNs - lostNs[row], nowNs));
             lostNs[row] = NEVER;
         }
+    }
+
+    private boolean isLeftToHost(int id, long silentNs) {
+        return hosts != null && (silentNs < SilentHosts.MIN_SILENCE_NS || hosts.explains(id, transport.addressOf(id)));
+    }
+
+    /** Returns whether this notice is of a majority on silent hosts, which are logged in its place. Any thread. */
+    public boolean isLeftToHost(Notice notice) {
+        return hosts != null && notice.kind == Kind.NO_MAJORITY && !notice.peers.isEmpty()
+            && notice.peers.stream().allMatch(peer -> hosts.reportIfSilent(peer.id, peer.address));
     }
 
     public void onQuorumLost(Members members, long nowNs) {

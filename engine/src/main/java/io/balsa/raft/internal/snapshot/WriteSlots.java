@@ -86,7 +86,7 @@ public final class WriteSlots {
                     count(1);
                 }
 
-                /** Writes in pieces, since the store takes long over a large array. */
+                // The pieces are counted one by one, since the store takes long over a large array.
                 @Override
                 public void write(byte[] bytes, int offset, int length) throws IOException {
                     int done = 0;

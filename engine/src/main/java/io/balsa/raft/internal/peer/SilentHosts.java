@@ -1,0 +1,89 @@
+package io.balsa.raft.internal.peer;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
+
+import io.balsa.raft.internal.thread.NodeLog;
+
+/**
+ * Logs a silent host once, in place of each group that misses its member there. The groups report the members that are
+ * still missing a minute after their host's return. Any thread.
+ */
+public final class SilentHosts {
+    /** A group waits at least this long for a follower, since only then a dead host is known to be silent. */
+    static final long MIN_SILENCE_NS = 3_000_000_000L;
+
+    /** A host that has returned gets this time to start its members. */
+    private static final long START_NS = 60_000_000_000L;
+    /** An outage is forgotten when no group has asked for this long, as after the host's retirement. */
+    private static final long FORGET_NS = 10 * START_NS;
+
+    private final IntPredicate isHeard;
+    private final LongSupplier clock;
+    private final NodeLog log;
+    private final Map<Integer, Outage> outages = new TreeMap<>();
+
+    private static final class Outage {
+        final String host;
+        final long foundNs;
+        long askedNs;
+        boolean isLogged;
+        boolean isOver;
+        long overNs;
+
+        Outage(String host, long foundNs) {
+            this.host = host;
+            this.foundNs = foundNs;
+        }
+    }
+
+    /** @param isHeard tells whether the host with this id has sent something within about a second */
+    public SilentHosts(IntPredicate isHeard, LongSupplier clock, NodeLog log) {
+        this.isHeard = isHeard;
+        this.clock = clock;
+        this.log = log;
+    }
+
+    /** Returns whether the host of a missing member is silent, and has that logged. */
+    synchronized boolean reportIfSilent(int id, String address) {
+        if (isHeard.test(id)) {
+            return false;
+        }
+        Outage outage = outages.get(id);
+        if (outage == null || outage.isOver) {
+            outage = new Outage("host " + id + (address.isEmpty() ? "" : " at " + address), clock.getAsLong());
+            outages.put(id, outage);
+        }
+        outage.askedNs = clock.getAsLong();
+        return true;
+    }
+
+    /** Returns whether a member is missing because its host is silent, or has only just returned. */
+    synchronized boolean explains(int id, String address) {
+        return reportIfSilent(id, address) || outages.containsKey(id);
+    }
+
+    /** Logs the outages that were found at least {@code heldNs} ago, and their ends. Called at intervals. */
+    public synchronized void logNews(long heldNs) {
+        if (outages.isEmpty()) {
+            return;
+        }
+        final long nowNs = clock.getAsLong();
+        outages.forEach((id, outage) -> {
+            if (!outage.isLogged && nowNs - outage.foundNs >= heldNs) {
+                log.warn(outage.host + " has not answered for seconds. Its groups go on where they have a majority"
+                    + " without it. Check its process and the network to it");
+                outage.isLogged = true;
+            }
+            if (outage.isLogged && !outage.isOver && isHeard.test(id)) {
+                log.info(outage.host + " answers again");
+                outage.isOver = true;
+                outage.overNs = nowNs;
+            }
+        });
+        outages.values()
+            .removeIf(outage -> outage.isOver ? nowNs - outage.overNs >= START_NS : nowNs - outage.askedNs > FORGET_NS);
+    }
+}
