@@ -121,6 +121,49 @@ class HostedFoundingsTest {
     }
 
     @Test
+    void aNewcomerThatTwoFoundingsAddJoinsOne() {
+        found(Set.of(0), 0);
+        found(Set.of(1), 1);
+        join(2);
+        pass(5);
+        final CompletableFuture<ChangeOutcome> one = members.get(0).change(Change.add(2, network.addressOf(2)));
+        final CompletableFuture<ChangeOutcome> other = members.get(1).change(Change.add(2, network.addressOf(2)));
+        pass(10);
+        assertTrue(one.isDone() != other.isDone());
+    }
+
+    @Test
+    void aLeaderThatWasBlankAtItsLastHandshakeMustSendAnother() {
+        found(Set.of(0), 0);
+        join(1);
+        join(2);
+        pass(3);
+        network.setRule((from, to, buffer, offset, length) -> from == 1 && to == 2
+            && new MessageHeaderDecoder().wrap(buffer, offset).templateId() == HelloDecoder.TEMPLATE_ID
+                ? SimNetwork.Rule.LOST : 1);
+        await(members.get(0).change(Change.replace(0, 1, network.addressOf(1))));
+        assertServes(1);
+        final CompletableFuture<ChangeOutcome> added = members.get(1).change(Change.add(2, network.addressOf(2)));
+        pass(5);
+        assertEquals(0, members.get(2).status().lastIndex());
+        network.setRule((from, to, buffer, offset, length) -> 1);
+        assertInstanceOf(ChangeOutcome.Done.class, await(added));
+    }
+
+    @Test
+    void aGroupOfAnOlderProgramGoesOnWhateverHostsItIsGiven() {
+        older.addAll(ALL);
+        found(Set.of(0, 1), 0, 1);
+        assertServes(0);
+        older.clear();
+        for (final int id : List.of(0, 1)) {
+            crash(id);
+            start(id, Set.of(0, 1, 2 + id));
+            assertServes(id);
+        }
+    }
+
+    @Test
     void aHostThatFoundedByMistakeJoinsOnAnEmptyDisk() {
         found(Set.of(0, 1), 0, 1);
         found(Set.of(0, 1, 2), 2);
