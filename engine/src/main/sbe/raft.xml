@@ -46,6 +46,12 @@
       <validValue name="UNKNOWN">0</validValue>
       <validValue name="REMOVED">1</validValue>
     </enum>
+    <enum name="NoticeKind" encodingType="uint8" description="What the sending host has of a group">
+      <validValue name="UNKNOWN" description="no member of this cluster id; name and generation are 0">0</validValue>
+      <validValue name="LEADERLESS" description="a member that knows no leader">1</validValue>
+      <validValue name="LED" description="a member that knows a leader">2</validValue>
+      <validValue name="DELETED" description="a tombstone that covers this generation">3</validValue>
+    </enum>
     <enum name="ChangeKind" encodingType="uint8">
       <validValue name="ADD">0</validValue>
       <validValue name="ADD_LEARNER">1</validValue>
@@ -255,5 +261,14 @@
     <field name="groups" id="2" type="int32" description="how many the sender leads; negative in its first second, and while it closes"/>
     <field name="surplus" id="3" type="int32" description="see LeaderSpread"/>
     <field name="unheard" id="4" type="uint8" description="1: the sender has had no LeaderCount of the receiver for two seconds"/>
+  </sbe:message>
+
+  <sbe:message name="GroupNotice" id="25" description="From host to host, with an envelope as in LeaderCount, so older hosts drop it; see GroupNotices">
+    <field name="envelope" id="1" type="Envelope"/>
+    <field name="clusterId" id="2" type="int64"/>
+    <field name="nameId" id="3" type="int64" description="the cluster id that follows from the group's name alone"/>
+    <field name="generation" id="4" type="int64"/>
+    <field name="kind" id="5" type="NoticeKind"/>
+    <field name="asks" id="6" type="BooleanType" description="whether the sender wants to know what the receiver runs"/>
   </sbe:message>
 </sbe:messageSchema>

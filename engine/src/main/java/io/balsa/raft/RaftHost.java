@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
 import io.balsa.raft.internal.HostRunner;
+import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -128,6 +129,16 @@ public final class RaftHost {
                 throw e;
             }
         });
+    }
+
+    /** Ends the member of this generation or an earlier one. Throws unless its files are closed afterwards. */
+    public void endForDeletion(GroupId id) {
+        runner.endForDeletion(id);
+    }
+
+    /** Notes that this generation and all earlier ones are deleted, for other hosts and for clients. */
+    public void addDeleted(GroupId id) {
+        runner.addDeleted(id);
     }
 
     /** Stops all members as {@link RaftNode#stop} does, side by side, and then the host. Idempotent. */

@@ -21,6 +21,7 @@ import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.call.Waiter;
 import io.balsa.raft.internal.session.Submission;
 import io.balsa.raft.internal.session.Submissions;
+import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
@@ -755,6 +756,15 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
+     * Returns what this member's host knows of its group.
+     *
+     * @hidden
+     */
+    public GroupFate fate() {
+        return runner.fate();
+    }
+
+    /**
      * Returns the node's present status, or its last one if it has stopped or stays silent for a second. Under
      * durability in memory the call ends a pause between forces, so that the durable index soon catches up.
      */
@@ -800,7 +810,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * state machine is in a slow call. That call is waited for last, so that nothing of the node runs once this has
      * returned; a line in the log says so. A call, or a completion, that has not returned after ten seconds is
      * interrupted, and after ten more this returns without it. Called from the state machine or from a completion, it
-     * returns at once; in a shutdown hook it does not wait for the thread that called {@link System#exit}.
+     * returns at once; in a shutdown hook it does not wait for the thread that called {@link System#exit}. Another
+     * group of the same host waits up to ten seconds, until the files are closed and the name is free.
      */
     @Override
     public void close() {

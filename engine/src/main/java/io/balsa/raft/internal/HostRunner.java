@@ -23,6 +23,7 @@ import io.balsa.raft.internal.thread.LoopIdle;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -110,7 +111,8 @@ public final class HostRunner {
         for (final HostedRunner<?> member : loop.members()) {
             final Storage other = member.parts.storage;
             if (other.groupName().equals(group)) {
-                throw new IllegalStateException(refusal + "it runs on " + name + " already; close its node first");
+                throw new IllegalStateException(refusal + "it runs on " + name + " already; "
+                    + (member.running ? "close its node first" : "its node is closing, so wait for its ended()"));
             }
             if (other.identity().clusterId() == clusterId) {
                 throw new RaftException(refusal + member.name + " has the same cluster id, "
@@ -136,6 +138,7 @@ public final class HostRunner {
             synchronized (this) {
                 requirePlaceFor(storage.groupName(), storage.identity().clusterId());
                 member.logStartAndEvents();
+                loop.groupIds().add(member.id, member);
                 loop.add(member);
             }
             return member;
@@ -143,6 +146,32 @@ public final class HostRunner {
             share.close();
             throw e;
         }
+    }
+
+    /** Ends the member of this generation or an earlier one, if one runs, and waits until its files are closed. */
+    public void endForDeletion(GroupId id) {
+        final String refusal = "group " + id.name() + " is not deleted: ";
+        if (closing) {
+            throw new IllegalStateException(refusal + name + " is closed; open another host");
+        }
+        for (final HostedRunner<?> member : loop.members()) {
+            if (member.id.name().equals(id.name()) && member.id.generation() <= id.generation()) {
+                if (!member.mayWait() && !member.isCalledByOtherGroup()) {
+                    throw new IllegalStateException(refusal + "the call comes from its state machine or a completion,"
+                        + " and would wait for itself; call it on another thread");
+                }
+                member.close(NodeRunner.CLOSE_TIMEOUT_NS);
+                if (!member.hasLeftHost()) {
+                    throw new RaftException(refusal + member.name + " still waits for its state machine or its disk;"
+                        + " call again once its node has ended");
+                }
+            }
+        }
+    }
+
+    /** Notes a tombstone, for other hosts and for clients. */
+    public void addDeleted(GroupId id) {
+        loop.groupIds().addDeleted(id);
     }
 
     /** Runs turns until the host ends, or until this thread loses the loop. */

@@ -21,6 +21,8 @@ import io.balsa.raft.internal.thread.HostPools;
 import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.PoolShare;
+import io.balsa.raft.spi.GroupFate;
+import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -34,6 +36,8 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
     private static final long POLL_NS = 5_000_000;
     /** An end that found no memory is tried again after this. */
     private static final long END_AGAIN_NS = 1_000_000_000;
+
+    final GroupId id;
 
     private final Host host;
     private final Visits visits;
@@ -62,6 +66,7 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
             Resources.onHost(Runtime.getRuntime().maxMemory(), host.pools.alarm), Optional.of(host.pools.futures),
             host.logger, System::nanoTime);
         this.host = host;
+        id = new GroupId(storage.groupName(), storage.generation(), storage.identity().clusterId());
         this.visits = visits;
         this.transport = transport;
         futures = new PoolShare(host.pools.futures);
@@ -164,6 +169,7 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
     /** Logs what an operator should know. For the watcher. */
     void logNews() {
         warnings.logNews();
+        warnings.logMismatch(transport.mismatch());
         final NodeThread thread = visitor;
         warnings.pollCompletions(thread != null && watchedCall == LoopOwner.FREE && thread.isInUserCode(), thread);
     }
@@ -220,6 +226,35 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
     @Override
     public Optional<String> hostedGroup() {
         return Optional.of(parts.storage.groupName());
+    }
+
+    @Override
+    public GroupFate fate() {
+        return host.loop.groupIds().fateOf(id);
+    }
+
+    /** Also waits in the state machine or a completion of another group, while the loop goes on without that thread. */
+    @Override
+    public void close(long timeoutNs) {
+        super.close(timeoutNs);
+        if (isCalledByOtherGroup()) {
+            NodeThread.leaveSharedLoop();
+            final long deadlineNs = System.nanoTime() + timeoutNs;
+            while (!hasLeftHost() && System.nanoTime() - deadlineNs < 0) {
+                awaitThreads();
+            }
+        }
+    }
+
+    /** Returns whether the calling thread runs another member of this host. */
+    boolean isCalledByOtherGroup() {
+        return !mayWait() && host.loop.members().stream()
+            .anyMatch(other -> !other.equals(this) && other.threads().contains(NodeThread.current()));
+    }
+
+    /** Returns whether the files are closed and the name is free. */
+    boolean hasLeftHost() {
+        return !host.loop.members().contains(this);
     }
 
     @Override

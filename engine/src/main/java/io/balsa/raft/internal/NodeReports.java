@@ -10,6 +10,8 @@ import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.host.GroupTransport;
+import io.balsa.raft.internal.host.Mismatch;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Membership;
@@ -28,7 +30,7 @@ public final class NodeReports {
         return new RaftStatus(parts.config.nodeId(), closed ? Role.FOLLOWER : core.role(), core.currentTerm(),
             closed ? NO_LEADER : core.leaderId(), core.lastIndex(), forcedIndex, core.commitIndex(),
             parts.state.applier.appliedIndex(), core.isVoter() && core.isNamedVoter(), identity.clusterId(),
-            identity.durability(), parts.peers.trouble.words(), parts.effects.elections(), peers(parts),
+            identity.durability(), trouble(parts), parts.effects.elections(), peers(parts),
             parts.inbox.dropped(), parts.peers.outbox.refused(), parts.snapshots.status(), parts.peers.checks.status(),
             parts.state.applier.status(), parts.stages.status(), failure,
             new Membership.Entry(parts.configurations.newestIndex(), parts.newestMembers().membership()),
@@ -69,5 +71,13 @@ public final class NodeReports {
                 .map(time -> time.watch().read()).orElse(RaftMetrics.ClockOffsets.NONE),
             parts.reads.leaseCounts(),
             parts.sessions == null ? RaftMetrics.Replies.NONE : parts.sessions.machine.replies());
+    }
+
+    /** A member that knows a leader is not troubled by another host's wrong cluster id. */
+    private static Optional<String> trouble(Wiring<?> parts) {
+        final Optional<Mismatch> mismatch =
+            parts.transport instanceof GroupTransport share ? share.mismatch() : Optional.empty();
+        return mismatch.filter(found -> found.isDeleted() || !parts.leadership.get().hasLeader())
+            .map(Mismatch::describe).or(parts.peers.trouble::words);
     }
 }

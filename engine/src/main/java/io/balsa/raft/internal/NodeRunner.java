@@ -30,6 +30,7 @@ import io.balsa.raft.internal.status.Listeners;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
@@ -116,6 +117,11 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /** Returns the group's name if the member runs on a host. */
     public abstract Optional<String> hostedGroup();
+
+    /** Returns what the member's host knows of its group. */
+    public GroupFate fate() {
+        return GroupFate.UNKNOWN;
+    }
 
     /** Returns the threads that write, read and receive snapshots. First called in a cycle. */
     abstract Executor offLoop();

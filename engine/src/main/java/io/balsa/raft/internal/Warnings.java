@@ -1,9 +1,11 @@
 package io.balsa.raft.internal;
 
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.ApplyCall;
+import io.balsa.raft.internal.host.Mismatch;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.session.Submissions;
 import io.balsa.raft.internal.thread.NodeLog;
@@ -16,6 +18,7 @@ import io.balsa.raft.internal.thread.Stop;
  */
 final class Warnings {
     private static final long THROWN_EVERY_NS = 10_000_000_000L;
+    private static final long MISMATCH_HELD_NS = 1_000_000_000;
     private static final long LONG_COMPLETION_NS = 1_000_000_000L;
     /** A closed peer is as silent as a lost one. A group that is closed member by member is gone within this time. */
     static final long NOTICES_HELD_NS = 3_000_000_000L;
@@ -30,6 +33,8 @@ final class Warnings {
     private volatile String clockTrouble;
     private volatile Submissions.Refusal refusal;
     private volatile boolean otherClusterIsLogged;
+    private Optional<Mismatch> mismatch = Optional.empty();
+    private long logMismatchNs;
     private volatile Throwable thrown;
     private volatile long logThrownNs = System.nanoTime();
     private volatile boolean isClosing;
@@ -154,6 +159,17 @@ final class Warnings {
         if (trouble != null && !trouble.equals(quorumTrouble)) {
             warn(trouble);
             quorumTrouble = trouble;
+        }
+    }
+
+    /** Logs a mismatch once it has lasted, since a program deletes a group on one host after the other. */
+    void logMismatch(Optional<Mismatch> found) {
+        if (!found.equals(mismatch)) {
+            mismatch = found;
+            logMismatchNs = clock.getAsLong() + MISMATCH_HELD_NS;
+        } else if (found.isPresent() && !isClosing && clock.getAsLong() >= logMismatchNs) {
+            logMismatchNs = Long.MAX_VALUE;
+            warn(found.get().describe());
         }
     }
 

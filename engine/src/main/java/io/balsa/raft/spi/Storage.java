@@ -88,6 +88,15 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
+     * Returns which use of {@link #groupName} on its host this is.
+     *
+     * @hidden
+     */
+    default long generation() {
+        return 0;
+    }
+
+    /**
      * Names this run of the process: a counter kept in the directory, raised and forced at every open (high 32 bits),
      * above a random value (low 32 bits). Of two runs of one store, the later has the greater value.
      */

@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.host;
 
+import java.util.Optional;
+
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
@@ -17,6 +19,8 @@ public final class GroupTransport implements Transport {
     final String group;
     /** The hosts from which frames have come since the loop last cleared it. Belongs to the loop. */
     final IntHashSet heard = new IntHashSet();
+    /** Only the loop writes it. */
+    volatile @Nullable Mismatch mismatch;
 
     private final Shared shared;
     private final Runnable wakeMember;
@@ -157,6 +161,11 @@ public final class GroupTransport implements Transport {
                 + " it runs there already, open host " + shared.selfId + " again with that address in its hosts");
         }
         return true;
+    }
+
+    /** Returns what another host has lately said against this group's id. Any thread. */
+    public Optional<Mismatch> mismatch() {
+        return Optional.ofNullable(mismatch);
     }
 
     @Override

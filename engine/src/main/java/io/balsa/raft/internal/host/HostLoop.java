@@ -74,7 +74,12 @@ public final class HostLoop<M extends HostedMember> {
 
     public synchronized void remove(M member) {
         membersByVisits.remove(member.visits());
+        groupIds().remove(member);
         members = members.stream().filter(other -> !other.equals(member)).toList();
+    }
+
+    public GroupIds groupIds() {
+        return switchboard.notices.ids;
     }
 
     public List<M> members() {
@@ -109,6 +114,7 @@ public final class HostLoop<M extends HostedMember> {
             hosts.suspendRetired(this::hasMemberOn);
             hosts.poll();
             spread.tick(members);
+            switchboard.notices.tick();
         }
         int work = switchboard.doWork(nowNs);
         nowNs = clock.getAsLong();

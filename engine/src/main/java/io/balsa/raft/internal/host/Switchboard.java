@@ -5,6 +5,7 @@ import java.util.List;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.EnvelopeDecoder;
+import io.balsa.raft.wire.GroupNoticeDecoder;
 import io.balsa.raft.wire.LeaderCountDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
@@ -12,13 +13,15 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Moves frames between the host's transport and its groups, which it finds by the cluster id. A frame for a group that
- * the program has not started is dropped.
+ * the program has not started is dropped, and {@link GroupNotices} looks for the reason.
  */
 final class Switchboard {
     /** Shorter than the transport allows: each member has two buffers of this size, and lanes change turns sooner. */
     private static final int LONGEST_FRAME = 32 << 10;
     private static final int FRAMES_PER_TURN = 512;
     private static final int ENVELOPE_END = MessageHeaderDecoder.ENCODED_LENGTH + EnvelopeDecoder.ENCODED_LENGTH;
+
+    final GroupNotices notices;
 
     private final Transport transport;
     private final GroupTransport.Shared shared;
@@ -32,6 +35,7 @@ final class Switchboard {
     Switchboard(int selfId, Transport transport, PeerHosts hosts, LeaderCounts counts) {
         this.transport = transport;
         this.counts = counts;
+        notices = new GroupNotices(selfId, hosts);
         shared = new GroupTransport.Shared(selfId, transport.addressOf(selfId), hosts, longest(Transport.CONTROL),
             longest(Transport.APPEND), longest(Transport.SNAPSHOT));
     }
@@ -89,10 +93,16 @@ final class Switchboard {
             counts.onFrame(buffer, offset, length);
             return;
         }
+        if (header.templateId() == GroupNoticeDecoder.TEMPLATE_ID) {
+            notices.onFrame(buffer, offset, length);
+            return;
+        }
         final GroupTransport group =
             groups.get(envelope.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH).clusterId());
         if (group != null) {
             group.receive(envelope.from(), buffer, offset, length);
+        } else {
+            notices.onUnknownId(envelope.from(), envelope.clusterId());
         }
     }
 }

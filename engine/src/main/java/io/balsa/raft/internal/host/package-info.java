@@ -14,7 +14,8 @@
  * within its cycle, before any message of that term.
  *
  * <p>{@code HostLoop} visits the members that are due, as their {@code Visits} say. {@code PeerHosts} decides where the
- * other hosts are, and {@code LeaderSpread} evens out the leaderships.
+ * other hosts are, and {@code LeaderSpread} evens out the leaderships. {@code GroupNotices} tells a member that
+ * another host has deleted its group, or runs that name under another cluster id.
  */
 @NullMarked
 package io.balsa.raft.internal.host;

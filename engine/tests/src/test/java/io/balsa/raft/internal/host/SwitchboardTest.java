@@ -10,18 +10,24 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
+import io.balsa.raft.spi.GroupFate;
+import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.wire.GroupNoticeEncoder;
 import io.balsa.raft.wire.HelloEncoder;
 import io.balsa.raft.wire.LeaderCountEncoder;
 import io.balsa.raft.wire.MessageHeaderEncoder;
+import io.balsa.raft.wire.NoticeKind;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -289,6 +295,68 @@ class SwitchboardTest {
             switchboard.doWork(0);
         }
         return wire.addressOf(PEER);
+    }
+
+    @Test
+    void theSenderOfAnUnknownIdIsAskedOnceASecond() {
+        switchboard.notices.ids.addDeleted(GroupId.of("gone", 0));
+        for (int tick = 0; tick < 8; tick++) {
+            receive(handshake(3));
+            receive(handshake(1));
+            switchboard.notices.tick();
+        }
+        assertEquals(2, wire.sent.size());
+    }
+
+    @Test
+    void aMemberKeepsTheWeightiestMismatchWhileItIsRepeated() {
+        final GroupFate fate = fateOfFirst();
+        receive(notice(NoticeKind.LEADERLESS, 5, 9));
+        assertTrue(first.mismatch().orElseThrow().describe().contains("cluster id 9 (generation 5) on host 1"));
+        assertFalse(fate.isDeleted() || fate.rival().isPresent());
+        receive(notice(NoticeKind.LED, 5, 9));
+        assertTrue(fate.rival().isPresent());
+        for (int tick = 0; tick < 2 * GroupNotices.KEPT_TICKS; tick++) {
+            receive(notice(NoticeKind.DELETED, 4, 1));
+            receive(notice(NoticeKind.LED, 5, 9));
+            switchboard.notices.tick();
+            assertTrue(fate.isDeleted());
+        }
+        for (int tick = 0; tick < GroupNotices.KEPT_TICKS; tick++) {
+            switchboard.notices.tick();
+        }
+        assertEquals(Optional.empty(), first.mismatch());
+        assertEquals(List.of(), wire.sent);
+    }
+
+    @Test
+    void noticesOfEarlierGenerationsAndUnreadableOnesTroubleNoMember() {
+        final GroupFate fate = fateOfFirst();
+        switchboard.notices.ids.addDeleted(GroupId.of("first", 3));
+        receive(notice(NoticeKind.LED, 3, 9));
+        receive(notice(NoticeKind.DELETED, 3, 9));
+        receive(notice(NoticeKind.LED, 4, 1));
+        receive(notice(NoticeKind.LED, -1, 9));
+        receive(notice(NoticeKind.NULL_VAL, 5, 9));
+        receive(Arrays.copyOf(notice(NoticeKind.LED, 5, 9), 48));
+        assertFalse(fate.isDeleted() || first.mismatch().isPresent());
+        assertEquals(1, wire.sent.size(), "the deleted generation is told so");
+    }
+
+    /** Makes the first group generation 4 of its name. Of its member, notices that ask nothing need the transport. */
+    private GroupFate fateOfFirst() {
+        final GroupId id = new GroupId("first", 4, 1);
+        switchboard.notices.ids.add(id, (HostedMember) Proxy.newProxyInstance(getClass().getClassLoader(),
+            new Class<?>[] {HostedMember.class}, (member, method, arguments) -> first));
+        return switchboard.notices.ids.fateOf(id);
+    }
+
+    private static byte[] notice(NoticeKind kind, long generation, long clusterId) {
+        final byte[] frame = new byte[MessageHeaderEncoder.ENCODED_LENGTH + GroupNoticeEncoder.BLOCK_LENGTH];
+        new GroupNoticeEncoder().wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderEncoder()).kind(kind)
+            .nameId(GroupId.of("first", 0).clusterId()).generation(generation).clusterId(clusterId).envelope()
+            .from(PEER);
+        return frame;
     }
 
     private String addressAfterHandshakeFrom(String address) {

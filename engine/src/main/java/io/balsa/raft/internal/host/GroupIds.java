@@ -1,0 +1,94 @@
+package io.balsa.raft.internal.host;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+import io.balsa.raft.spi.GroupFate;
+import io.balsa.raft.spi.GroupId;
+import org.jspecify.annotations.Nullable;
+
+/** Knows which generation of each name runs on this host, and which were deleted here. Any thread. */
+public final class GroupIds {
+    /** The host tells others of so many deleted names, the latest ones. Its tombstones on disk have no such bound. */
+    static final int MAX_DELETED = 16_384;
+
+    private final Map<Long, Running> byNameId = new HashMap<>();
+    private final Map<Long, Running> byClusterId = new HashMap<>();
+    /** Has the highest deleted generation for each name's id. */
+    private final SequencedMap<Long, Long> deleted = new LinkedHashMap<>();
+
+    record Running(GroupId id, long nameId, HostedMember member) {
+    }
+
+    GroupIds() {
+    }
+
+    private static long idOf(String name) {
+        return GroupId.of(name, 0).clusterId();
+    }
+
+    /** Notes a member that starts. */
+    public synchronized void add(GroupId id, HostedMember member) {
+        final Running running = new Running(id, idOf(id.name()), member);
+        byNameId.put(running.nameId, running);
+        byClusterId.put(id.clusterId(), running);
+    }
+
+    synchronized void remove(HostedMember member) {
+        final Running running = byNameId.get(idOf(member.transport().group));
+        if (running != null && running.member.equals(member)) {
+            byNameId.remove(running.nameId);
+            byClusterId.remove(running.id.clusterId());
+        }
+    }
+
+    /** Notes that this generation and all earlier ones are deleted. */
+    public synchronized void addDeleted(GroupId id) {
+        final long nameId = idOf(id.name());
+        deleted.putLast(nameId, Math.max(id.generation(), deletedUpTo(nameId)));
+        if (deleted.size() > MAX_DELETED) {
+            deleted.pollFirstEntry();
+        }
+    }
+
+    /** Returns what a client port needs to know of a member of this group. */
+    public GroupFate fateOf(GroupId id) {
+        final long nameId = idOf(id.name());
+        return new GroupFate() {
+            @Override
+            public boolean isDeleted() {
+                return deletedUpTo(nameId) >= id.generation() || mismatchOf(id).filter(Mismatch::isDeleted).isPresent();
+            }
+
+            @Override
+            public Optional<String> rival() {
+                return mismatchOf(id).filter(Mismatch::isLed).map(Mismatch::describe);
+            }
+        };
+    }
+
+    private Optional<Mismatch> mismatchOf(GroupId id) {
+        final Running running = withClusterId(id.clusterId());
+        return running == null ? Optional.empty() : running.member.transport().mismatch();
+    }
+
+    synchronized boolean isEmpty() {
+        return byNameId.isEmpty() && deleted.isEmpty();
+    }
+
+    /** Returns the highest deleted generation of a name, or -1. */
+    synchronized long deletedUpTo(long nameId) {
+        return deleted.getOrDefault(nameId, -1L);
+    }
+
+    synchronized @Nullable Running withNameId(long nameId) {
+        return byNameId.get(nameId);
+    }
+
+    synchronized @Nullable Running withClusterId(long clusterId) {
+        return byClusterId.get(clusterId);
+    }
+}

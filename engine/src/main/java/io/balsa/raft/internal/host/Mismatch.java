@@ -1,0 +1,44 @@
+package io.balsa.raft.internal.host;
+
+import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.wire.NoticeKind;
+
+/**
+ * Says why another host drops a member's frames.
+ *
+ * @param own   the member's group
+ * @param other what {@code host} runs under that name, or has deleted
+ */
+public record Mismatch(GroupId own, int host, NoticeKind kind, GroupId other) {
+    /** Returns whether the other host has deleted the member's generation. */
+    public boolean isDeleted() {
+        return kind == NoticeKind.DELETED;
+    }
+
+    /** Returns whether the other host's member knows a leader. */
+    boolean isLed() {
+        return kind == NoticeKind.LED;
+    }
+
+    /** Returns a higher number for a mismatch that tells an operator more. */
+    int weight() {
+        return isDeleted() ? 2 : isLed() ? 1 : 0;
+    }
+
+    /** Returns the line for an operator. */
+    public String describe() {
+        if (isDeleted()) {
+            return "host " + host + " has deleted generation " + own.generation() + " of group " + own.name()
+                + ", which still runs here; call " + own.deleteCall() + " on this host too, and then start the next"
+                + " generation if there is one";
+        }
+        return "group " + own.name() + " has " + idsOf(own) + " here, but " + idsOf(other) + " on host " + host
+            + ", where it has " + (isLed() ? "a" : "no") + " leader: the two exchange no messages. On the host that is"
+            + " wrong, delete a generation that is over; otherwise close the member, move its directory away, and"
+            + " rebuild it with the generation and the clusterId of the others";
+    }
+
+    private static String idsOf(GroupId id) {
+        return "cluster id " + Long.toHexString(id.clusterId()) + " (generation " + id.generation() + ")";
+    }
+}

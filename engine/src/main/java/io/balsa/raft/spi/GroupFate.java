@@ -1,0 +1,25 @@
+package io.balsa.raft.spi;
+
+import java.util.Optional;
+
+/**
+ * Tells a client port whether a member still speaks for its group's name. It outlives the member without keeping it in
+ * memory. Any thread.
+ *
+ * @hidden
+ */
+public interface GroupFate {
+    /** Is the fate of a member that runs on no host. */
+    GroupFate UNKNOWN = new GroupFate() {
+    };
+
+    /** Returns whether this host or another has deleted the member's generation. */
+    default boolean isDeleted() {
+        return false;
+    }
+
+    /** Describes the mismatch while another host follows a leader under this name and another cluster id. */
+    default Optional<String> rival() {
+        return Optional.empty();
+    }
+}

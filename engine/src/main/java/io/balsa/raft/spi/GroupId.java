@@ -1,0 +1,39 @@
+package io.balsa.raft.spi;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/**
+ * Identifies one use of a group's name on hosts.
+ *
+ * @param generation is 0 for the first use, and higher for each further one
+ * @param clusterId  follows from the other two, unless the group was restored
+ * @hidden
+ */
+public record GroupId(String name, long generation, long clusterId) {
+    /** Refuses a negative generation. */
+    public GroupId {
+        if (generation < 0) {
+            throw new IllegalArgumentException("group " + name + ": the generation is " + generation
+                + "; give 0 for the first use of a name, and a higher number for each further one");
+        }
+    }
+
+    /** Derives the cluster id. It stands in every directory of the group, so the formula must stay as it is. */
+    public static GroupId of(String name, long generation) {
+        final String text = generation == 0 ? name : name + "/" + generation;
+        try {
+            final byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return new GroupId(name, generation, ByteBuffer.wrap(digest).getLong());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    /** Returns the call that deletes this generation, for messages. */
+    public String deleteCall() {
+        return "BalsaHost.delete(\"" + name + "\", " + generation + ")";
+    }
+}
