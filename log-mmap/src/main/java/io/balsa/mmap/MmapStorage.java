@@ -13,6 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import io.balsa.mmap.internal.directory.CommittedFile;
 import io.balsa.mmap.internal.directory.DirectoryLock;
 import io.balsa.mmap.internal.directory.FoundersFile;
+import io.balsa.mmap.internal.directory.GenerationFile;
 import io.balsa.mmap.internal.directory.MembersFile;
 import io.balsa.mmap.internal.directory.NodeFolder;
 import io.balsa.mmap.internal.directory.StoreMark;
@@ -36,6 +37,7 @@ import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.Mounts;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
@@ -333,6 +335,21 @@ public final class MmapStorage implements Storage {
     @Override
     public String groupName() {
         return group;
+    }
+
+    /**
+     * Reads the generation that the host has noted in the directory.
+     *
+     * @hidden
+     */
+    @Override
+    public long generation() {
+        try {
+            return GenerationFile.read(GenerationFile.in(dir), group, disk).map(GroupId::generation).orElse(0L);
+        } catch (IOException e) {
+            throw new StorageException(
+                GenerationFile.in(dir) + " cannot be read: " + Causes.of(e) + "; check the disk and its rights", e);
+        }
     }
 
     @Override

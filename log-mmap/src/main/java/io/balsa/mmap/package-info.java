@@ -18,6 +18,7 @@
  *    .committed                      how far the log was known to be committed at the last clean stop
  *    .second-founding                the store id, where that group has turned out to exist already
  *    .named                          the store id, where this directory has replaced another one for good
+ *    .generation                     generation and cluster id of a hosted group, unless its name alone tells them
  *    .state-on-disk                  the store id, where the member last ran with its state on disk
  *    .log-volume, .snapshots-volume  empty; here and in that folder, where it led to a mount point at the last start
  *    log/                            may be a mount point or a link, as may snapshots/

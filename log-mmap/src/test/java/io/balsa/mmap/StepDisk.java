@@ -309,6 +309,14 @@ public final class StepDisk implements Disk {
     }
 
     @Override
+    public void deleteTree(Path tree) throws IOException {
+        step("delete", tree, () -> {
+            base.deleteTree(tree);
+            return null;
+        });
+    }
+
+    @Override
     public void forceDirectory(Path directory) throws IOException {
         step("force directory", directory, () -> {
             base.forceDirectory(directory);

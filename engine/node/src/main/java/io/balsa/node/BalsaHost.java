@@ -21,6 +21,7 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.LibraryVersions;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.RaftHost;
+import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Threads;
@@ -132,9 +133,8 @@ public final class BalsaHost implements AutoCloseable {
             try {
                 return Threads.uninterrupted(() -> {
                     final AeronTransport transport = AeronTransport.open(config, "host-" + id);
-                    return new BalsaHost(this,
-                        new Hosting(RaftHost.open(id, config.peers().keySet(), transport, BalsaHost::checked),
-                            transport));
+                    final RaftHost host = RaftHost.open(id, config.peers().keySet(), transport, BalsaHost::checked);
+                    return new BalsaHost(this, new Hosting(host, transport, new Generations(host, id, dir)));
                 });
             } finally {
                 GuardedLogger.flush(); // the program may exit now
@@ -222,10 +222,7 @@ public final class BalsaHost implements AutoCloseable {
      * @throws IllegalArgumentException when it is no name of a group, or the member is new and an id is no host's
      */
     public BalsaNode group(String name, Set<Integer> members) {
-        if (!NAME.matcher(Objects.requireNonNull(name, "name")).matches()) {
-            throw new IllegalArgumentException("group: '" + name.replaceAll("\\p{Cntrl}", "?") + "' cannot name a"
-                + " directory; use 1 to 64 letters and digits of ASCII, and . _ - after the first");
-        }
+        requireName(name);
         final Map<Integer, String> addresses = hosts.known();
         final Runnable checkMembers = hosts.checkOf(name, members, addresses.keySet());
         if (!Files.isDirectory(dir.resolve(name))) {
@@ -234,6 +231,32 @@ public final class BalsaHost implements AutoCloseable {
         addresses.keySet().removeIf(host -> host != id && !members.contains(host));
         return BalsaNode.of(id, addresses, dir.resolve(name)).cluster(name).hostedBy(hosting)
             .withoutStoredMembers(checkMembers);
+    }
+
+    private static void requireName(String name) {
+        if (!NAME.matcher(Objects.requireNonNull(name, "name")).matches()) {
+            throw new IllegalArgumentException("group: '" + name.replaceAll("\\p{Cntrl}", "?") + "' cannot name a"
+                + " directory; use 1 to 64 letters and digits of ASCII, and . _ - after the first");
+        }
+    }
+
+    /**
+     * Deletes a group on this host, for good. It ends the member if one runs, waits for that, forces a tombstone, and
+     * removes the files. A crash leaves the member whole or gone. Call it on each host of the group; the state machine
+     * of another group may do so. A state on disk is the program's to remove afterwards.
+     *
+     * <p>From then on the host refuses to start this generation and all earlier ones. A later one is left alone, so
+     * the call may be repeated at any time.
+     *
+     * @param generation as given to {@link BalsaNode#generation}; 0 for the first use of a name
+     * @throws IllegalArgumentException when it is no name of a group, or the generation is negative
+     * @throws IllegalStateException    when the host is closed, or the group's own state machine or completion calls
+     * @throws RaftException            when the member does not end, another thread is starting it, or the disk fails:
+     *                                  one line that says what to do before the call is repeated
+     */
+    public void delete(String name, long generation) {
+        requireName(name);
+        hosting.generations().delete(GroupId.of(name, generation));
     }
 
     /**

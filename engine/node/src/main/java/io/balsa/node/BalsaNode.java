@@ -1,11 +1,7 @@
 package io.balsa.node;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +28,7 @@ import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.RaftException;
@@ -61,6 +58,7 @@ public final class BalsaNode {
     private final Set<EntryId> passedOver = new HashSet<>();
     private ClusterIds clusterIds = ClusterIds.NONE;
     private String groupName = Storage.DEFAULT_GROUP_NAME;
+    private long generation;
     private boolean bootstrap;
     private boolean joining;
     private boolean rebuild;
@@ -162,6 +160,23 @@ public final class BalsaNode {
      */
     public BalsaNode clusterId(String printed) {
         return clusterId(ClusterIds.parse(printed));
+    }
+
+    /**
+     * Says which use of its name a hosted group is, equally on all hosts and at every start; 0 by default. After
+     * {@link BalsaHost#delete}, the name needs a higher number. The number enters the cluster id, unless
+     * {@link #clusterId(long)} gives that.
+     *
+     * @throws IllegalArgumentException when it is negative, or the member runs on no host
+     */
+    public BalsaNode generation(long generation) {
+        if (hosting.isEmpty()) {
+            throw new IllegalArgumentException("generation: node " + id + " runs on no host; give a new group another"
+                + " name with cluster, or another clusterId");
+        }
+        clusterIds = clusterIds.withGeneration(GroupId.of(groupName, generation));
+        this.generation = generation;
+        return this;
     }
 
     /**
@@ -388,7 +403,14 @@ public final class BalsaNode {
         final OptionalLong clusterId = clusterIds.choose(() -> MmapStorage.identityOf(dir)
             .map(Storage.Identity::clusterId).or(() -> state.flatMap(StateMark::of).map(StateMark::clusterId)),
             BalsaNode::warn);
-        hosting.ifPresent(shared -> shared.host().requirePlaceFor(groupName, clusterId.orElseThrow()));
+        if (hosting.isEmpty()) {
+            return openParts(state, clusterId, recovers);
+        }
+        return hosting.get().generations().open(new GroupId(groupName, generation, clusterId.orElseThrow()),
+            () -> openParts(state, clusterId, recovers));
+    }
+
+    private OpenNode openParts(Optional<OnDisk> state, OptionalLong clusterId, boolean recovers) {
         final NodeDirectory directory = NodeDirectory.look(dir, id, clusterId, durability);
         if (recovers) {
             directory.requireNeedOfRecovery();
@@ -491,11 +513,6 @@ public final class BalsaNode {
 
     /** Stands in every directory that was formatted for the name: it must stay as it is. */
     static long idOf(String name) {
-        try {
-            final MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            return ByteBuffer.wrap(digest.digest(name.getBytes(StandardCharsets.UTF_8))).getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return GroupId.of(name, 0).clusterId();
     }
 }

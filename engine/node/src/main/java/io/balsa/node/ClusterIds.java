@@ -5,6 +5,8 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.balsa.raft.spi.GroupId;
+
 /**
  * Chooses a member's cluster id from what {@link BalsaNode#cluster} and {@link BalsaNode#clusterId} were given.
  *
@@ -17,6 +19,11 @@ record ClusterIds(OptionalLong ofName, OptionalLong given, boolean isNameLast) {
 
     ClusterIds withName(String name) {
         return new ClusterIds(OptionalLong.of(BalsaNode.idOf(name)), given, true);
+    }
+
+    /** Replaces the name's id by that of one of its generations. A given number still counts first. */
+    ClusterIds withGeneration(GroupId group) {
+        return new ClusterIds(OptionalLong.of(group.clusterId()), given, isNameLast);
     }
 
     ClusterIds withId(long id) {

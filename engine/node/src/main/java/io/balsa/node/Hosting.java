@@ -8,7 +8,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHost;
 
 /** Holds what a hosted member shares with the others, and gives it its defaults. */
-record Hosting(RaftHost host, AeronTransport transport) {
+record Hosting(RaftHost host, AeronTransport transport, Generations generations) {
     static final MmapConfig LOG = new MmapConfig(2 << 20, 2 << 20);
 
     /** Idle groups cost their heartbeats, so those are rarer than a single member's. */

@@ -18,6 +18,7 @@ import java.util.Set;
 
 import io.balsa.mmap.shared.Mounts;
 import io.balsa.mmap.shared.OwnerOnly;
+import io.balsa.raft.spi.Trees;
 
 /**
  * Does what may fail on a real disk, so that a test can make it fail. Not among it is what Chronicle Queue does itself:
@@ -171,6 +172,11 @@ public interface Disk {
     /** Deletes a file or an empty directory, and returns whether there was one. */
     default boolean delete(Path file) throws IOException {
         return Files.deleteIfExists(file);
+    }
+
+    /** Deletes a file, a link, or a directory with all that is in it. Follows no link. */
+    default void deleteTree(Path tree) throws IOException {
+        Trees.delete(tree);
     }
 
     /** Makes a directory that must not be there yet; durable once the one it lies in is forced. */

@@ -132,6 +132,11 @@ public abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public void deleteTree(Path tree) throws IOException {
+        disk.deleteTree(tree);
+    }
+
+    @Override
     public boolean delete(Path file) throws IOException {
         return disk.delete(file);
     }

@@ -1,0 +1,249 @@
+package io.balsa.mmap;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+import io.balsa.mmap.internal.directory.DirectoryLock;
+import io.balsa.mmap.internal.directory.GenerationFile;
+import io.balsa.mmap.internal.directory.Removal;
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.segment.SegmentFiles;
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.GroupId;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.StorageException;
+
+/**
+ * Deletes the directories of a host's groups, and keeps deleted generations from starting. It is the log's part of
+ * {@code BalsaHost}, and no API. Calls for one name must not overlap.
+ *
+ * <p>A deletion forces the tombstone {@code .deleted/NAME+removing}, removes the files, and replaces the tombstone by
+ * {@code .deleted/NAME+removed}. The group is whole until the first step is durable, and gone from then on: every call
+ * here first finishes a removal that was cut short.
+ *
+ * @hidden
+ */
+@SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on a type
+public final class GroupDirectories {
+    private static final System.Logger LOGGER = GuardedLogger.of(GroupDirectories.class);
+    /** No name of a group has a plus sign. */
+    private static final String REMOVING = "+removing";
+    private static final String REMOVED = "+removed";
+
+    private final Path root;
+    private final Path tombstones;
+    private final int hostId;
+    private final Consumer<GroupId> onDeleted;
+    private final Disk disk;
+
+    /** Takes the host's directory. {@code onDeleted} is told of each durable tombstone, perhaps several times. */
+    public GroupDirectories(Path root, int hostId, Consumer<GroupId> onDeleted) {
+        this(root, hostId, onDeleted, RealDisk.REAL);
+    }
+
+    GroupDirectories(Path root, int hostId, Consumer<GroupId> onDeleted, Disk disk) {
+        this.root = root;
+        this.hostId = hostId;
+        this.onDeleted = onDeleted;
+        this.disk = disk;
+        tombstones = root.resolve(".deleted");
+    }
+
+    /** Reports all tombstones, the oldest first, and finishes their removals. Only logs a failure: other groups run. */
+    public void recover() {
+        final Map<String, FileTime> times = new HashMap<>();
+        try {
+            if (Files.exists(tombstones)) {
+                for (final Path file : disk.list(tombstones, "*{" + REMOVING + "," + REMOVED + "}")) {
+                    times.put(file.getFileName().toString().split("\\+", -1)[0], Files.getLastModifiedTime(file));
+                }
+            }
+        } catch (IOException e) {
+            warn(failure(tombstones + " cannot be read", e).getMessage());
+        }
+        times.entrySet().stream().sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey).forEach(name -> {
+            try {
+                finishedTombstone(name).ifPresent(onDeleted);
+            } catch (IOException e) {
+                warn(failure("the deletion of group " + name + " cannot be finished", e).getMessage());
+            } catch (RaftException e) {
+                warn(e.getMessage());
+            }
+        });
+    }
+
+    /**
+     * Notes the generation in the directory of a member that is about to start.
+     *
+     * @throws RaftException when that generation is deleted, or the directory holds another
+     */
+    public void admit(GroupId wanted) {
+        final String refusal = "generation " + wanted.generation() + " of group " + wanted.name() + " cannot start";
+        final Path dir = root.resolve(wanted.name());
+        try {
+            final Optional<GroupId> deleted = finishedTombstone(wanted.name());
+            if (deleted.isPresent() && deleted.get().generation() >= wanted.generation()) {
+                throw new RaftException(refusal + ": host " + hostId + " has deleted it; to use the name again, give"
+                    + " BalsaNode.generation a number above " + deleted.get().generation() + " on all hosts");
+            }
+            if (deleted.isPresent() && deleted.get().clusterId() == wanted.clusterId()) {
+                throw new RaftException(refusal + ": cluster id " + Long.toHexString(wanted.clusterId())
+                    + " is that of a deleted generation; leave clusterId out");
+            }
+            final Optional<GroupId> stored = stored(wanted.name(), wanted.generation());
+            if (stored.isPresent() && stored.get().generation() != wanted.generation()) {
+                throw new RaftException(refusal + ": directory " + dir + " holds generation "
+                    + stored.get().generation() + "; give that number to BalsaNode.generation, or, if this host has"
+                    + " missed its deletion, call " + stored.get().deleteCall() + " first");
+            }
+            if (!holdsOtherCluster(wanted)) {
+                noteGeneration(dir, wanted);
+            }
+        } catch (IOException e) {
+            throw failure(refusal, e);
+        }
+    }
+
+    private void noteGeneration(Path dir, GroupId id) throws IOException {
+        final Path file = GenerationFile.in(dir);
+        if (!GenerationFile.read(file, id.name(), disk).orElse(GroupId.of(id.name(), 0)).equals(id)) {
+            disk.createDirectories(dir);
+            GenerationFile.write(file, id, disk);
+        }
+    }
+
+    /**
+     * Deletes this generation of a group and all earlier ones. The directory of a later generation stays.
+     *
+     * @throws RaftException when the directory is open or another host's, its generation is unknown, or the disk fails
+     */
+    public void delete(String name, long generation) {
+        final Path dir = root.resolve(name);
+        try {
+            final long deletedUpTo = finishedTombstone(name).map(GroupId::generation).orElse(-1L);
+            final Optional<GroupId> stored = stored(name, generation);
+            if (deletedUpTo >= generation && stored.filter(id -> id.generation() <= generation).isEmpty()) {
+                disk.forceDirectory(tombstones); // An earlier call may have failed at this last step.
+                return;
+            }
+            Removal.requireVolumes(dir);
+            MmapStorage.identityOf(dir).ifPresent(identity -> requireKnown(dir, identity, stored));
+            if (!Files.exists(root)) {
+                disk.createDirectories(root);
+                disk.forceDirectory(root.toRealPath().getParent());
+            }
+            disk.createDirectories(tombstones);
+            disk.forceDirectory(root);
+            final GroupId named = GroupId.of(name, generation);
+            if (stored.orElse(named).generation() > generation) {
+                GenerationFile.write(tombstones.resolve(name + REMOVED), named, disk);
+                onDeleted.accept(named);
+            } else {
+                remove(new GroupId(name, Math.max(generation, deletedUpTo), stored.orElse(named).clusterId()));
+            }
+        } catch (IOException e) {
+            throw failure("the deletion of group " + name + " in " + root + " is not complete", e);
+        }
+    }
+
+    private void requireKnown(Path dir, Storage.Identity identity, Optional<GroupId> stored) {
+        if (identity.nodeId() != hostId) {
+            throw new RaftException("directory " + dir + " is not deleted: it belongs to host " + identity.nodeId()
+                + ", not to host " + hostId + "; give each host its own directory");
+        }
+        if (stored.isEmpty()) {
+            throw new RaftException("directory " + dir + " is not deleted: its cluster id "
+                + Long.toHexString(identity.clusterId()) + " tells no generation, as after a restore; start its"
+                + " member first, or move the directory away");
+        }
+    }
+
+    /** Returns the group in the directory; empty if there is none, or its generation is unknown. */
+    private Optional<GroupId> stored(String name, long likelyGeneration) throws IOException {
+        final Path dir = root.resolve(name);
+        if (MmapStorage.isEmpty(dir)) {
+            return Optional.empty();
+        }
+        final Optional<GroupId> noted = GenerationFile.read(GenerationFile.in(dir), name, disk);
+        if (noted.isEmpty() && !MmapStorage.isFormatted(dir) && SegmentFiles.list(dir).isEmpty()) {
+            return Optional.empty();
+        }
+        return noted.filter(id -> !holdsOtherCluster(id)).or(() -> derived(name, 0))
+            .or(() -> derived(name, likelyGeneration));
+    }
+
+    private Optional<GroupId> derived(String name, long generation) {
+        return Optional.of(GroupId.of(name, generation)).filter(id -> !holdsOtherCluster(id));
+    }
+
+    private boolean holdsOtherCluster(GroupId id) {
+        return MmapStorage.identityOf(root.resolve(id.name())).filter(found -> found.clusterId() != id.clusterId())
+            .isPresent();
+    }
+
+    /** Finishes a removal that was cut short, and returns the name's tombstone. */
+    private Optional<GroupId> finishedTombstone(String name) throws IOException {
+        final Optional<GroupId> unfinished = readTombstone(tombstones.resolve(name + REMOVING), name);
+        if (unfinished.isPresent()) {
+            remove(unfinished.get());
+        }
+        return readTombstone(tombstones.resolve(name + REMOVED), name);
+    }
+
+    private Optional<GroupId> readTombstone(Path file, String name) throws IOException {
+        final Optional<GroupId> found = GenerationFile.read(file, name, disk);
+        if (found.isEmpty() && Files.exists(file)) {
+            throw new RaftException("the tombstone " + file + " is damaged; remove it, and call BalsaHost.delete again"
+                + " with the last deleted generation of group " + name);
+        }
+        return found;
+    }
+
+    @SuppressWarnings("try") // The lock is only held.
+    private void remove(GroupId id) throws IOException {
+        final Path dir = root.resolve(id.name());
+        final Path removing = tombstones.resolve(id.name() + REMOVING);
+        // After a crash, an operator may have restored another group into this place.
+        final boolean hasFiles = Files.isDirectory(dir) && !holdsOtherCluster(id);
+        try (DirectoryLock lock = hasFiles ? DirectoryLock.acquire(dir, disk) : null) {
+            if (Files.exists(removing)) {
+                disk.forceDirectory(tombstones);
+            } else {
+                GenerationFile.write(removing, id, disk);
+            }
+            onDeleted.accept(id);
+            Removal.requireVolumes(dir);
+            if (hasFiles) {
+                Removal.removeFiles(dir, disk);
+            }
+        }
+        if (hasFiles) {
+            Removal.removeFolders(dir, disk);
+            if (!MmapStorage.isEmpty(dir)) {
+                warn("group " + id.name() + " is deleted, but " + dir + " holds files that are not Balsa's; remove"
+                    + " them before the name is used again");
+            }
+        }
+        GenerationFile.write(tombstones.resolve(id.name() + REMOVED), id, disk);
+        disk.delete(removing);
+        disk.forceDirectory(tombstones);
+    }
+
+    private static StorageException failure(String what, IOException cause) {
+        return new StorageException(what + ": " + Causes.of(cause)
+            + "; check that its volumes are mounted, and their space and rights, and try again", cause);
+    }
+
+    private static void warn(String line) {
+        LOGGER.log(System.Logger.Level.WARNING, line);
+    }
+}

@@ -1,0 +1,51 @@
+package io.balsa.mmap.internal.directory;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.raft.spi.GroupId;
+
+/** Keeps a generation, its cluster id and a checksum in one line: in a member's directory, or as a tombstone. */
+public final class GenerationFile {
+    private GenerationFile() {
+    }
+
+    /** Returns the file in a member's directory. A group whose id follows from its name alone has none. */
+    public static Path in(Path dir) {
+        return dir.resolve(".generation");
+    }
+
+    /** Returns what the file says of the group {@code name}; empty if the file is missing or damaged. */
+    public static Optional<GroupId> read(Path file, String name, Disk disk) throws IOException {
+        if (Files.notExists(file) || !Files.isDirectory(file.getParent())) {
+            return Optional.empty();
+        }
+        final String line = MembersFile.read(file, disk);
+        final String[] words = line.split(" ", -1);
+        try {
+            return words.length != 3 ? Optional.empty()
+                : Optional.of(new GroupId(name, Long.parseLong(words[0]), HexFormat.fromHexDigitsToLong(words[1])))
+                    .filter(id -> lineOf(id).equals(line));
+        } catch (IllegalArgumentException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    /** Replaces the file atomically and durably. */
+    public static void write(Path file, GroupId id, Disk disk) {
+        MembersFile.write(file.getParent(), file.getFileName().toString(), lineOf(id), disk);
+    }
+
+    private static String lineOf(GroupId id) {
+        final String numbers = id.generation() + " " + Long.toHexString(id.clusterId());
+        final CRC32C checksum = new CRC32C();
+        checksum.update(numbers.getBytes(StandardCharsets.US_ASCII));
+        return numbers + " " + Long.toHexString(checksum.getValue()) + "\n";
+    }
+}
