@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * Uses a Raft group through its members' {@link ClientPort}s. It finds a member that answers, prefers the leader, and
  * goes on over elections and restarts for as long as it is open. Any thread may call it; one for a process is enough.
  *
- * <p>The client keeps the first cluster id that it hears, and refuses a group with another one, such as a restored one.
+ * <p>The client keeps the cluster id of the first member that knows a leader or shows state. It refuses a group with
+ * another id, such as a restored one or a later generation.
  */
 @NullMarked
 public final class BalsaClient implements AutoCloseable {

@@ -25,7 +25,7 @@ public class ClientException extends RaftException {
         CLOSED,
         /** The calling thread was interrupted, and still has its mark. */
         INTERRUPTED,
-        /** The ports lack the group or the query, are too old for the call, or serve a group that was restored. */
+        /** The ports lack the group, the query or the call; or the group was restored or deleted. */
         NOT_SERVED,
         /** Any other failure, such as a message that is unreadable or too long, or a query that throws. */
         FAILED

@@ -203,6 +203,7 @@ public final class ClientPort implements AutoCloseable {
             final ServedGroup group = new ServedGroup(name, node.status().clusterId(), node.config().electionTimeout(),
                 node::leadership, advertisesPort, System::nanoTime, () -> node.leaderSilence().toNanos());
             group.listPorts(node::advertised);
+            group.setFate(node.fate());
             final QueryHandler queries = new QueryHandler(group, LocalMember.of(node));
             offers.queries.forEach(query -> query.accept(queries));
             offers.streams.accept(group);

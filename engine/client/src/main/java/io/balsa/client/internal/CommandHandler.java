@@ -99,6 +99,11 @@ public final class CommandHandler<R extends @Nullable Object> {
             .whenComplete((outcome, thrown) -> {
                 if (thrown != null) {
                     result.completeExceptionally(thrown);
+                } else if (outcome instanceof SubmitOutcome.Applied<Long> low && low.index() < request.seenIndex()) {
+                    member.closeSession(low.reply(), FOR_A_SESSION);
+                    result
+                        .complete(Result.notHere("the group is at entry " + low.index() + ", and this client has seen "
+                            + request.seenIndex() + ": it was founded again or has lost entries; open a new client"));
                 } else if (!result.complete(opened(outcome)) && outcome instanceof SubmitOutcome.Applied<Long> unused) {
                     member.closeSession(unused.reply(), FOR_A_SESSION); // its caller has left, and never learns the id
                 }

@@ -1,10 +1,11 @@
 package io.balsa.client.internal;
 
 import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SequencedSet;
+import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,7 @@ import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.ClientHandler;
 import io.balsa.aeron.RequestHandler;
 import io.balsa.raft.PortMetrics;
+import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +39,7 @@ public final class Dispatcher implements ClientHandler {
     private final Map<String, ServedGroup> groups = new ConcurrentHashMap<>();
     /** All groups have the same operations. */
     private final Map<Integer, ClientGrant.Right> rights = new ConcurrentHashMap<>();
-    private final SequencedSet<String> ended = new LinkedHashSet<>();
+    private final SequencedMap<String, GroupFate> ended = new LinkedHashMap<>();
     /** Of groups that were replaced. Their clients fall silent there, so each empties in a few election timeouts. */
     private final Set<WatchedRequests> replaced = ConcurrentHashMap.newKeySet();
     private final RequestBytes bytesOfAll = new RequestBytes();
@@ -59,13 +61,14 @@ public final class Dispatcher implements ClientHandler {
         }
     }
 
-    /** Drops a group whose member has ended. Its clients go on asking, since a successor may come. Any thread. */
+    /** Drops a group whose member has ended. Its clients wait for a successor until it is deleted. Any thread. */
     public synchronized void remove(ServedGroup group) {
-        ended.addLast(group.name());
-        if (ended.size() > MOST_ENDED) {
-            ended.removeFirst();
+        if (groups.remove(group.name(), group)) {
+            ended.putLast(group.name(), group.fate());
         }
-        groups.remove(group.name(), group);
+        if (ended.size() > MOST_ENDED) {
+            ended.pollFirstEntry();
+        }
     }
 
     /** Returns the counts of a group, which are 0 unless it is served, with these figures of the link. Any thread. */
@@ -76,8 +79,12 @@ public final class Dispatcher implements ClientHandler {
     }
 
     private synchronized Result absence(String group) {
-        return ended.contains(group) ? Result.elsewhere("its member of group " + group + " has stopped")
-            : Result.notHere("the port serves no group " + group + NAME_THE_GROUP);
+        final GroupFate fate = ended.get(group);
+        if (fate == null) {
+            return Result.notHere("the port serves no group " + group + NAME_THE_GROUP);
+        }
+        return fate.isDeleted() ? Result.ofDeleted(group)
+            : Result.elsewhere("its member of group " + group + " has stopped");
     }
 
     /**
@@ -114,6 +121,8 @@ public final class Dispatcher implements ClientHandler {
         // The right comes first, so that a key learns no names beyond its prefix.
         final ClientGrant.Right right = rights.get(request.operation());
         final ServedGroup.Offer offer = group == null ? null : group.offer(request.operation());
+        final Optional<Result> displaced = group == null || offer == null || offer.operation().isAdministration()
+            ? Optional.empty() : group.refusalIfDisplaced(request);
         if (right == null) {
             reply.send(PortAnswer.anonymous(counts.counted(rights.isEmpty() ? absence(request.group())
                 : Result.notHere("the port does not offer operation " + request.operation() + " for group "
@@ -127,6 +136,9 @@ public final class Dispatcher implements ClientHandler {
                 .encode());
         } else if (group == null || offer == null) {
             reply.send(PortAnswer.anonymous(absence(request.group())).encode());
+        } else if (displaced.isPresent()) {
+            // The answer names no cluster id, since older clients pin any that they hear.
+            reply.send(PortAnswer.anonymous(counts.counted(displaced.get())).encode());
         } else {
             final PortList lastList = request.lastList();
             serve(group, offer, grant, request, bytes.length, (result, thrown, departure) -> reply.send(

@@ -21,6 +21,12 @@ public record PortOperation(int number, Right right) {
     /** Its body is the session, as {@code Codec.LONG} writes it. */
     static final PortOperation CLOSE_SESSION = new PortOperation(8, Right.SUBMIT);
 
+    private static final int FIRST_OF_ADMINISTRATION = 16;
+
+    boolean isAdministration() {
+        return number >= FIRST_OF_ADMINISTRATION;
+    }
+
     boolean closesSession() {
         return equals(CLOSE_STREAM) || equals(CLOSE_SESSION);
     }

@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Asks a port to carry out one operation.
  *
  * @param operation a {@link PortOperation#number}
- * @param clusterId the first id that the client heard; empty before that
+ * @param clusterId the id that the client has pinned; empty before that
  * @param seenIndex the highest index in an answer to this client
  * @param ticket    lacks in the requests of older clients, and in those for one member alone
  * @param lastList  the digest of the last list of ports that the client got; lacks in the requests of older clients

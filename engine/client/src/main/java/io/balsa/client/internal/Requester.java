@@ -23,9 +23,9 @@ import io.balsa.raft.Reading;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a client's requests to one member after another until one is answered. It pins the first cluster id that it
- * hears, and keeps the highest index. It has no thread: its owner calls it from one thread at a time, and its futures
- * complete within those calls, never exceptionally.
+ * Sends a client's requests to one member after another until one is answered. It pins the cluster id of the first
+ * member that knows a leader or shows state, and keeps the highest index. It has no thread: its owner calls it from one
+ * thread at a time, and its futures complete within those calls, never exceptionally.
  *
  * <p>A request is repeated after each election timeout of silence, so operations must tolerate duplicates. A port that
  * vouches for the request in a {@link RollCall} is not silent. At ports that answer other requests, the waits double.
@@ -120,7 +120,7 @@ public final class Requester {
         return group;
     }
 
-    /** Returns the id that is pinned; empty before the first answer. */
+    /** Returns the id that is pinned; empty until a member has known a leader or shown state. */
     public OptionalLong clusterId() {
         return clusterId;
     }
@@ -184,11 +184,12 @@ public final class Requester {
         if (!answer.namesGroup()) {
             return answer;
         }
-        if (clusterId.isEmpty()) {
+        // An empty member without a leader may have been started with the wrong id.
+        if (clusterId.isEmpty() && (answer.role() != PortAnswer.Role.LEADERLESS || answer.result().index() > 0)) {
             clusterId = OptionalLong.of(answer.clusterId());
         }
         // The request may have left before the id was pinned, so the port's own check is too little.
-        if (answer.clusterId() != clusterId.getAsLong()) {
+        if (answer.clusterId() != clusterId.orElse(answer.clusterId())) {
             return PortAnswer.anonymous(Result.ofOtherCluster(group, answer.clusterId(), clusterId.getAsLong()));
         }
         ports.learnTimeout(answer);

@@ -85,6 +85,12 @@ public record Result(Status status, long index, byte[] body) {
             + ": it was restored or founded again; read its state, and open a new client");
     }
 
+    /** Returns the refusal for a deleted group. */
+    static Result ofDeleted(String group) {
+        return notHere(
+            "group " + group + " was deleted; close its client, and open a new one if the name is used again");
+    }
+
     /** Returns why the operation is not done. */
     public String why() {
         return new String(body, UTF_8);

@@ -5,12 +5,14 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.balsa.aeron.ClientGrant;
 import io.balsa.raft.Leadership;
+import io.balsa.raft.spi.GroupFate;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the operations that a port offers for one group. They are added before the port serves it. */
@@ -26,6 +28,7 @@ public final class ServedGroup {
     private final RequestBytes bytes = new RequestBytes();
     private final RequestCounts counts = new RequestCounts();
     private final Map<Integer, Offer> offers = new HashMap<>();
+    private GroupFate fate = GroupFate.UNKNOWN;
     private @Nullable AdvertisedPorts ports;
 
     /** Carries out one operation. */
@@ -80,6 +83,29 @@ public final class ServedGroup {
     /** Has answers list the members' ports. Takes {@link io.balsa.raft.RaftNode#advertised}. */
     public void listPorts(Supplier<List<String>> advertised) {
         ports = new AdvertisedPorts(advertisesPort ? advertised : List::of);
+    }
+
+    /** Says what the member's host knows of the group, before the port serves it. */
+    public void setFate(GroupFate fate) {
+        this.fate = fate;
+    }
+
+    GroupFate fate() {
+        return fate;
+    }
+
+    /**
+     * Returns the refusal of a member that has no leader and does not speak for its name. A client that has pinned an
+     * id is not misled by a rival, so it is served as usual.
+     */
+    Optional<Result> refusalIfDisplaced(PortRequest request) {
+        if (leadership.get().hasLeader()) {
+            return Optional.empty();
+        }
+        if (fate.isDeleted()) {
+            return Optional.of(Result.ofDeleted(name));
+        }
+        return request.clusterId().isPresent() ? Optional.empty() : fate.rival().map(Result::elsewhere);
     }
 
     /** Returns the name by which clients ask for the group. */

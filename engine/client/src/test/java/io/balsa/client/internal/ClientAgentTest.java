@@ -33,6 +33,7 @@ import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Cause;
 import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.Schedule;
 import org.junit.jupiter.api.Test;
@@ -220,6 +221,43 @@ class ClientAgentTest {
         await(agent.requester().askOnly(new Endpoint("b", 1), PortOperation.OPEN_STREAM, new byte[0], LONG_NS));
         late.complete(new Feed.Batch<>(List.of(), new Feed.Position(6, 3, 1)));
         assertFalse(feed.isDone());
+    }
+
+    @Test
+    void anEmptyMemberWithoutALeaderPinsNoId() {
+        start("a", 6).leadership = new Leadership(0, 0, -1, "", Levels.FIRST);
+        stream();
+        assertEquals(CLUSTER, agent.requester().clusterId().orElseThrow());
+    }
+
+    @Test
+    void aMemberWithoutALeaderPinsItsIdByShowingState() {
+        a.leadership = new Leadership(0, 1, -1, "", Levels.newest());
+        query(Reading.STALE).join();
+        assertEquals(CLUSTER, agent.requester().clusterId().orElseThrow());
+    }
+
+    @Test
+    void aMemberThatKnowsOfARivalShowsNewClientsNoState() {
+        final ScriptedMember wrong = start("a", 6);
+        wrong.leadership = new Leadership(0, 1, -1, "", Levels.newest());
+        wrong.group.setFate(new GroupFate() {
+            @Override
+            public Optional<String> rival() {
+                return Optional.of("the others have cluster id 5");
+            }
+        });
+        query(Reading.STALE).join();
+        assertEquals(CLUSTER, agent.requester().clusterId().orElseThrow());
+    }
+
+    @Test
+    void aGroupThatLacksWhatTheClientHasSeenGivesItNoSession() {
+        a.index = 53;
+        query(Reading.ANYWHERE).join();
+        final ScriptedMember foundedAgain = start("a", CLUSTER);
+        assertFails("at entry 10, and this client has seen 53", await(agent.openStream(Codec.STRING, LONG_NS)));
+        assertEquals(List.of(77L), foundedAgain.closed);
     }
 
     @Test
@@ -463,6 +501,7 @@ class ClientAgentTest {
         schedule.after(LONG_NS, () -> later.complete(true));
         await(later);
         assertEquals(List.of(77L), a.closed);
+        a.opening = CompletableFuture.completedFuture(new SubmitOutcome.Applied<>(1_000, 77L));
         assertEquals("second", await(submit(stream, "second")).join().orElseThrow());
         assertEquals(List.of("a", "a", "a"), asked); // to close, to open, and the command
     }

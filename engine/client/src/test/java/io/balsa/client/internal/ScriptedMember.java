@@ -53,7 +53,8 @@ final class ScriptedMember implements LocalMember<String> {
     Function<Feed.Position, CompletableFuture<Feed<byte[]>>> feeds =
         position -> completedFuture(new Feed.Batch<>(List.of(), position));
 
-    private final ServedGroup group;
+    final ServedGroup group;
+
     private final Dispatcher dispatcher;
     private final int window;
 
