@@ -11,6 +11,9 @@ import org.jspecify.annotations.NullMarked;
  * of large and old replies, and their sessions stay open. A caller that waits for a command still gets its reply; a
  * repetition is not applied again, and ends as {@link SubmitOutcome.Cause#REPLY_GONE}.
  *
+ * <p>The members of a host whose {@code replyBytes} equals the default share that amount. Any other value is the
+ * member's own.
+ *
  * @param sessions   how many stay open, 1 to 1,048,576: one for each member, and one for each client with its own
  * @param replies    how many are kept in all, 1 to 16,777,216: one for each command that may still be repeated
  * @param replyBytes how many bytes of encoded replies this member keeps, on its heap, in a snapshot, and in the mark of

@@ -1,5 +1,6 @@
 package io.balsa.mmap;
 
+import io.balsa.raft.spi.MemoryBudget;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -84,6 +85,35 @@ class PooledLogTest {
             final StorageException loss =
                 assertThrows(StorageException.class, () -> Directories.awaitPersisted(storage.log(), 1));
             assertTrue(loss.getMessage().startsWith(segment + " was removed"), loss.getMessage());
+        }
+    }
+
+    @Test
+    void aLongEntryWaitsForItsTurnAndItsMemoryComesBack() {
+        final MemoryBudget budget = new MemoryBudget(1_000, () -> 0);
+        final MemoryBudget.Share neighbour = budget.newShare();
+        neighbour.hold(2_000);
+        try (MmapStorage storage = open(Directories.formatted(temp), HOSTED)) {
+            final RaftLog log = storage.log();
+            final MemoryBudget.Borrower borrower = (MemoryBudget.Borrower) log;
+            borrower.borrowFrom(budget.newShare());
+            assertEquals(RaftLog.Room.BUSY, log.roomFor(HOSTED.maxCommandBytes()));
+            Directories.appendBatchDurably(log, 1, 1, 100);
+            assertEquals(2_000, budget.usedBytes());
+            neighbour.close();
+            Directories.awaitGrownTail(log);
+            assertFalse(borrower.giveBack(true), "the entry is yet to come");
+            Directories.append(log, 1, 8);
+            assertEquals(RaftLog.Room.YES, log.roomFor(HOSTED.maxCommandBytes()), "also behind an entry of the time");
+            Directories.appendDurably(log, 1, 1, HOSTED.maxCommandBytes());
+            assertTrue(borrower.giveBack(true));
+            assertEquals(0, budget.usedBytes());
+            assertEquals(3, Directories.terms(log).size());
+            assertTrue(borrower.grownBytes() > 0);
+            Poll.await("the other buffers shrink", () -> {
+                borrower.shrink();
+                return borrower.grownBytes() == 0;
+            });
         }
     }
 

@@ -51,6 +51,8 @@ public final class DutyCycle {
     private final Applier<?> applier;
     /** Null where the state machine has no sessions. */
     private final SessionParts<?> sessions;
+    /** Null where the member has no host. */
+    private final MemberMemory memory;
     private final LoopForces forces;
     private final BatchInterval interval;
     private final long heartbeatNs;
@@ -72,6 +74,7 @@ public final class DutyCycle {
         peers = parts.peers;
         applier = parts.state.applier;
         sessions = parts.sessions;
+        memory = parts.transport.hostMemory().map(host -> new MemberMemory(parts, host)).orElse(null);
         heartbeatNs = parts.config.heartbeatInterval().toNanos();
         forces = new LoopForces(log, parts.loopOwner, heartbeatNs, System::nanoTime);
         countsInMemory = parts.storage.identity().durability() == Durability.MEMORY_QUORUM;
@@ -169,7 +172,11 @@ public final class DutyCycle {
             return LOOP_IS_GONE;
         }
         parts.events.ready(applier.appliedTerm());
-        return work + applied + parts.reads.serve(applier.appliedIndex()) + parts.feeds.doWork(nowNs);
+        work += applied + parts.reads.serve(applier.appliedIndex()) + parts.feeds.doWork(nowNs);
+        if (memory != null) {
+            memory.poll(nowNs);
+        }
+        return work;
     }
 
     /** Answers to a leader's earlier entries must not wait for the force of later ones. */

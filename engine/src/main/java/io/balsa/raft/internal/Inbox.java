@@ -149,6 +149,10 @@ public final class Inbox implements Transport.FrameHandler {
         core.onCycle(cycleNowNs);
     }
 
+    PartAssembly assembly() {
+        return assembly;
+    }
+
     PeerMeters meters() {
         return meters;
     }

@@ -95,6 +95,9 @@ public final class Wiring<R> {
         this.storage = storage;
         this.transport = transport;
         this.nowNs = nowNs;
+        if (stateMachine instanceof SessionMachine<R> machine) { // first, since the start may restore replies
+            transport.hostMemory().ifPresent(host -> machine.shareReplies(host.shares().replies()));
+        }
         final Startup startup = new Startup(config, storage, votes, stateMachine);
         log = storage.log();
         configurations = startup.configurations;

@@ -32,6 +32,8 @@ public final class BufferGrowth {
     private @Nullable ByteBuffer ready;
     private @Nullable OutOfMemoryError refusal;
     private long refusedNs;
+    private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
+    private volatile boolean isOverBudget;
 
     /**
      * Creates the growth of one buffer.
@@ -52,21 +54,55 @@ public final class BufferGrowth {
         this.clock = clock;
     }
 
+    /** Has the buffer grow only as far as {@code hostShare} allows. */
+    public synchronized void borrowFrom(MemoryBudget.Share hostShare) {
+        share = hostShare;
+    }
+
+    /** Returns whether the last call got no buffer because of the host's budget. */
+    public boolean isOverBudget() {
+        return isOverBudget;
+    }
+
+    /**
+     * Repays all buffers that were made, which the caller is then to drop. Returns false, and does nothing, while an
+     * allocation is under way.
+     *
+     * @param keepsTurn whether the caller will repeat a {@link #demand} that waits for the budget
+     */
+    public synchronized boolean giveBack(boolean keepsTurn) {
+        if (attempt != null) {
+            return false;
+        }
+        ready = null;
+        share.repay(keepsTurn);
+        return true;
+    }
+
     /**
      * Returns the buffer that an earlier call asked for, without waiting. Otherwise returns null, and has
      * {@code allocator} make one of {@code bytes}, unless that is under way or was refused within a minute.
      */
     public synchronized @Nullable ByteBuffer poll(int bytes, IntFunction<ByteBuffer> allocator) {
+        return poll(bytes, allocator, false);
+    }
+
+    private @Nullable ByteBuffer poll(int bytes, IntFunction<ByteBuffer> allocator, boolean isNeeded) {
         final ByteBuffer taken = ready;
         ready = null;
+        boolean isDenied = false;
         if (taken == null && attempt == null && (refusal == null || clock.getAsLong() - refusedNs >= REST_NS)) {
-            begin(bytes, allocator);
+            isDenied = !(isNeeded ? share.borrowInTurn(bytes) : share.tryBorrow(bytes));
+            if (!isDenied) {
+                begin(bytes, allocator);
+            }
         }
+        isOverBudget = isDenied;
         return taken;
     }
 
     /**
-     * Polls for a buffer that the caller cannot do without.
+     * Polls for a buffer that the caller cannot do without. On a host it waits for its turn at the budget.
      *
      * @throws OutOfMemoryError where it was refused within five seconds
      */
@@ -75,7 +111,7 @@ public final class BufferGrowth {
             throw refusal;
         }
         refusal = null;
-        return poll(bytes, allocator);
+        return poll(bytes, allocator, true);
     }
 
     /** Waits for the allocation under way, if any, and says whether it was not refused. Not for a loop. */
@@ -96,16 +132,16 @@ public final class BufferGrowth {
             attempt = over; // first: a pool without threads runs the task here
             executor.execute(() -> allocate(bytes, allocator, over));
         } catch (OutOfMemoryError noThread) {
-            end(null, noThread);
+            end(bytes, null, noThread);
             over.complete(null);
         }
     }
 
     private void allocate(int bytes, IntFunction<ByteBuffer> allocator, CompletableFuture<Void> over) {
         try {
-            end(allocator.apply(bytes), null);
+            end(bytes, allocator.apply(bytes), null);
         } catch (OutOfMemoryError e) {
-            end(null, e);
+            end(bytes, null, e);
             final String size = bytes < (1 << 20) ? (bytes >> 10) + " KiB" : (bytes >> 20) + " MiB";
             LOGGER.log(System.Logger.Level.WARNING, node + ": " + buffer + " cannot grow to " + size + " ("
                 + e.getMessage() + "), so fewer commands can be under way; " + remedy(e));
@@ -114,11 +150,12 @@ public final class BufferGrowth {
         }
     }
 
-    private synchronized void end(@Nullable ByteBuffer made, @Nullable OutOfMemoryError error) {
+    private synchronized void end(int bytes, @Nullable ByteBuffer made, @Nullable OutOfMemoryError error) {
         ready = made;
         refusal = error;
         attempt = null;
         if (error != null) {
+            share.add(-bytes);
             refusedNs = clock.getAsLong();
         }
     }

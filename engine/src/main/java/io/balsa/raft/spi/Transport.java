@@ -168,4 +168,13 @@ public interface Transport extends AutoCloseable {
         /** Takes one frame from a peer. */
         void onFrame(DirectBuffer buffer, int offset, int length);
     }
+
+    /**
+     * Returns the member's access to the memory of its host, where it has one.
+     *
+     * @hidden
+     */
+    default Optional<MemoryShares.Source> hostMemory() {
+        return Optional.empty();
+    }
 }

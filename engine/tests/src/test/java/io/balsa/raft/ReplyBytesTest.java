@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.spi.MemoryBudget;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -238,5 +239,29 @@ class ReplyBytesTest {
     void aNegativeBoundIsRefused() {
         assertEquals("session limits: replyBytes is at least 0, not -1",
             assertThrows(IllegalArgumentException.class, () -> SessionLimits.DEFAULT.withReplyBytes(-1)).getMessage());
+    }
+
+    @Test
+    void membersOfAHostDivideItsBudgetAndKeepTheirState() throws IOException {
+        final MemoryBudget host = new MemoryBudget(BOUND, () -> 0);
+        final Member early = new Member(SessionLimits.DEFAULT.replyBytes());
+        final Member late = new Member(SessionLimits.DEFAULT.replyBytes());
+        final Member withOwnBound = new Member(5 * BOUND);
+        long session = 0;
+        for (final Member one : List.of(early, late, withOwnBound)) {
+            one.machine.shareReplies(host.newShare());
+            session = one.open();
+            for (int sequence = 1; sequence <= 30; sequence++) {
+                assertEquals(1_000, one.command(session, sequence, 1_000).orElseThrow());
+                assertTrue(host.usedBytes() <= 2 * BOUND);
+            }
+        }
+        early.machine.settleReplies();
+        late.machine.settleReplies();
+        assertEquals(List.of(5_000L, 5_000L, 30_000L), List.of(early.bytes(), late.bytes(), withOwnBound.bytes()));
+        member.restore(early.snapshot(), early.index);
+        assertEquals(withOwnBound.machine.stateHash(), member.machine.stateHash());
+        assertEquals(List.of(26, 27, 28, 29, 30), early.kept(session, 30));
+        assertEquals(30, early.counter.count);
     }
 }

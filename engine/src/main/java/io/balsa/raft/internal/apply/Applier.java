@@ -17,6 +17,7 @@ import io.balsa.raft.internal.thread.Wakeups;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.Shrinkable;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StateMachine;
@@ -29,7 +30,7 @@ import io.balsa.raft.spi.Timed;
  * another thread, see {@link LoopOwner}; nothing is applied until it is back. The next call waits for the next cycle,
  * so that every part of the loop finds the machine at rest between the two.
  */
-public final class Applier<R> {
+public final class Applier<R> implements Shrinkable {
     /** {@link #doWork}: the calling thread has lost the loop and must not touch the node any more. */
     public static final int LOOP_IS_GONE = -1;
 
@@ -171,6 +172,18 @@ public final class Applier<R> {
     /** Whether a restore is due or under way, so that the log may not fit {@link #appliedIndex}. */
     boolean restores() {
         return toRestore != null;
+    }
+
+    @Override
+    public long grownBytes() {
+        return entries.grownBytes();
+    }
+
+    @Override
+    public void shrink() {
+        if (entries.grownBytes() > 0 && !isAway()) {
+            entries.shrink();
+        }
     }
 
     public ApplyCall<R> call() {

@@ -66,6 +66,16 @@ final class CommittedEntries {
         return true;
     }
 
+    int grownBytes() {
+        return buffer.capacity() - MANY_BYTES;
+    }
+
+    /** Forgets the entries, and returns to a buffer of the first size. */
+    void shrink() {
+        count = 0;
+        buffer.wrap(new byte[MANY_BYTES]);
+    }
+
     long term() {
         return term[at];
     }

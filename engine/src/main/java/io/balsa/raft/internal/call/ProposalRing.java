@@ -5,6 +5,7 @@ import java.util.function.IntFunction;
 
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.spi.MemoryBudget;
 import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries records from any thread to the loop, in a ring that is replaced by a larger one when it is full. The loop
- * reads a ring to its end before it goes on to the next, so records keep their order.
+ * reads a ring to its end before it goes on to the next, so records keep their order. On a host the first ring can
+ * become the next one again.
  */
 final class ProposalRing {
     private static final int FACTOR = 4;
@@ -26,9 +28,9 @@ final class ProposalRing {
         private final long firstPosition;
         private volatile @Nullable Link next;
 
-        private Link(ByteBuffer bytes, long firstPosition) {
+        private Link(ManyToOneRingBuffer ring, long firstPosition) {
             this.firstPosition = firstPosition;
-            ring = new ManyToOneRingBuffer(new UnsafeBuffer(bytes));
+            this.ring = ring;
         }
 
         /** Claims a record and returns its offset; negative where this ring has no room or has been replaced. */
@@ -48,15 +50,50 @@ final class ProposalRing {
     private final IntFunction<ByteBuffer> allocator;
     private volatile Link newest;
     private volatile Link oldest;
+    /** Is kept only on a host, for {@link #shrink}. */
+    private @Nullable ManyToOneRingBuffer firstRing;
 
     ProposalRing(int firstBytes, int mostBytes, BufferGrowth growth, IntFunction<ByteBuffer> allocator) {
         this.mostBytes = mostBytes;
         this.growth = growth;
         this.allocator = allocator;
         final Link first =
-            new Link(allocator.apply(Math.min(mostBytes, firstBytes) + RingBufferDescriptor.TRAILER_LENGTH), 0);
+            new Link(ringIn(allocator.apply(Math.min(mostBytes, firstBytes) + RingBufferDescriptor.TRAILER_LENGTH)), 0);
         newest = first;
         oldest = first;
+    }
+
+    private static ManyToOneRingBuffer ringIn(ByteBuffer bytes) {
+        return new ManyToOneRingBuffer(new UnsafeBuffer(bytes));
+    }
+
+    /** Has the ring grow only as far as {@code share} allows. Called before the first claim. */
+    void borrowFrom(MemoryBudget.Share share) {
+        firstRing = newest.ring;
+        growth.borrowFrom(share);
+    }
+
+    /** Returns whether the host's budget has kept the ring from its last step of growth. Any thread. */
+    boolean isOverBudget() {
+        return growth.isOverBudget();
+    }
+
+    /**
+     * Goes back to the first ring, if all records are read. For the loop. A caller that still has an earlier link to
+     * that ring sees the link's successor, and aborts its claim.
+     */
+    synchronized void shrink() {
+        final Link last = newest;
+        if (firstRing != null && last == oldest && last.ring.size() == 0 && growth.giveBack(false)
+            && last.ring != firstRing) {
+            append(last, firstRing);
+        }
+    }
+
+    private void append(Link last, ManyToOneRingBuffer ring) {
+        final Link link = new Link(ring, last.firstPosition + SPAN);
+        last.next = link;
+        newest = link;
     }
 
     /** Returns the ring to claim in. Any thread. */
@@ -70,11 +107,12 @@ final class ProposalRing {
      */
     @Nullable
     Link after(Link full) {
-        if (full.ring.capacity() == mostBytes) {
+        if (full.ring.capacity() == mostBytes && full.next == null) {
             return null;
         }
         Link next = grow(full);
-        while (next == null && (!NodeThread.isAny() || NodeThread.leaveSharedLoop()) && growth.await()) {
+        while (next == null && !growth.isOverBudget() && (!NodeThread.isAny() || NodeThread.leaveSharedLoop())
+            && growth.await()) {
             next = grow(full);
         }
         return next;
@@ -87,9 +125,7 @@ final class ProposalRing {
             if (larger == null) {
                 return null;
             }
-            final Link link = new Link(larger, full.firstPosition + SPAN);
-            full.next = link;
-            newest = link;
+            append(full, ringIn(larger));
         }
         return newest;
     }
@@ -104,7 +140,7 @@ final class ProposalRing {
         return link.ring.controlledRead(handler, limit);
     }
 
-    /** Returns where the claimed records end. Positions only grow. Any thread. */
+    /** Returns where the claimed records end. Positions grow and may wrap, so compare their difference. Any thread. */
     long producerPosition() {
         final Link link = newest;
         return link.firstPosition + link.ring.producerPosition();

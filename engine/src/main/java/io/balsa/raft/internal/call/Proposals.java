@@ -13,6 +13,7 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   ring record   type COMMAND | 0: slot (int) | 8: when it was offered (long)       | 16: command bytes
+ *                 type LONG    | as COMMAND, with the bytes in {@link LongCommands}
  *                 type READ    | 0: slot (int) | 8: how old the state may be (long)
  *   pending       FIFO of (index, slot) of this leadership's entries that are not applied yet
  * </pre>
@@ -44,6 +46,7 @@ public class Proposals<R> {
 
     private static final int COMMAND = 1;
     private static final int READ = 2;
+    private static final int LONG = 3;
     private static final int OFFERED = 8;
     private static final int COMMAND_OFFSET = 16;
 
@@ -54,6 +57,7 @@ public class Proposals<R> {
     private final Callers callers;
     private final Stages stages;
     private final ProposalRing rings;
+    private final LongCommands longCommands;
     private final int maxCommandBytes;
     private final ControlledMessageHandler onRecord = this::onRecord;
     private final ControlledMessageHandler refuse = this::refuse;
@@ -67,8 +71,9 @@ public class Proposals<R> {
     private long tail;
 
     private volatile boolean stopped;
-    /** Where the ring ended when commands began to be refused; negative before. */
-    private volatile long refusedFrom = -1;
+    private volatile boolean isRefusing;
+    /** Where the ring ended when commands began to be refused. */
+    private volatile long refusedFrom;
     private boolean drained;
     /** How long a new command would wait for those before it; 0 while the machine keeps up. */
     private volatile long waitNs;
@@ -83,6 +88,7 @@ public class Proposals<R> {
         this.stages = stages;
         maxCommandBytes = config.maxCommandBytes();
         rings = new ProposalRing(firstRingBytes, config.proposalBytes(), growth, ByteBuffer::allocateDirect);
+        longCommands = new LongCommands(maxCommandBytes);
     }
 
     // ---- any thread ------------------------------------------------------------------------------------------------
@@ -103,7 +109,7 @@ public class Proposals<R> {
             callers.meters().rejected(Outcome.Reason.TOO_LARGE);
             return TOO_LARGE;
         }
-        final int code = refusedFrom >= 0 ? STOPPED : publish(COMMAND, completion, 0, buffer, offset, length);
+        final int code = isRefusing ? STOPPED : publish(COMMAND, completion, 0, buffer, offset, length);
         if (code == OVERLOADED) {
             callers.meters().rejected(Outcome.Reason.OVERLOADED);
         }
@@ -132,6 +138,7 @@ public class Proposals<R> {
     /** Refuses commands from now on. Those that were accepted go on, and so do reads. */
     public void refuseCommands() {
         refusedFrom = rings.producerPosition();
+        isRefusing = true;
     }
 
     private int publish(int type, Object waiter, long maxAgeNs, DirectBuffer buffer, int offset, int length) {
@@ -150,6 +157,9 @@ public class Proposals<R> {
         int record = link.claim(type, COMMAND_OFFSET + length);
         while (record < 0) {
             link = rings.after(link);
+            if (link == null && type == COMMAND && rings.isOverBudget()) {
+                return publishLong(slot, buffer, offset, length);
+            }
             if (link == null) {
                 slots.free(slot);
                 return OVERLOADED;
@@ -174,11 +184,47 @@ public class Proposals<R> {
         return ACCEPTED;
     }
 
+    private int publishLong(int slot, DirectBuffer buffer, int offset, int length) {
+        int record = -1;
+        try {
+            if (longCommands.add(slot, buffer, offset, length)) {
+                ProposalRing.Link link = rings.newest();
+                while (link != null && record < 0) {
+                    record = link.claim(LONG, COMMAND_OFFSET);
+                    link = record < 0 ? rings.after(link) : link;
+                }
+                if (link != null) {
+                    link.ring.buffer().putInt(record, slot);
+                    link.ring.buffer().putLong(record + OFFERED, stages.stamp());
+                    link.ring.commit(record);
+                }
+            }
+        } finally {
+            if (record < 0) {
+                longCommands.remove(slot);
+                slots.free(slot);
+            }
+        }
+        return record < 0 ? OVERLOADED : ACCEPTED;
+    }
+
     // ---- the loop thread -------------------------------------------------------------------------------------------
 
     /** Returns how many commands and reads were taken from the ring. */
     public int drain(int limit) {
         return rings.read(onRecord, limit);
+    }
+
+    /** Has the ring grow only as far as {@code share} allows. Called before the first offer. */
+    public void borrowFrom(MemoryBudget.Share share) {
+        rings.borrowFrom(share);
+    }
+
+    /** Gives a grown ring back if it is empty. In an orderly stop the positions stay near {@link #refusedFrom}. */
+    public void shrinkRing() {
+        if (!isRefusing) {
+            rings.shrink();
+        }
     }
 
     /** Lets callers know how long they would wait, at so much for each command that is not applied yet. */
@@ -198,7 +244,7 @@ public class Proposals<R> {
      * offer raced with that call is rejected, so that the log gets none whose outcome would be unknown.
      */
     public boolean finishCommands() {
-        drained = head == tail && rings.consumerPosition() >= refusedFrom;
+        drained = head == tail && (!isRefusing || rings.consumerPosition() - refusedFrom >= 0);
         return drained;
     }
 
@@ -226,11 +272,17 @@ public class Proposals<R> {
             return refuse(type, buffer, offset, length);
         }
         if (!core.takesCommands()) {
+            release(type, slot);
             callers.rejected(slot, Outcome.Reason.NOT_LEADER, core.leaderHint());
             return ControlledMessageHandler.Action.CONTINUE;
         }
-        final int commandLength = length - COMMAND_OFFSET;
-        switch (roomFor(commandLength, slot)) {
+        final DirectBuffer command = type == LONG ? longCommands.get(slot) : buffer;
+        final int commandLength = type == LONG ? command.capacity() : length - COMMAND_OFFSET;
+        final RaftLog.Room room = roomFor(commandLength, slot);
+        if (room != RaftLog.Room.BUSY) {
+            release(type, slot);
+        }
+        switch (room) {
             case BUSY -> {
                 return ControlledMessageHandler.Action.ABORT; // it stays in the ring, which pushes back on its callers
             }
@@ -240,12 +292,18 @@ public class Proposals<R> {
                 final long index = core.propose();
                 pendingIndex[(int) tail & mask] = index;
                 pendingSlot[(int) tail++ & mask] = slot; // first, so that it is answered even if the log fails now
-                AppendCheck.requireAt(index, log.append(core.currentTerm(), RaftLog.COMMAND, buffer,
-                    offset + COMMAND_OFFSET, commandLength));
+                AppendCheck.requireAt(index, log.append(core.currentTerm(), RaftLog.COMMAND, command,
+                    type == LONG ? 0 : offset + COMMAND_OFFSET, commandLength));
                 stages.appended(index, buffer.getLong(offset + OFFERED));
             }
         }
         return ControlledMessageHandler.Action.CONTINUE;
+    }
+
+    private void release(int type, int slot) {
+        if (type == LONG) {
+            longCommands.remove(slot);
+        }
     }
 
     /** A slot waits in one queue at a time, so no queue overflows that has a row for each slot seen so far. */
@@ -340,6 +398,7 @@ public class Proposals<R> {
     }
 
     private void refuse(int type, int slot, Outcome.Reason reason) {
+        release(type, slot);
         if (type == READ) {
             callers.notReadable(slot, reason, Outcome.Rejected.NO_LEADER);
         } else {

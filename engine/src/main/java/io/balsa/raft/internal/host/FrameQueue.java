@@ -1,35 +1,102 @@
 package io.balsa.raft.internal.host;
 
+import java.util.function.LongSupplier;
+
+import io.balsa.raft.spi.MemoryBudget;
+import io.balsa.raft.wire.AppendEntriesDecoder;
+import io.balsa.raft.wire.AppendPartDecoder;
+import io.balsa.raft.wire.ForwardDecoder;
+import io.balsa.raft.wire.ForwardRunDecoder;
+import io.balsa.raft.wire.InstallSnapshotDecoder;
+import io.balsa.raft.wire.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableRingBuffer;
 
 /**
  * Carries received frames from the host's loop to one member, in order. The member reads one buffer while the loop
  * fills the other, so a handler that waits holds no lock.
+ *
+ * <p>The buffers grow within the host's budget, and further frames are lost. Whatever the budget says, there is room
+ * for votes and heartbeats, and a member that reads its frames has room for its largest entry.
  */
 final class FrameQueue {
     /** Further frames are lost. Only a member that stands still gets so far behind. */
     static final int MOST_BYTES = 4 << 20;
+    static final int FIRST_BYTES = 1 << 10;
+    /** A member stands still once a frame has waited for so long. */
+    static final long STANDSTILL_NS = 1_000_000_000;
 
-    private static final int FIRST_BYTES = 1 << 10;
-    /** A buffer that has grown is given back after so many short fillings in a row. */
-    private static final int SHORT_FILLINGS = 64;
+    /** Frames with commands or snapshots leave this much to the others. */
+    private static final int CONTROL_BYTES = 8 << 10;
+    private static final int HEARTBEAT_BYTES = MessageHeaderDecoder.ENCODED_LENGTH + AppendEntriesDecoder.BLOCK_LENGTH
+        + AppendEntriesDecoder.EntriesDecoder.HEADER_SIZE;
 
+    private final MemoryBudget.Share share;
+    private final LongSupplier clock;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private ExpandableRingBuffer filled = newBuffer();
     private ExpandableRingBuffer read = newBuffer();
     private volatile boolean isFilled;
-    private int shortFillings;
+    private long filledSinceNs;
+    /** The length of the frames in {@link #filled} that carry neither commands nor a snapshot. */
+    private int controlBytes;
+    private int entryBytes;
+
+    FrameQueue(MemoryBudget.Share share, LongSupplier clock) {
+        this.share = share;
+        this.clock = clock;
+    }
 
     /** Returns a buffer that grows as needed; its user bounds it. */
     static ExpandableRingBuffer newBuffer() {
         return new ExpandableRingBuffer(FIRST_BYTES, ExpandableRingBuffer.MAX_CAPACITY, false);
     }
 
+    /** Returns a buffer of {@link #newBuffer} to its first size, if it is empty. */
+    static void shrinkIfEmpty(ExpandableRingBuffer buffer) {
+        if (buffer.isEmpty()) {
+            buffer.reset(FIRST_BYTES);
+        }
+    }
+
+    synchronized void reserveForEntry(int bytes) {
+        entryBytes = bytes;
+    }
+
     synchronized void add(DirectBuffer buffer, int offset, int length) {
-        if (filled.size() + length + 2 * ExpandableRingBuffer.HEADER_LENGTH <= MOST_BYTES) {
+        if (!isFilled) {
+            filledSinceNs = clock.getAsLong();
+        }
+        final boolean standsStill = clock.getAsLong() - filledSinceNs >= STANDSTILL_NS;
+        if (standsStill && filled.capacity() > 2 * CONTROL_BYTES && share.isRecalled()) {
+            filled.reset(FIRST_BYTES); // the member cannot give it back, and its peers repeat what matters
+            controlBytes = 0;
+        }
+        final boolean isControl = isControl(buffer, offset, length);
+        final int end =
+            filled.size() + length + 2 * ExpandableRingBuffer.HEADER_LENGTH + (isControl ? 0 : CONTROL_BYTES);
+        final boolean isReserved =
+            isControl ? controlBytes < CONTROL_BYTES : !standsStill && filled.size() - controlBytes < entryBytes;
+        if (end <= MOST_BYTES
+            && (isReserved || end <= filled.capacity() || share.allows((long) filled.capacity() + length))) {
             filled.append(buffer, offset, length);
+            controlBytes += isControl ? length : 0;
             isFilled = true;
         }
+        count();
+    }
+
+    private boolean isControl(DirectBuffer buffer, int offset, int length) {
+        return switch (header.wrap(buffer, offset).templateId()) {
+            case AppendEntriesDecoder.TEMPLATE_ID -> length <= HEARTBEAT_BYTES;
+            case AppendPartDecoder.TEMPLATE_ID, ForwardDecoder.TEMPLATE_ID, ForwardRunDecoder.TEMPLATE_ID,
+                InstallSnapshotDecoder.TEMPLATE_ID -> false;
+            default -> true;
+        };
+    }
+
+    private void count() {
+        share.hold(filled.capacity() + read.capacity() - 2L * FIRST_BYTES);
     }
 
     /** Hands over at most {@code limit} frames. For the member. */
@@ -41,11 +108,18 @@ final class FrameQueue {
     }
 
     private synchronized void swap() {
-        shortFillings = filled.size() > FIRST_BYTES ? 0 : Math.min(shortFillings + 1, SHORT_FILLINGS);
         final ExpandableRingBuffer empty = read;
-        empty.reset(shortFillings == SHORT_FILLINGS ? FIRST_BYTES : empty.capacity());
+        empty.reset(empty.capacity());
         read = filled;
         filled = empty;
+        controlBytes = 0;
         isFilled = false;
+    }
+
+    /** Returns the empty buffers to their first size. For the member, between two polls. */
+    synchronized void shrink() {
+        shrinkIfEmpty(read);
+        shrinkIfEmpty(filled);
+        count();
     }
 }

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.host;
 
 import java.util.Optional;
 
+import io.balsa.raft.spi.MemoryShares;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Is one group's share of the host's transport. It belongs to the thread that visits the member, and touches only
  * queues.
  */
-public final class GroupTransport implements Transport {
+public final class GroupTransport implements Transport, MemoryShares.Source {
     final String group;
     /** The hosts from which frames have come since the loop last cleared it. Belongs to the loop. */
     final IntHashSet heard = new IntHashSet();
@@ -25,7 +26,8 @@ public final class GroupTransport implements Transport {
     private final Shared shared;
     private final Runnable wakeMember;
     private final Runnable onClose;
-    private final FrameQueue received = new FrameQueue();
+    private final MemoryShares shares;
+    private final FrameQueue received;
     private final Int2ObjectHashMap<Route> routes = new Int2ObjectHashMap<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ExpandableRingBuffer.MessageConsumer deliver =
@@ -52,11 +54,13 @@ public final class GroupTransport implements Transport {
         }
     }
 
-    GroupTransport(String group, Shared shared, Runnable wakeMember, Runnable onClose) {
+    GroupTransport(String group, Shared shared, HostMemory memory, Runnable wakeMember, Runnable onClose) {
         this.group = group;
         this.shared = shared;
         this.wakeMember = wakeMember;
         this.onClose = onClose;
+        shares = memory.newShares();
+        received = new FrameQueue(shares.received(), memory::nowNs);
     }
 
     /** Queues a frame for the member, and wakes it. For the loop. */
@@ -78,7 +82,10 @@ public final class GroupTransport implements Transport {
                 "frame of " + length + " bytes: stream " + stream + " takes at most " + maxFrameLength(stream));
         }
         final Route route = routeTo(to);
-        return route == null ? NOT_CONNECTED : route.queues[stream].offer(buffer, offset, length);
+        // While the host is short of memory, long frames wait in the log and pass one at a time.
+        final int maxBytes =
+            stream == CONTROL || shares.unsent().allows(Lane.QUEUE_BYTES) ? Lane.QUEUE_BYTES : FrameQueue.FIRST_BYTES;
+        return route == null ? NOT_CONNECTED : route.queues[stream].offer(buffer, offset, length, maxBytes);
     }
 
     private @Nullable Route routeTo(int peer) {
@@ -174,6 +181,46 @@ public final class GroupTransport implements Transport {
     }
 
     @Override
+    public Optional<MemoryShares.Source> hostMemory() {
+        return Optional.of(this);
+    }
+
+    @Override
+    public MemoryShares shares() {
+        return shares;
+    }
+
+    @Override
+    public void reserveForEntry(int bytes) {
+        received.reserveForEntry(bytes);
+    }
+
+    @Override
+    public void shrinkReceived() {
+        received.shrink();
+    }
+
+    @Override
+    public long grownBytes() {
+        long bytes = 0;
+        for (final Route route : routes.values()) {
+            for (final Lane.Queue queue : route.queues) {
+                bytes += queue.grownBytes();
+            }
+        }
+        return bytes;
+    }
+
+    @Override
+    public void shrink() {
+        for (final Route route : routes.values()) {
+            for (final Lane.Queue queue : route.queues) {
+                queue.shrink();
+            }
+        }
+    }
+
+    @Override
     public boolean hasPeer(int member) {
         return routeTo(member) != null;
     }
@@ -193,6 +240,7 @@ public final class GroupTransport implements Transport {
             closed = true;
             routes.values().forEach(route -> shared.hosts.release(route.host));
             routes.clear();
+            shares.close();
             onClose.run();
         }
     }

@@ -49,12 +49,17 @@ final class Lane {
 
         /** Queues a frame, and answers as {@link Transport#offer} does. */
         int offer(DirectBuffer buffer, int offset, int length) {
+            return offer(buffer, offset, length, QUEUE_BYTES);
+        }
+
+        /** Queues a frame unless the queue holds {@code maxBytes} already. */
+        int offer(DirectBuffer buffer, int offset, int length, int maxBytes) {
             synchronized (Lane.this) {
                 final boolean isFirst = frames.isEmpty();
                 if (!isFirst && dropNs != NEVER) {
                     return Transport.NOT_CONNECTED;
                 }
-                if (frames.size() >= QUEUE_BYTES) {
+                if (frames.size() >= maxBytes) {
                     wasFull = true;
                     return Transport.BACK_PRESSURED;
                 }
@@ -67,6 +72,17 @@ final class Lane {
             }
             wakeLoop.run();
             return Transport.ACCEPTED;
+        }
+
+        /** Needs no lock, since only the member changes the capacity. */
+        int grownBytes() {
+            return frames.capacity() - FrameQueue.FIRST_BYTES;
+        }
+
+        void shrink() {
+            synchronized (Lane.this) {
+                FrameQueue.shrinkIfEmpty(frames);
+            }
         }
 
         /** Counts up to this group's last frame. Later traffic of others must not put off its repetitions. */

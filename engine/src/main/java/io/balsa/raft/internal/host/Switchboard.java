@@ -26,6 +26,7 @@ final class Switchboard {
     private final Transport transport;
     private final GroupTransport.Shared shared;
     private final LeaderCounts counts;
+    private final HostMemory memory = new HostMemory(Runtime.getRuntime().maxMemory());
     private final Transport.FrameHandler sort = this::sort;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final EnvelopeDecoder envelope = new EnvelopeDecoder();
@@ -52,7 +53,7 @@ final class Switchboard {
                 + other.group + " runs there with the same cluster id " + Long.toHexString(clusterId)
                 + "; close that one, or restore a backup of one of them, which gives it a new id");
         }
-        final GroupTransport opened = new GroupTransport(group, shared, wakeMember, () -> remove(clusterId));
+        final GroupTransport opened = new GroupTransport(group, shared, memory, wakeMember, () -> remove(clusterId));
         final Long2ObjectHashMap<GroupTransport> more = new Long2ObjectHashMap<>(groups);
         more.put(clusterId, opened);
         groups = more;
@@ -67,6 +68,7 @@ final class Switchboard {
 
     /** Sends what the groups have queued, and hands them what has come. Returns how much was done. */
     int doWork(long nowNs) {
+        memory.at(nowNs);
         int work = 0;
         final List<PeerHost> hosts = shared.hosts().all();
         for (int i = 0; i < hosts.size(); i++) {

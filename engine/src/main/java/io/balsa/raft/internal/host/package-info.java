@@ -16,6 +16,8 @@
  * <p>{@code HostLoop} visits the members that are due, as their {@code Visits} say. {@code PeerHosts} decides where the
  * other hosts are, and {@code LeaderSpread} evens out the leaderships. {@code GroupNotices} tells a member that
  * another host has deleted its group, or runs that name under another cluster id.
+ *
+ * <p>{@code HostMemory} holds the budgets for all that grows in the members.
  */
 @NullMarked
 package io.balsa.raft.internal.host;

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.IntPredicate;
 
+import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,6 +28,8 @@ public final class DeferredAppends {
     private long term;
     private long heardNs;
     private boolean replaying;
+    private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
+    private int entryBytes;
 
     private record Frame(UnsafeBuffer buffer, long prevLogIndex, int partOffset, int commandBytes) {
         boolean precedes(long otherIndex, int otherOffset) {
@@ -43,6 +46,12 @@ public final class DeferredAppends {
         this.isBusy = isBusy;
         this.mostBytes = mostBytes;
         this.electionTimeoutNs = electionTimeoutNs;
+    }
+
+    /** Keeps frames only as far as {@code hostShare} allows, except for the first {@code reservedBytes}. */
+    public void borrowFrom(MemoryBudget.Share hostShare, int reservedBytes) {
+        share = hostShare;
+        entryBytes = reservedBytes;
     }
 
     /**
@@ -74,9 +83,11 @@ public final class DeferredAppends {
         if (frames.isEmpty() && !isBusy.test(commandBytes)) {
             return false;
         }
-        if (bytes + length <= mostBytes && (frames.isEmpty() || frames.getLast().precedes(prevLogIndex, partOffset))) {
+        final boolean fits = bytes + length <= mostBytes && (bytes < entryBytes || share.allows(length));
+        if (fits && (frames.isEmpty() || frames.getLast().precedes(prevLogIndex, partOffset))) {
             frames.add(new Frame(copyOf(buffer, offset, length), prevLogIndex, partOffset, commandBytes));
             bytes += length;
+            share.hold(bytes);
         }
         return true;
     }
@@ -111,6 +122,7 @@ public final class DeferredAppends {
         for (; done < limit && !frames.isEmpty() && !isBusy.test(frames.peek().commandBytes); done++) {
             final UnsafeBuffer frame = frames.remove().buffer;
             bytes -= frame.capacity();
+            share.hold(bytes);
             hand(handler, frame);
         }
         if (word != null && frames.isEmpty()) {
@@ -129,6 +141,7 @@ public final class DeferredAppends {
     private void clear() {
         frames.clear();
         bytes = 0;
+        share.hold(0);
         word = null;
         wordCommit = 0;
     }

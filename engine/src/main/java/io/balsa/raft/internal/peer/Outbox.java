@@ -7,6 +7,7 @@ import io.balsa.raft.core.TermRuns;
 import io.balsa.raft.internal.status.StateChecks;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.Shrinkable;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.AppendEntriesEncoder;
@@ -41,7 +42,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Encodes what this node says and hands it to the transport. A frame that is not taken is lost, which Raft expects of
  * any network; only {@link #appendEntries} and {@link #installSnapshot} tell their callers, who send it again.
  */
-public final class Outbox implements Rows.Table {
+public final class Outbox implements Rows.Table, Shrinkable {
     /** Writes what this member says of itself in a handshake. */
     public interface HandshakeWriter {
         /** Writes the fields for the peer in this row, {@code advertised} among them. */
@@ -474,6 +475,28 @@ public final class Outbox implements Rows.Table {
             packed = prevLogIndex + 1;
         }
         return partsCode;
+    }
+
+    @Override
+    public long grownBytes() {
+        long bytes = 0;
+        for (int row = 0; row < links.rows().count(); row++) {
+            bytes += grownBytes(row);
+        }
+        return bytes;
+    }
+
+    private int grownBytes(int row) {
+        return longEntries[row] == null ? 0 : longEntries[row].copy.capacity() - ExpandableArrayBuffer.INITIAL_CAPACITY;
+    }
+
+    @Override
+    public void shrink() {
+        for (int row = 0; row < links.rows().count(); row++) {
+            if (grownBytes(row) > 0 && longEntries[row].index == 0) {
+                longEntries[row] = new LongEntry();
+            }
+        }
     }
 
     private boolean isHalfSent(int row, long leaderTerm, long index) {

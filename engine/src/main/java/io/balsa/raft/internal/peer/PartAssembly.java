@@ -2,6 +2,7 @@ package io.balsa.raft.internal.peer;
 
 import java.util.Arrays;
 
+import io.balsa.raft.spi.Shrinkable;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -11,7 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * entry, or of the same one from its beginning, starts anew, and a part out of order is dropped: the leader, hearing
  * nothing, sends all of them again.
  */
-public final class PartAssembly {
+public final class PartAssembly implements Shrinkable {
     /** Grows with the bytes that arrive, whatever length they announce. */
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[0]);
     private int from;
@@ -46,5 +47,19 @@ public final class PartAssembly {
 
     public DirectBuffer buffer() {
         return buffer;
+    }
+
+    @Override
+    public long grownBytes() {
+        return buffer.capacity();
+    }
+
+    @Override
+    public void shrink() {
+        if (assembled == length && buffer.capacity() > 0) {
+            buffer.wrap(new byte[0]);
+            length = 0;
+            assembled = 0;
+        }
     }
 }

@@ -17,7 +17,9 @@ import io.balsa.raft.internal.peer.PartAssembly;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.Stages;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.Shrinkable;
 import io.balsa.raft.wire.EnvelopeDecoder;
 import io.balsa.raft.wire.ForwardDecoder;
 import io.balsa.raft.wire.ForwardRunDecoder;
@@ -29,7 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * its member sends it again. Where the log lacks the memory for one, its member is told. A copy of a command that waits
  * in the log is dropped too, since its member takes the outcome of the original.
  */
-public final class ForwardedEntries implements Rows.Table {
+public final class ForwardedEntries implements Rows.Table, Shrinkable {
     private static final int OWN = -1;
     private static final int PER_CYCLE = 1024;
 
@@ -49,6 +51,7 @@ public final class ForwardedEntries implements Rows.Table {
     private final UnsafeBuffer view = new UnsafeBuffer(new byte[0]);
     private final PartAssembly[] assemblies = new PartAssembly[Rows.MAX];
     private final SessionEntry reader = new SessionEntry();
+    private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
     private long queuedBytes;
     private int queuedEntries;
     private int arrived;
@@ -81,6 +84,29 @@ public final class ForwardedEntries implements Rows.Table {
         this.rows = rows;
         this.proposals = proposals;
         rows.register(this);
+    }
+
+    /** Queues more than the longest entry only as far as {@code hostShare} allows. */
+    public void borrowFrom(MemoryBudget.Share hostShare) {
+        share = hostShare;
+    }
+
+    @Override
+    public long grownBytes() {
+        long bytes = 0;
+        for (int row = 0; row < rows.count(); row++) {
+            bytes += assemblies[row] == null ? 0 : assemblies[row].grownBytes();
+        }
+        return bytes;
+    }
+
+    @Override
+    public void shrink() {
+        for (int row = 0; row < rows.count(); row++) {
+            if (assemblies[row] != null) {
+                assemblies[row].shrink();
+            }
+        }
     }
 
     public void tellRefusalsTo(Refusals listener) {
@@ -185,7 +211,8 @@ public final class ForwardedEntries implements Rows.Table {
 
     /** An empty queue takes any frame, since its sender would repeat the same one. */
     private boolean hasRoomFor(int bytes) {
-        return queue.isEmpty() || queuedBytes + bytes <= config.proposalBytes();
+        return queue.isEmpty()
+            || queuedBytes + bytes <= (share.allows(bytes) ? config.proposalBytes() : config.maxCommandBytes());
     }
 
     private void enqueue(int member, EntryRun entries, int count) {
@@ -232,6 +259,7 @@ public final class ForwardedEntries implements Rows.Table {
                 queuedBytes -= queue.remove().entries.end();
             }
         }
+        share.hold(queuedBytes);
         return done;
     }
 

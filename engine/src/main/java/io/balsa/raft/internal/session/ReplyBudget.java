@@ -5,6 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.balsa.raft.RaftMetrics;
+import io.balsa.raft.spi.MemoryBudget;
 
 /**
  * Bounds the bytes of the replies that one member keeps, in its table and in frozen views of it. It drops bytes only,
@@ -25,6 +26,7 @@ final class ReplyBudget {
     private final Reply[] rings = new Reply[Integer.SIZE];
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
+    private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
     private long newestIndex;
     /** No view holds a reply behind this index. */
     private long frozenIndex;
@@ -59,13 +61,27 @@ final class ReplyBudget {
         }
     }
 
+    /** Lowers the bound to what {@code hostShare} allows at each time. */
+    void borrowFrom(MemoryBudget.Share hostShare) {
+        share = hostShare;
+    }
+
+    /** Tells the host what is held now, and drops what it has recalled. */
+    void settle() {
+        share.hold(heldBytes());
+        if (share.isRecalled()) {
+            makeRoom(share.allowance());
+        }
+    }
+
     /** Weighs a reply that has entered the table, and drops what exceeds the bound, which may be this reply. */
     void add(Reply reply) {
         final int length = reply.bytes() == null ? 0 : reply.bytes().length;
         if (length <= FREE_BYTES) {
             return;
         }
-        if (length > mostBytes) {
+        final long maxBytes = Math.min(mostBytes, share.allowance());
+        if (length > maxBytes) {
             drop(reply);
             return;
         }
@@ -76,19 +92,20 @@ final class ReplyBudget {
         ends.older.newer = reply;
         ends.older = reply;
         bytes.setRelease(bytes.getPlain() + length);
-        makeRoom();
+        makeRoom(maxBytes);
     }
 
-    private void makeRoom() {
+    private void makeRoom(long maxBytes) {
         final Leftovers ofViews = leftovers;
-        while (ofViews != null && !ofViews.replies.isEmpty() && ofViews.bytes.get() + bytes.getPlain() > mostBytes) {
+        while (ofViews != null && !ofViews.replies.isEmpty() && ofViews.bytes.get() + bytes.getPlain() > maxBytes) {
             ofViews.dropOne();
         }
-        while (bytes.getPlain() > mostBytes) {
+        while (bytes.getPlain() > maxBytes) {
             final Reply reply = nextToDrop();
             unlink(reply);
             drop(reply);
         }
+        share.hold(heldBytes());
     }
 
     private Reply nextToDrop() {
@@ -156,8 +173,11 @@ final class ReplyBudget {
 
     /** Returns the counts. Any thread. */
     RaftMetrics.Replies read() {
+        return new RaftMetrics.Replies(heldBytes(), mostBytes, dropped.get());
+    }
+
+    private long heldBytes() {
         final Leftovers ofViews = leftovers;
-        final long all = bytes.get() + (ofViews == null ? 0 : ofViews.bytes.get());
-        return new RaftMetrics.Replies(all, mostBytes, dropped.get());
+        return bytes.get() + (ofViews == null ? 0 : ofViews.bytes.get());
     }
 }

@@ -16,6 +16,7 @@ import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StateHash;
 import io.balsa.raft.spi.StateMachine;
@@ -95,6 +96,18 @@ public class SessionMachine<R> implements StateMachine<R> {
     /** Returns what this member keeps of replies, and has dropped. Any thread. */
     public RaftMetrics.Replies replies() {
         return budget.read();
+    }
+
+    /** Keeps the replies within a host's budget, unless the program has set a bound of its own. */
+    public void shareReplies(MemoryBudget.Share share) {
+        if (limits.replyBytes() == SessionLimits.DEFAULT.replyBytes()) {
+            budget.borrowFrom(share);
+        }
+    }
+
+    /** Drops the replies whose room other members of the host need. To be called between two calls of the machine. */
+    public void settleReplies() {
+        budget.settle();
     }
 
     /** The limits that this member asks for when it opens a session. */

@@ -17,6 +17,7 @@ import java.util.logging.Logger;
 
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.spi.MemoryBudget;
 import org.agrona.concurrent.ControlledMessageHandler;
 import org.junit.jupiter.api.Test;
 
@@ -171,5 +172,28 @@ class ProposalRingTest {
         for (int row = 7; row < 11; row++) {
             assertEquals(row, wider[row & 15]);
         }
+    }
+
+    @Test
+    void aHostedRingGrowsWithinItsBudgetAndComesBack() {
+        final MemoryBudget budget = new MemoryBudget(5 << 20, () -> 0);
+        rings.borrowFrom(budget.newShare());
+        for (int number = 0; number < 20; number += 2) { // the positions wrap
+            final long start = rings.producerPosition();
+            final ProposalRing.Link stale = rings.newest();
+            assertTrue(offer(0, number, 200_000));
+            assertFalse(offer(1, 0, 1 << 20));
+            assertTrue(rings.isOverBudget());
+            rings.shrink();
+            assertTrue(budget.usedBytes() > 0, "a record is unread");
+            drain();
+            rings.shrink();
+            assertEquals(0, budget.usedBytes());
+            assertTrue(stale.claim(1, LENGTH) < 0);
+            assertTrue(offer(0, number + 1, LENGTH));
+            drain();
+            assertTrue(rings.consumerPosition() - start > 0);
+        }
+        assertEquals(20, nextOf[0]);
     }
 }

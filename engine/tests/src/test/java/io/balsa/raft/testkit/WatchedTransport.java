@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.spi.MemoryShares;
+import java.util.Optional;
 import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
 
@@ -64,6 +66,11 @@ abstract class WatchedTransport implements Transport {
     @Override
     public void forget(int peer) {
         watched.forget(peer);
+    }
+
+    @Override
+    public Optional<MemoryShares.Source> hostMemory() {
+        return watched.hostMemory();
     }
 
     @Override

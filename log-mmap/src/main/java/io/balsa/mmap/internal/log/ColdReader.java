@@ -42,6 +42,7 @@ public final class ColdReader implements AutoCloseable {
     private long uses;
     private long usesSeen;
     private long seenNanos;
+    private long usesAtShrink;
     private final long[] cursorIndex = new long[CURSORS];
     private final long[] cursorLocation = new long[CURSORS];
     private int nextCursor;
@@ -123,9 +124,30 @@ public final class ColdReader implements AutoCloseable {
             usesSeen = uses;
             seenNanos = nowNanos;
         } else if (view != null && nowNanos - seenNanos >= UNUSED_NANOS) {
-            view = null;
-            dropBefore(Integer.MAX_VALUE);
+            dropAll();
         }
+    }
+
+    /** Returns by how much long entries have enlarged the windows. */
+    long grownBytes() {
+        long bytes = 0;
+        for (int i = 0; view != null && i < VIEWS; i++) {
+            bytes += views[i] == null ? 0 : views[i].grownBytes();
+        }
+        return bytes;
+    }
+
+    /** Gives enlarged windows back, unless there was a read since the last call. */
+    void shrink() {
+        if (uses == usesAtShrink && grownBytes() > 0) {
+            dropAll();
+        }
+        usesAtShrink = uses;
+    }
+
+    private void dropAll() {
+        view = null;
+        dropBefore(Integer.MAX_VALUE);
     }
 
     private void step() {

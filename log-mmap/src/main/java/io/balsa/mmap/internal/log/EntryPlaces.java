@@ -38,6 +38,12 @@ final class EntryPlaces {
         positionMask = wider.length - 1;
     }
 
+    /** Follows a tail that has shrunk, and so has no hot entries. */
+    void narrow() {
+        positions = positionsFor(tail.capacity());
+        positionMask = positions.length - 1;
+    }
+
     long firstHot() {
         return firstHot;
     }

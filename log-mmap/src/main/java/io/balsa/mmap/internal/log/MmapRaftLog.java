@@ -1,5 +1,6 @@
 package io.balsa.mmap.internal.log;
 
+import io.balsa.raft.spi.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -45,7 +46,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *            | for reading   | forced           |                 |
  * </pre>
  */
-public final class MmapRaftLog implements RaftLog {
+public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private static final int TRUNCATE_LENGTH = Records.HEADER + TruncateEncoder.BLOCK_LENGTH;
     private static final int COMPACTION_LENGTH = Records.HEADER + CompactionEncoder.BLOCK_LENGTH;
     private static final int RESET_LENGTH = Records.HEADER + ResetEncoder.BLOCK_LENGTH;
@@ -95,6 +96,8 @@ public final class MmapRaftLog implements RaftLog {
     private long forcedIndex;
     private boolean hasRefused;
     private boolean inBatch;
+    /** Whether commands wait until the tail has gone back to the host. */
+    private boolean isDraining;
     /** How far the log thread was told that the tail reaches, and how far somebody waits for its force. */
     private long published;
     private long urgent;
@@ -199,6 +202,9 @@ public final class MmapRaftLog implements RaftLog {
         refreshDurable();
         final long needed = (long) bytes + Tail.itemLength(Records.ENTRY_OVERHEAD);
         if (!growth.makeFit(needed, appended, durable)) {
+            return Room.BUSY;
+        }
+        if (isDraining && bytes > 0) {
             return Room.BUSY;
         }
         if (preparer.isSpareSpent()) {
@@ -457,6 +463,45 @@ public final class MmapRaftLog implements RaftLog {
         evictFor(end);
         tail.dropRingsBefore(head);
         return start;
+    }
+
+    @Override
+    public void borrowFrom(MemoryBudget.Share share) {
+        growth.borrowFrom(share);
+    }
+
+    @Override
+    public boolean giveBack(boolean drains) {
+        isDraining = false;
+        final boolean isAwaited = growth.isAwaited(appended);
+        if (isAwaited && !growth.waitsForBudget()) {
+            return false; // otherwise a long entry could lose its turn each time
+        }
+        refreshDurable();
+        if (durable != appended || !growth.repay(isAwaited)) {
+            isDraining = drains;
+            forceSoon();
+            return false;
+        }
+        while (head != appended) {
+            evict();
+        }
+        growth.shrinkAt(appended);
+        return true;
+    }
+
+    @Override
+    public long grownBytes() {
+        return writer.grownBytes() + coldReader.grownBytes();
+    }
+
+    @Override
+    public void shrink() {
+        coldReader.shrink();
+        if (writer.grownBytes() > 0) {
+            writer.shrinkSoon();
+            wakeWriter();
+        }
     }
 
     private void evictFor(long end) {

@@ -1,5 +1,8 @@
 package io.balsa.mmap.internal.log;
 
+import io.balsa.mmap.internal.tail.SpareBuffers;
+import org.agrona.BitUtil;
+import io.balsa.raft.spi.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 
@@ -7,11 +10,16 @@ import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.internal.tail.Tail;
 import io.balsa.raft.spi.BufferGrowth;
 
-/** Enlarges the {@link Tail} step by step up to {@link MmapConfig#tailBytes}. Belongs to the loop thread. */
+/**
+ * Enlarges the {@link Tail} step by step up to {@link MmapConfig#tailBytes}. On a host it borrows the memory, and gives
+ * it back. Belongs to the loop thread.
+ */
 final class TailGrowth {
     private static final int FIRST_BYTES = 1 << 20;
     private static final int FIRST_POOLED_BYTES = 64 << 10;
     private static final int FACTOR = 4;
+    /** A borrowed tail has room for an entry of the time before the command that it was borrowed for. */
+    private static final int SLACK_BYTES = 256;
 
     private final Tail tail;
     private final EntryPlaces places;
@@ -21,6 +29,13 @@ final class TailGrowth {
     private final IntFunction<ByteBuffer> allocator = this::allocate;
     /** Made with the next tail on the thread of {@link #memory}, which publishes both. */
     private long[] nextPositions;
+    private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
+    /** The memory that the tail returns to; null unless it borrows. */
+    private ByteBuffer first;
+    /** Whether entries that are too long for {@link #first} have asked for room since the last {@link #isAwaited}. */
+    private boolean isAsked;
+    /** The tail has served the need that it was borrowed for once it reaches this position. */
+    private long servedAt;
 
     TailGrowth(MmapConfig config, Tail tail, EntryPlaces places, BufferGrowth memory) {
         this.tail = tail;
@@ -40,21 +55,69 @@ final class TailGrowth {
         return new Tail(FIRST_POOLED_BYTES);
     }
 
+    void borrowFrom(MemoryBudget.Share hostShare) {
+        share = hostShare;
+        first = tail.memory();
+        memory.borrowFrom(hostShare);
+    }
+
     /**
      * Says whether {@code needed} bytes fit behind {@code appended}, and grows the tail for them. Never waits.
      *
      * @throws OutOfMemoryError where they are too long for the empty tail, and a larger one was refused
      */
     boolean makeFit(long needed, long appended, long durable) {
+        if (first != null && !borrowFor(needed, appended)) {
+            return false;
+        }
         // A smaller tail keeps room for a batch of empty entries, whose headers are several times their length.
         while (tail.capacity() < mostBytes && appended - durable + 6 * needed > tail.capacity() / 4L * 3) {
             final boolean isTooLong = needed > tail.capacity() / 3;
             final boolean isEmpty = appended == durable;
             if (!(isTooLong && isEmpty ? take(memory.demand(nextBytes(), allocator), appended) : tryStep(appended))) {
-                return isEmpty && !isTooLong;
+                return first == null ? isEmpty && !isTooLong : appended - durable + needed <= tail.capacity() / 3;
             }
         }
         return tail.capacity() < mostBytes || appended + needed + fullReserve - durable <= mostBytes;
+    }
+
+    /** Borrows the smallest tail that can hold {@code needed} bytes, and says whether the tail is that long now. */
+    private boolean borrowFor(long needed, long appended) {
+        final int minBytes = (int) Math.min(mostBytes, 3 * (needed + SLACK_BYTES));
+        isAsked |= minBytes > first.capacity();
+        while (tail.capacity() < minBytes) {
+            servedAt = Long.MAX_VALUE;
+            if (!take(memory.demand(BitUtil.findNextPositivePowerOfTwo(minBytes), allocator), appended)) {
+                return false;
+            }
+        }
+        if (servedAt == Long.MAX_VALUE && minBytes > first.capacity()) {
+            servedAt = appended + needed / 2;
+        }
+        return true;
+    }
+
+    /** Returns whether the entries for which memory was demanded have asked again, and are yet to be appended. */
+    boolean isAwaited(long appended) {
+        final boolean isAwaited = isAsked && appended < servedAt;
+        isAsked = false;
+        return isAwaited;
+    }
+
+    boolean waitsForBudget() {
+        return share.isWaiting();
+    }
+
+    /** Repays the memory as {@link BufferGrowth#giveBack} does. After true, {@link #shrinkAt} must follow. */
+    boolean repay(boolean keepsTurn) {
+        return memory.giveBack(keepsTurn);
+    }
+
+    /** Returns to the first memory. All items before {@code appended} must be durable and given free. */
+    void shrinkAt(long appended) {
+        tail.shrinkAt(appended, first);
+        places.narrow();
+        nextPositions = null;
     }
 
     /** Grows by a step if the memory is ready, or else asks for it. Says whether it grew. */
@@ -77,6 +140,7 @@ final class TailGrowth {
             return false;
         }
         final ByteBuffer larger = ByteBuffer.allocateDirect(nextBytes());
+        share.add(larger.capacity());
         places.widenTo(EntryPlaces.positionsFor(larger.capacity()));
         tail.growAt(appended, larger);
         return true;
@@ -87,7 +151,7 @@ final class TailGrowth {
     }
 
     private ByteBuffer allocate(int bytes) {
-        final ByteBuffer larger = ByteBuffer.allocateDirect(bytes);
+        final ByteBuffer larger = SpareBuffers.allocate(bytes);
         nextPositions = EntryPlaces.positionsFor(bytes);
         return larger;
     }

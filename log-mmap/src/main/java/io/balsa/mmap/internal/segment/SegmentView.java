@@ -91,6 +91,11 @@ public final class SegmentView implements AutoCloseable {
         summed = window.duplicate();
     }
 
+    /** Returns by how much a long record has enlarged the window. */
+    public int grownBytes() {
+        return window.capacity() - WINDOW;
+    }
+
     public Path file() {
         return file;
     }

@@ -81,6 +81,22 @@ public final class Tail {
         newest = new Ring(position, larger, newest);
     }
 
+    /** Returns the memory of the newest ring. */
+    public ByteBuffer memory() {
+        return newest.buffer.byteBuffer();
+    }
+
+    /** Goes on at {@code position} in the {@code first} memory. All earlier items must be durable and given free. */
+    public void shrinkAt(long position, ByteBuffer first) {
+        final Ring grown = newest;
+        newest = new Ring(position, first, null);
+        for (Ring ring = grown; ring != null && ring.capacity > first.capacity(); ring = ring.older) {
+            final ByteBuffer memory = ring.buffer.byteBuffer();
+            ring.buffer.wrap(first); // encoders still refer to this wrapper, and would keep the memory alive
+            SpareBuffers.release(memory);
+        }
+    }
+
     /** Whether items of the newest ring have been given free already. */
     public boolean hasLapped(long head) {
         return head > newest.from;

@@ -92,6 +92,7 @@ public final class LogWriter implements Runnable {
     private boolean isReleased;
     private int quickForces;
     private volatile boolean isQuick;
+    private volatile boolean isShrinkDue;
     private long lastEntry = Progress.NO_ENTRY;
 
     public LogWriter(Identity identity, Path runDirectory, MmapConfig config, int maxRecordLength, Tail tail,
@@ -220,6 +221,9 @@ public final class LogWriter implements Runnable {
             final long appended = progress.appended();
             if (level.isDue()) {
                 reachLevel();
+            } else if (isShrinkDue) {
+                isShrinkDue = false;
+                batch.shrink();
             } else if (written != appended) {
                 if (appended - written < BATCH_BYTES) {
                     pause.await(written);
@@ -236,6 +240,16 @@ public final class LogWriter implements Runnable {
             }
         }
         return false;
+    }
+
+    /** Returns by how much a pooled log's buffer for writes has grown. Any thread. */
+    public int grownBytes() {
+        return batch.grownBytes();
+    }
+
+    /** Has the writer give that memory back before its next batch. Any thread. */
+    public void shrinkSoon() {
+        isShrinkDue = true;
     }
 
     /** Returns whether the last forces were all short. Any thread. */

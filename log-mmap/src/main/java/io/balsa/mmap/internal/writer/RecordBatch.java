@@ -1,5 +1,7 @@
 package io.balsa.mmap.internal.writer;
 
+import io.balsa.mmap.internal.tail.SpareBuffers;
+import org.agrona.BitUtil;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -19,7 +21,9 @@ final class RecordBatch {
 
     private final Journal journal;
     private final ActiveSegment active;
+    private final ByteBuffer first;
     private ByteBuffer staged;
+    private volatile int grownBytes;
     private boolean mayGrow;
 
     // Where the first word that is staged belongs.
@@ -30,11 +34,12 @@ final class RecordBatch {
         this.journal = journal;
         this.active = active;
         this.staged = allocate(startsSmall ? SMALL_BYTES : active.stepBytes());
+        this.first = staged;
         this.mayGrow = startsSmall;
     }
 
     private static ByteBuffer allocate(int bytes) {
-        return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        return SpareBuffers.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /**
@@ -58,7 +63,7 @@ final class RecordBatch {
     int add(ByteBuffer bytes, int offset, int length) throws IOException {
         final int footprint = SegmentSpace.footprint(length);
         if (mayGrow && staged.remaining() < footprint) {
-            grow(Math.min(active.stepBytes(), 2 * (staged.position() + footprint)));
+            grow(Math.min(active.stepBytes(), BitUtil.findNextPositivePowerOfTwo(staged.position() + footprint)));
         }
         if (footprint > staged.remaining()) {
             writeStaged();
@@ -83,14 +88,36 @@ final class RecordBatch {
     /** The records are accepted, so they are written even when other groups have used up the direct memory. */
     private void grow(int bytes) {
         try {
-            staged = allocate(bytes).put(staged.flip());
+            moveTo(allocate(bytes));
             mayGrow = bytes < active.stepBytes();
         } catch (OutOfMemoryError refused) {
             mayGrow = false; // each refusal takes half a second
             // The appender needs whole records. Calls take parts, and would copy the heap to direct memory.
             if (active instanceof SegmentByMapping) {
-                staged = ByteBuffer.allocate(active.stepBytes()).order(staged.order()).put(staged.flip());
+                moveTo(ByteBuffer.allocate(active.stepBytes()).order(staged.order()));
             }
+        }
+    }
+
+    private void moveTo(ByteBuffer next) {
+        next.put(staged.flip());
+        if (grownBytes > 0) {
+            SpareBuffers.release(staged);
+        }
+        staged = next;
+        grownBytes = next.capacity() - first.capacity();
+    }
+
+    /** Returns by how much the buffer exceeds the first one. Any thread. */
+    int grownBytes() {
+        return grownBytes;
+    }
+
+    /** Returns to the first buffer, between two batches. */
+    void shrink() {
+        if (grownBytes > 0) {
+            moveTo(first.clear());
+            mayGrow = true;
         }
     }
 

@@ -107,6 +107,7 @@ final class SegmentByMapping implements ActiveSegment {
         }
         fetchPages(position, end);
         append(bytes, position);
+        frames.wrap(0, 0); // the caller may give its buffer back
         requireStored(bytes, position);
         if (end - position >= MANY_PAGES_BYTES) {
             journal.unmapPages(position, end);

@@ -1,5 +1,6 @@
 package io.balsa.mmap.internal.log;
 
+import io.balsa.raft.spi.MemoryBudget;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -40,6 +41,8 @@ class RandomLogTest {
     private final List<Entry> model = new ArrayList<>();
     /** Changes with every start. */
     private boolean isPooled;
+    /** The log while it runs as on a host, or else null. */
+    private MemoryBudget.Borrower borrower;
     private long snapshot;
     private long persisted;
     private long persistedTerm;
@@ -73,6 +76,10 @@ class RandomLogTest {
             } else {
                 crash();
             }
+            if (borrower != null && step % 40 == 0) {
+                pollUntil("the log gives its tail back", () -> borrower.giveBack(true));
+                borrower.shrink();
+            }
         }
         storage.close();
         killed.forEach(MmapStorage::close);
@@ -81,6 +88,10 @@ class RandomLogTest {
 
     private void open() {
         storage = Seams.open(dir, config, disk, isPooled);
+        borrower = isPooled ? (MemoryBudget.Borrower) storage.log() : null;
+        if (borrower != null) {
+            borrower.borrowFrom(new MemoryBudget(300_000, () -> 0).newShare());
+        }
         isPooled = !isPooled;
         storage.log().expectBytes(4 << 20);
     }

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.peer;
 
+import io.balsa.raft.spi.MemoryBudget;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,6 +35,16 @@ class DeferredAppendsTest {
             arrives(1, index, 0);
         }
         assertEquals(List.of("0+0", "1+0", "2+0", "3+0"), replayed(0));
+    }
+
+    @Test
+    void aSpentBudgetLeavesRoomForOneEntry() {
+        final MemoryBudget budget = new MemoryBudget(0, () -> 0);
+        deferred.borrowFrom(budget.newShare(), 2 * FRAME);
+        List.of(0, 1, 2).forEach(index -> arrives(1, index, 0));
+        assertEquals(2 * FRAME, budget.usedBytes());
+        assertEquals(List.of("0+0", "1+0"), replayed(0));
+        assertEquals(0, budget.usedBytes());
     }
 
     @Test

@@ -1,0 +1,40 @@
+package io.balsa.raft.internal.call;
+
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Holds commands on the heap that are too long for a ring which the host's budget keeps small. So a member can always
+ * take its longest command. The ring carries their slots, which keeps their order. Any thread.
+ */
+final class LongCommands {
+    private final Int2ObjectHashMap<DirectBuffer> bySlot = new Int2ObjectHashMap<>();
+    private int freeBytes;
+
+    LongCommands(int maxBytes) {
+        freeBytes = maxBytes;
+    }
+
+    /** Copies a command, and returns whether there was room for it. */
+    synchronized boolean add(int slot, DirectBuffer buffer, int offset, int length) {
+        if (length > freeBytes) {
+            return false;
+        }
+        final byte[] copy = new byte[length];
+        buffer.getBytes(offset, copy);
+        bySlot.put(slot, new UnsafeBuffer(copy));
+        freeBytes -= length;
+        return true;
+    }
+
+    synchronized DirectBuffer get(int slot) {
+        return bySlot.get(slot);
+    }
+
+    /** Frees the room of this slot's command, if it has one. Must precede the next use of the slot. */
+    synchronized void remove(int slot) {
+        final DirectBuffer command = bySlot.remove(slot);
+        freeBytes += command == null ? 0 : command.capacity();
+    }
+}

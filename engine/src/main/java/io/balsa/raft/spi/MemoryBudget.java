@@ -1,0 +1,254 @@
+package io.balsa.raft.spi;
+
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Divides one kind of memory among the members of a host. It only counts: each member allocates and frees by itself, on
+ * its own thread. Any thread.
+ *
+ * <p>Up to {@code softBytes} in all, whoever comes first may have the memory. Beyond that, members with more than an
+ * equal part are recalled. A reserve of the same size serves the others until the memory has come back, and the needs
+ * that a member cannot do without.
+ *
+ * @hidden
+ */
+@NullMarked
+@SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on a type
+public final class MemoryBudget {
+    /** The share of a member without a host. It allows everything, and takes no lock. */
+    public static final Share UNBOUNDED = new MemoryBudget(0, () -> 0).new Share(false);
+
+    /** When nobody was served for so long, the holders are taken to hang, and the budget is exceeded by one need. */
+    private static final long STALL_NS = TimeUnit.SECONDS.toNanos(1);
+    /** {@link #level} is computed anew when one in so many of {@link #softBytes} have changed hands. */
+    private static final int LEVEL_STEPS = 32;
+
+    private final long softBytes;
+    private final LongSupplier clock;
+    private final Set<Share> shares = new HashSet<>();
+    private final Queue<Share> waiting = new ArrayDeque<>();
+    private volatile long usedBytes;
+    private volatile int holders;
+    private volatile boolean hasWaiters;
+    private long overdraftBytes;
+    private long servedNs;
+    /** If all holdings were cut to this length, they would add up to {@link #softBytes}. */
+    private long level;
+    private long movedBytes;
+
+    /** Is a log whose buffers grow within a share. Belongs to the loop. */
+    public interface Borrower extends Shrinkable {
+        /** Names the share, before the first append. */
+        void borrowFrom(Share share);
+
+        /**
+         * Returns to the first buffer if all entries are durable, and says whether it did.
+         *
+         * @param drains whether the log otherwise answers {@code BUSY} until the next call, so that they become durable
+         */
+        boolean giveBack(boolean drains);
+    }
+
+    /** Creates a budget that nobody uses yet. The {@code clock} counts nanoseconds. */
+    public MemoryBudget(long softBytes, LongSupplier clock) {
+        this.softBytes = softBytes;
+        this.clock = clock;
+        level = softBytes;
+    }
+
+    /** Returns an empty share, which its member must close. */
+    public synchronized Share newShare() {
+        final Share share = new Share(true);
+        shares.add(share);
+        return share;
+    }
+
+    public long usedBytes() {
+        return usedBytes;
+    }
+
+    /** The first need fits whatever its length, so that a small budget still passes the longest entry. */
+    private void serveWaiters() {
+        while (!waiting.isEmpty() && usedBytes < 2 * softBytes + overdraftBytes) {
+            final Share first = waiting.remove();
+            first.count(first.heldBytes + first.awaitedBytes);
+            first.grantedBytes = first.awaitedBytes;
+            first.awaitedBytes = 0;
+            servedNs = clock.getAsLong();
+        }
+        hasWaiters = !waiting.isEmpty();
+        if (usedBytes <= softBytes) {
+            overdraftBytes = 0;
+        }
+    }
+
+    /** Raises the level from an equal part, by handing what small holders leave to the large ones. */
+    private void computeLevel() {
+        movedBytes = 0;
+        level = 0;
+        while (true) {
+            long leftBytes = softBytes;
+            int large = 0;
+            for (final Share share : shares) {
+                leftBytes -= Math.min(level, share.heldBytes);
+                large += share.heldBytes > level ? 1 : 0;
+            }
+            if (large == 0 || leftBytes < large) {
+                return;
+            }
+            level += leftBytes / large;
+        }
+    }
+
+    /** Counts the memory of one part of one member. A closed share counts nothing, and allows everything. */
+    public final class Share {
+        private volatile boolean isOpen;
+        private volatile long heldBytes;
+        /** The need with which this share waits, or 0. */
+        private volatile long awaitedBytes;
+        /** The part of {@link #heldBytes} that was set aside for a need, and is yet to be fetched. */
+        private long grantedBytes;
+
+        private Share(boolean isOpen) {
+            this.isOpen = isOpen;
+        }
+
+        public long heldBytes() {
+            return heldBytes;
+        }
+
+        /** Records how much the member holds now, whatever the budget allows. */
+        public void hold(long bytes) {
+            if (isOpen && bytes != heldBytes) {
+                synchronized (MemoryBudget.this) {
+                    count(bytes);
+                    serveWaiters();
+                }
+            }
+        }
+
+        /** Adds {@code bytes} to the holding, whatever the budget allows. They may be negative. */
+        public void add(long bytes) {
+            if (isOpen) {
+                synchronized (MemoryBudget.this) {
+                    hold(heldBytes + bytes);
+                }
+            }
+        }
+
+        @SuppressWarnings("NonAtomicVolatileUpdate") // all writers hold the budget's monitor
+        private void count(long bytes) {
+            if (isOpen) {
+                holders += Long.signum(bytes) - Long.signum(heldBytes);
+                usedBytes += bytes - heldBytes;
+                movedBytes += Math.abs(bytes - heldBytes);
+                heldBytes = bytes;
+            }
+        }
+
+        private long equalPart() {
+            return softBytes / Math.max(1, holders + (heldBytes == 0 ? 1 : 0));
+        }
+
+        /** Returns whether the member may take {@code bytes} more. Half of the reserve is left for needs. */
+        public boolean allows(long bytes) {
+            final long after = usedBytes + bytes;
+            return !isOpen || after <= softBytes || (after <= softBytes / 2 * 3 && heldBytes + bytes <= equalPart());
+        }
+
+        /** Takes memory that the member can do without, and says whether it may. */
+        public boolean tryBorrow(long bytes) {
+            if (!isOpen) {
+                return true;
+            }
+            synchronized (MemoryBudget.this) {
+                final boolean isAllowed = allows(bytes);
+                add(isAllowed ? bytes : 0);
+                return isAllowed;
+            }
+        }
+
+        /** Takes memory that the member needs. After false it keeps its place in the queue, and is to ask again. */
+        public boolean borrowInTurn(long bytes) {
+            if (!isOpen) {
+                return true;
+            }
+            synchronized (MemoryBudget.this) {
+                if (grantedBytes == 0) {
+                    await(bytes);
+                }
+                final long granted = grantedBytes;
+                grantedBytes = 0;
+                add(granted > 0 ? bytes - granted : 0);
+                return granted > 0;
+            }
+        }
+
+        private void await(long bytes) {
+            if (waiting.isEmpty()) {
+                servedNs = clock.getAsLong();
+            } else if (clock.getAsLong() - servedNs >= STALL_NS) {
+                overdraftBytes = usedBytes - 2 * softBytes + 1;
+            }
+            if (awaitedBytes == 0) {
+                waiting.add(this);
+            }
+            awaitedBytes = bytes;
+            serveWaiters();
+        }
+
+        /** Returns whether {@link #borrowInTurn} was refused, and the turn is yet to come. */
+        public boolean isWaiting() {
+            return awaitedBytes > 0;
+        }
+
+        /** Repays all that was borrowed. Unless it {@code keepsTurn}, the member also leaves the queue. */
+        public void repay(boolean keepsTurn) {
+            synchronized (MemoryBudget.this) {
+                if (!keepsTurn) {
+                    waiting.remove(this);
+                    awaitedBytes = 0;
+                    grantedBytes = 0;
+                }
+                count(grantedBytes);
+                serveWaiters();
+            }
+        }
+
+        /** Returns whether the member is to give its memory back as soon as it can. */
+        public boolean isRecalled() {
+            return heldBytes > 0 && (hasWaiters || (usedBytes > softBytes && heldBytes > equalPart()));
+        }
+
+        /** Returns how much the member may keep of memory that it can free piece by piece. The largest give way. */
+        public long allowance() {
+            if (!isOpen) {
+                return Long.MAX_VALUE;
+            }
+            synchronized (MemoryBudget.this) {
+                if (usedBytes > softBytes && movedBytes >= softBytes / LEVEL_STEPS) {
+                    computeLevel();
+                }
+                final long freeBytes = softBytes - (usedBytes - heldBytes);
+                final long fairBytes = Math.max(level, equalPart());
+                return Math.max(0, Math.clamp(fairBytes, freeBytes, freeBytes + softBytes));
+            }
+        }
+
+        /** Repays everything, for good. */
+        public void close() {
+            synchronized (MemoryBudget.this) {
+                repay(false);
+                isOpen = false;
+                shares.remove(this);
+            }
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.balsa.raft.spi;
+
+import java.util.List;
+
+import io.balsa.raft.spi.MemoryBudget.Share;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Names one member's shares of the budgets of its host.
+ *
+ * @param replies   for the replies of sessions
+ * @param tail      for the log's tail
+ * @param proposals for the ring of proposals
+ * @param copies    for the buffers through which long entries are copied
+ * @param received  for frames that the member has yet to read
+ * @param unsent    for frames that the host has yet to send
+ * @param deferred  for a leader's frames that wait for room in the log
+ * @param forwarded for the followers' commands that wait for room in the log
+ * @hidden
+ */
+@NullMarked
+@SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on a type
+public record MemoryShares(Share replies, Share tail, Share proposals, Share copies, Share received, Share unsent,
+                           Share deferred, Share forwarded) {
+    /** Is a transport that belongs to a host. As a {@link Shrinkable} it stands for its queues of unsent frames. */
+    public interface Source extends Shrinkable {
+        MemoryShares shares();
+
+        /** Lets the member receive {@code bytes} at a time, whatever the budget allows. */
+        void reserveForEntry(int bytes);
+
+        /** Returns the queue of received frames to its first size, if it is empty. */
+        void shrinkReceived();
+    }
+
+    /** Repays everything, for good. */
+    public void close() {
+        List.of(replies, tail, proposals, copies, received, unsent, deferred, forwarded).forEach(Share::close);
+    }
+}
