@@ -42,11 +42,17 @@ public final class HostLoop<M extends HostedMember> {
      */
     public HostLoop(int selfId, Collection<Integer> peers, Transport transport, UnaryOperator<String> addressCheck,
                     LongSupplier clock, Runnable wakeLoop) {
+        this(selfId, peers, transport, addressCheck, clock, wakeLoop, HostMemory.ofHeap());
+    }
+
+    /** Makes such a loop with the given budgets, in place of those that suit the heap. */
+    public HostLoop(int selfId, Collection<Integer> peers, Transport transport, UnaryOperator<String> addressCheck,
+                    LongSupplier clock, Runnable wakeLoop, HostMemory memory) {
         this.clock = clock;
         this.wakeLoop = wakeLoop;
         hosts = new PeerHosts(transport, peers, addressCheck, wakeLoop);
         final LeaderCounts counts = new LeaderCounts(selfId, hosts);
-        switchboard = new Switchboard(selfId, transport, hosts, counts);
+        switchboard = new Switchboard(selfId, transport, hosts, counts, memory);
         spread = new LeaderSpread(counts);
     }
 

@@ -26,16 +26,17 @@ final class Switchboard {
     private final Transport transport;
     private final GroupTransport.Shared shared;
     private final LeaderCounts counts;
-    private final HostMemory memory = new HostMemory(Runtime.getRuntime().maxMemory());
+    private final HostMemory memory;
     private final Transport.FrameHandler sort = this::sort;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final EnvelopeDecoder envelope = new EnvelopeDecoder();
     /** Is copied for each change, so the loop needs no lock. */
     private volatile Long2ObjectHashMap<GroupTransport> groups = new Long2ObjectHashMap<>();
 
-    Switchboard(int selfId, Transport transport, PeerHosts hosts, LeaderCounts counts) {
+    Switchboard(int selfId, Transport transport, PeerHosts hosts, LeaderCounts counts, HostMemory memory) {
         this.transport = transport;
         this.counts = counts;
+        this.memory = memory;
         notices = new GroupNotices(selfId, hosts);
         shared = new GroupTransport.Shared(selfId, transport.addressOf(selfId), hosts, longest(Transport.CONTROL),
             longest(Transport.APPEND), longest(Transport.SNAPSHOT));

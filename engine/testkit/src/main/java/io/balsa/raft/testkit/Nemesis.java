@@ -75,6 +75,11 @@ final class Nemesis<R> {
         }
     }
 
+    /** Strikes no more, and leaves the network as it is. */
+    void stop() {
+        calm = true;
+    }
+
     boolean isCalm() {
         return calm;
     }
@@ -246,6 +251,9 @@ final class Nemesis<R> {
 
     /** What a majority has forced must stay on one disk of every majority: only a minority may ever lose theirs. */
     private boolean mayLose(SimNode<R> node) {
+        if (cluster.hosting().filter(hosts -> !hosts.mayLoseDisk(node.id())).isPresent()) {
+            return false;
+        }
         losers.removeIf(id -> world.nodes().get(id).disk().isVoter() && !world.nodes().get(id).disk().isDamaged()
             && !world.nodes().get(id).disk().hasFailed());
         if (!losers.contains(node.id()) && !cluster.isAsking()

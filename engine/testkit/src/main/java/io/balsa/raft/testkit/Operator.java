@@ -44,11 +44,15 @@ final class Operator<R> {
         this.world = cluster.world();
         this.random = random;
         this.meanGapNs = meanGapNs;
+        stopped = meanGapNs == 0;
         outsiders = new Outsiders<>(world, world.newRandom());
     }
 
     /** Asks for something now and then until {@link #stop()}. */
     void start() {
+        if (stopped) {
+            return;
+        }
         world.schedule().after(1 + random.nextLong(2 * meanGapNs), () -> {
             if (!stopped) {
                 if (isAsking() || isHosted() || outsiders.isAbout()
@@ -251,8 +255,9 @@ final class Operator<R> {
         }
     }
 
+    /** Asks this server for a change, and checks its answer. */
     @SuppressWarnings("FutureReturnValueIgnored")
-    private void ask(SimNode<R> node, Change change) {
+    void ask(SimNode<R> node, Change change) {
         node.process().ifPresent(process -> {
             asked++;
             underWay++;

@@ -22,7 +22,7 @@ import io.balsa.raft.spi.Durability;
  * @param chaosNs       how long faults last before the group must recover
  * @param durability    when an entry counts
  * @param newcomers     servers that do not belong to the group when it is founded
- * @param meanChangeNs  mean time between changes of the members, where there are newcomers
+ * @param meanChangeNs  mean time between changes of the members, where there are newcomers; 0 for no random ones
  * @param link          present in one run of four, whose transport then keeps order and repairs loss
  */
 record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration heartbeat, boolean preVote,
@@ -98,7 +98,7 @@ record Plan(long seed, List<Integer> members, Duration electionTimeout, Duration
     }
 
     private RaftConfig configOf(int node) {
-        final boolean isFounder = node < members.size();
+        final boolean isFounder = members.contains(node);
         return RaftConfig
             .builder(node, isFounder ? members : IntStream.range(0, members.size() + newcomers).boxed().toList())
             .electionTimeout(electionTimeout).heartbeatInterval(heartbeat)

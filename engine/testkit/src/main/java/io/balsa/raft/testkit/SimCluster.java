@@ -9,6 +9,7 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
+import io.balsa.raft.Change;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
@@ -87,7 +88,7 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         this.nemesis = new Nemesis<>(this, random.split(), plan.faults().strikes());
         this.operator = plan.newcomers() == 0 ? Optional.empty()
             : Optional.of(new Operator<>(this, random.split(), plan.meanChangeNs()));
-        final Optional<Codec<R>> replies = isOverloaded() ? simulation.replies().map(LargeReplies::of)
+        final Optional<Codec<R>> replies = hasLargeReplies() ? simulation.replies().map(LargeReplies::of)
             : simulation.replies();
         this.sessions = replies.map(codec -> new SimSessions<>(world, plan, clients, codec,
             simulation.features().contains(Simulation.Feature.STREAMS)));
@@ -165,14 +166,20 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         workloads.forEach(workload -> workload.requireService(this::members));
     }
 
-    /** Stops the clients, and heals the world. */
-    void endFaults() {
-        world.mark(Recording.NONE, Note.ACTION, "the world is healthy from here on");
+    /** Stops the clients and the faults that {@link #start} has scheduled. */
+    void stop() {
         clients.stop();
         workloads.forEach(SimWorkload::stop);
         overload.ifPresent(SimOverload::stop);
         operator.ifPresent(Operator::stop);
         leases.ifPresent(SimLeases::stop);
+        nemesis.stop();
+    }
+
+    /** Stops the clients, and heals the world. */
+    void endFaults() {
+        world.mark(Recording.NONE, Note.ACTION, "the world is healthy from here on");
+        stop();
         world.setFaults(Faults.none());
         plan.link().ifPresent(narrow -> world.network().setLink(HEALTHY_LINK));
         nemesis.calm();
@@ -249,24 +256,29 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         nemesis.rebuildElsewhere(node);
     }
 
+    /** Asks this node for a change of the members, in a group that has newcomers. */
+    void ask(SimNode<R> node, Change change) {
+        operator.orElseThrow().ask(node, change);
+    }
+
     /** Whether members are being changed, and no log need show it yet. */
     boolean isAsking() {
         return operator.filter(Operator::isAsking).isPresent();
     }
 
     /** Those that belong to the group by what is committed; nobody while a change is under way. */
-    private List<SimNode<R>> members() {
+    List<SimNode<R>> members() {
         final LogEntry configuration = committed.lastIndex() == 0 ? null
             : committed.get(committed.lastIndex()).configuration();
         if (configuration == null) {
-            return nodes.subList(0, plan.members().size());
+            return plan.members().stream().map(nodes::get).toList();
         }
         final List<Membership.Member> members = Deciders.members(configuration).members();
         return members.stream().anyMatch(member -> member.voted() || member.willVote()) ? List.of()
             : members.stream().map(member -> nodes.get(member.id())).toList();
     }
 
-    private String describeNodes() {
+    String describeNodes() {
         final StringBuilder words = new StringBuilder("(committed " + committed.lastIndex() + ")");
         for (final SimNode<R> node : nodes) {
             words.append("; n").append(node.id()).append(": ")
@@ -359,6 +371,11 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     @Override
     public boolean isOverloaded() {
         return simulation.features().contains(Simulation.Feature.OVERLOAD);
+    }
+
+    @Override
+    public boolean hasLargeReplies() {
+        return isOverloaded() || hosting.filter(SimHosting::hasTightBudget).isPresent();
     }
 
     @Override

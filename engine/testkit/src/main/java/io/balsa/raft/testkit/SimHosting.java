@@ -17,6 +17,15 @@ interface SimHosting {
     /** Whether this member's host is up, and its program wants the group to run. */
     boolean mayStart(int node);
 
+    /** Returns the group's cluster id, given the one that its world has drawn. */
+    long clusterId(long drawn);
+
+    /** Returns whether faults may take this member's disk now, as far as the hosts' program is concerned. */
+    boolean mayLoseDisk(int node);
+
+    /** Returns whether the members of a host want more memory than it has. */
+    boolean hasTightBudget();
+
     /** Adds a starting process to its host. The transport shows {@code wire} each frame that it accepts. */
     Transport connect(int node, long clusterId, KillSwitch killSwitch, SimNetwork.Observer wire);
 

@@ -190,7 +190,7 @@ final class SimSessions<R> implements SimWorkload<R> {
     }
 
     private void requireReply(String who, SubmitOutcome<R> outcome) {
-        if (isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE) && !world.story().isOverloaded()) {
+        if (isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE) && !world.story().hasLargeReplies()) {
             throw new Violation(who + " has discarded, or cannot decode, a reply that a client waits for");
         }
     }

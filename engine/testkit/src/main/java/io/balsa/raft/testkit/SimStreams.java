@@ -255,7 +255,7 @@ final class SimStreams<R> implements SimWorkload<R> {
                 case SubmitOutcome.Rejected<R> rejected ->
                     commands.outcomes().onRejected(0, content, rejected.reason().name());
                 case SubmitOutcome.Unknown<R> unknown -> {
-                    if ((unknown.cause() == SubmitOutcome.Cause.REPLY_GONE && !world.story().isOverloaded())
+                    if ((unknown.cause() == SubmitOutcome.Cause.REPLY_GONE && !world.story().hasLargeReplies())
                         || (unknown.cause() == SubmitOutcome.Cause.SESSION_EXPIRED && !sessionsExpire)) {
                         throw new Violation(taken + " answers " + unknown + " within the limits");
                     }

@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -42,7 +43,7 @@ final class SimWorld<R> {
     /**
      * What the nodes {@code 0..nodes-1} and their machines are like.
      *
-     * @param founders     the first so many of them found the group; the others may join it
+     * @param founders     the first so many of them found the group, unless hosts name others; the rest may join it
      * @param tickNs       how often an idle node runs its duty cycle; 0 where it sleeps as long as it may
      * @param pendingBytes how many bytes of unforced commands a log holds
      * @param durability   when an entry counts
@@ -100,6 +101,11 @@ final class SimWorld<R> {
 
         /** Whether calls of the machines may be slow, and replies outweigh their bound. */
         default boolean isOverloaded() {
+            return false;
+        }
+
+        /** Whether replies outweigh their bound or the budget of a host, so that members drop some. */
+        default boolean hasLargeReplies() {
             return false;
         }
 
@@ -187,19 +193,21 @@ final class SimWorld<R> {
             new int[] {setup.controlWindow(), setup.appendWindow(), setup.appendWindow()}, schedule, random.split(),
             faults.network(), wire));
         final Disks disks = new Disks();
-        this.clusterId = random.nextLong();
+        final long drawnId = random.nextLong();
+        this.clusterId = story.hosting().map(hosts -> hosts.clusterId(drawnId)).orElse(drawnId);
+        final Set<Integer> founders = story.hosting().map(hosts -> Set.copyOf(hosts.plan().members()))
+            .orElseGet(() -> IntStream.range(0, setup.founders()).boxed().collect(Collectors.toSet()));
         for (int id = 0; id < setup.nodes(); id++) {
             final SimDisk disk = new SimDisk(id, clusterId, setup.maxCommandBytes(), setup.pendingBytes(), schedule,
                 random.split(), faults.disk(), disks);
             disk.setSnapshotFaults(faults.snapshots());
             disk.format(setup.durability());
-            if (id >= setup.founders()) {
+            if (!founders.contains(id)) {
                 disk.join();
             }
             nodes.add(new SimNode<>(this, id, disk, random.split()));
         }
-        this.committed = new CommittedLog(nodes.stream().map(SimNode::disk).toList(),
-            new Deciders(IntStream.range(0, setup.founders()).boxed().collect(Collectors.toSet())));
+        this.committed = new CommittedLog(nodes.stream().map(SimNode::disk).toList(), new Deciders(founders));
         this.leaderCompleteness = new LeaderCompleteness(committed);
         this.offLoopJitter = random.split();
         this.recorder = transcript.isOn() ? new WorldRecorder(nodes, network, schedule, transcript) : null;

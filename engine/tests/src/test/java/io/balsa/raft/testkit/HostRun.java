@@ -2,12 +2,20 @@ package io.balsa.raft.testkit;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
+import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
@@ -15,6 +23,9 @@ import io.balsa.raft.testkit.checks.Violation;
  * leaders must become even, and the healthy groups must be unharmed by their neighbours.
  */
 final class HostRun {
+    /** From this seed on, groups and hosts come and go: see {@link Turnover}. */
+    static final long FIRST_TURNOVER_SEED = 5_000_000;
+
     /** Half of the time that a recovery may take. */
     private static final int TIMEOUTS_BEFORE_CORRECTION = 30;
 
@@ -24,15 +35,25 @@ final class HostRun {
     final SimNetwork network;
     /** The newest incarnation of each host. */
     final List<SimHost> hosts = new ArrayList<>();
+    /** The hosts that a program names when it opens its own. */
+    final SortedSet<Integer> named = new TreeSet<>(HostPlan.FIRST_HOSTS);
+    /** The groups that must serve in the end. */
     final List<SimGroup> groups = new ArrayList<>();
+    final SpreadTrial spread = new SpreadTrial(this);
     /** Runs when a host asks for a hand-over. */
     Runnable onSpread = () -> {};
     /** When a host last learned where another one is. That one then counts as newly come, which wakes the spread. */
     long locatedNs;
 
+    private final BudgetTrial budget = new BudgetTrial(this);
     private final long seed;
     private final boolean transcribed;
     private final Map<HostEvent, Long> counts = new EnumMap<>(HostEvent.class);
+    /** Every group that was founded, with the deleted ones and the rivals. All stay under the checks of safety. */
+    private final List<SimGroup> founded = new ArrayList<>();
+    private final Set<Integer> closedForGood = new HashSet<>();
+    private final Map<Integer, List<GroupId>> tombstones = new HashMap<>();
+    private boolean isCalm;
     private String step = "the first load";
     private boolean hasRecovered;
 
@@ -40,7 +61,7 @@ final class HostRun {
         this.seed = seed;
         this.transcribed = transcribed;
         random = new SplittableRandom(seed);
-        plan = HostPlan.draw(random);
+        plan = seed < FIRST_TURNOVER_SEED ? HostPlan.draw(random) : HostPlan.draw(random).withTurnover(random);
         network = new SimNetwork(plan.hosts(), new int[] {4096, plan.frameBytes(), plan.frameBytes()},
             new int[] {plan.windowBytes(), plan.windowBytes(), plan.windowBytes()}, schedule, random.split(),
             plan.hasFaults() ? Faults.draw(random, plan.timeoutNs() / 4).network() : plan.healthyNetwork(),
@@ -50,10 +71,15 @@ final class HostRun {
     /** Plays the seed, and throws a {@link Violation} with the command that replays it. */
     HostRun play() {
         try {
-            final SpreadTrial spread = start();
+            start();
+            final Optional<Turnover> turnover = plan.hasTurnover() ? Optional.of(new Turnover(this)) : Optional.empty();
+            turnover.ifPresent(Turnover::start);
             pass(plan.chaosNs());
-            endFaults();
-            schedule.after(TIMEOUTS_BEFORE_CORRECTION * plan.timeoutNs(), this::correctSpareHosts);
+            isCalm = true;
+            endFaults(founded);
+            step = "the end of the turnover";
+            turnover.ifPresentOrElse(Turnover::requireSettled,
+                () -> schedule.after(TIMEOUTS_BEFORE_CORRECTION * plan.timeoutNs(), this::correctSpareHosts));
             recover();
             hasRecovered = true;
             for (final SimGroup group : groups) {
@@ -62,7 +88,10 @@ final class HostRun {
             }
             step = "the spread";
             spread.requireEven();
-            if (!plan.hasFaults()) {
+            if (plan.hasTurnover()) {
+                step = "the return of memory";
+                budget.requireRepaid();
+            } else if (!plan.hasFaults()) {
                 step = "a host's return";
                 final long downNs = random.nextLong(5 * plan.timeoutNs());
                 crash(random.nextInt(HostPlan.FOUNDERS), downNs);
@@ -78,7 +107,7 @@ final class HostRun {
             return this;
         } catch (AssertionError | RuntimeException broken) {
             Throwable first = broken;
-            for (final SimGroup group : groups) {
+            for (final SimGroup group : founded) {
                 first = group.cluster.world().firstOf(first);
             }
             throw new Violation(first.getMessage() + " [seed " + seed + ", in " + step + ", "
@@ -87,25 +116,35 @@ final class HostRun {
         }
     }
 
-    private SpreadTrial start() {
+    private void start() {
         plan.link().ifPresent(network::setLink);
         while (hosts.size() < plan.hosts()) {
             hosts.add(new SimHost(this, hosts.size()));
         }
         for (final HostPlan.Kind kind : plan.groups()) {
-            final SimGroup group =
-                new SimGroup(this, kind.name().toLowerCase(Locale.ROOT) + "-" + groups.size(), kind, transcribed);
+            final String name = kind.name().toLowerCase(Locale.ROOT) + "-" + groups.size();
+            final SimGroup group = found(new Founding(name, 0, HostPlan.FIRST_HOSTS), kind);
             groups.add(group);
-            group.start();
+            IntStream.range(0, plan.hasTurnover() ? HostPlan.FOUNDERS : plan.hosts()).forEach(group::place);
             schedule.after(random.nextLong(6 * plan.timeoutNs()),
                 () -> group.actUntil(plan.chaosNs() - 2 * plan.timeoutNs()));
         }
         for (int left = plan.hasFaults() ? random.nextInt(1, 8) : 0; left > 0; left--) {
             schedule.after(random.nextLong(plan.chaosNs()), this::strike);
         }
-        final SpreadTrial spread = new SpreadTrial(this);
         spread.watch();
-        return spread;
+        budget.watch();
+    }
+
+    /** Makes a group that no host runs yet, and starts its clients and its faults. */
+    SimGroup found(Founding founding, HostPlan.Kind kind) {
+        final SimGroup group = new SimGroup(this, founding, kind, transcribed);
+        founded.add(group);
+        group.start();
+        if (isCalm) {
+            endFaults(List.of(group));
+        }
+        return group;
     }
 
     private void strike() {
@@ -138,7 +177,8 @@ final class HostRun {
         schedule.after(lastsNs, network::heal);
     }
 
-    private void crash(int host, long downNs) {
+    /** Crashes this host if it is up, and opens it again after {@code downNs}. */
+    void crash(int host, long downNs) {
         if (hosts.get(host).isUp()) {
             count(HostEvent.HOST_CRASH, 1);
             hosts.get(host).crash();
@@ -150,9 +190,28 @@ final class HostRun {
         }
     }
 
-    private void open(int host) {
+    /** Ends this host, which never opens again. */
+    void closeForGood(int host) {
+        note(host, "its host is gone for good");
+        closedForGood.add(host);
+        hosts.get(host).crash();
+    }
+
+    /** Returns the generations that this host has deleted. The list stands for files, and outlives a crash. */
+    List<GroupId> tombstonesOf(int host) {
+        return tombstones.computeIfAbsent(host, any -> new ArrayList<>());
+    }
+
+    boolean isClosedForGood(int host) {
+        return closedForGood.contains(host);
+    }
+
+    void open(int host) {
+        if (isClosedForGood(host)) {
+            return;
+        }
         hosts.set(host, new SimHost(this, host));
-        groups.stream().filter(group -> host < group.nodes().size())
+        founded.stream().filter(group -> host < group.nodes().size())
             .forEach(group -> schedule.after(random.nextLong(plan.timeoutNs() / 4), group.nodes().get(host)::start));
     }
 
@@ -171,11 +230,16 @@ final class HostRun {
     }
 
     private void note(int host, String what) {
-        groups.forEach(group -> group.cluster.transcript().line(schedule.now(), host, what));
+        founded.forEach(group -> group.cluster.transcript().line(schedule.now(), host, what));
     }
 
-    private void endFaults() {
-        for (final SimGroup group : groups) {
+    /** Returns whether the faults have ended. */
+    boolean isCalm() {
+        return isCalm;
+    }
+
+    private void endFaults(List<SimGroup> ofGroups) {
+        for (final SimGroup group : ofGroups) {
             group.cluster.endFaults();
             group.nodes().forEach(node -> node.process().ifPresent(SimProcess::spare));
         }
@@ -193,12 +257,14 @@ final class HostRun {
     /** Lets so much time pass. The first world runs the events of all, and each throws what its checks have found. */
     void pass(long ns) {
         final long endNs = schedule.now() + ns;
-        groups.forEach(group -> group.cluster.world().runUntil(endNs));
+        for (int i = 0; i < founded.size(); i++) { // the events may found more groups
+            founded.get(i).cluster.world().runUntil(endNs);
+        }
     }
 
     private void addUp() {
         count(HostEvent.LOST_FRAME, network.lost());
-        for (final SimGroup group : groups) {
+        for (final SimGroup group : founded) {
             final SimWorld<Long> world = group.cluster.world();
             count(HostEvent.SLOW_CALL, world.counted(Milestone.SLOW_CALL));
             count(HostEvent.CHANGE_OF_MEMBERS, world.counted(Milestone.CHANGE_OF_MEMBERS));
@@ -219,12 +285,12 @@ final class HostRun {
 
     /** Returns a digest of each group's frames and their times. */
     List<Long> fingerprints() {
-        return groups.stream().map(group -> group.cluster.world().fingerprint()).toList();
+        return founded.stream().map(group -> group.cluster.world().fingerprint()).toList();
     }
 
     /** Returns the last events of each group. */
     String transcript() {
-        return groups.stream().flatMap(group -> group.cluster.transcript().toString().lines()
-            .map(line -> group.name + " " + line)).collect(Collectors.joining("\n", "", "\n" + plan));
+        return founded.stream().flatMap(group -> group.cluster.transcript().toString().lines()
+            .map(line -> group.founding + " " + line)).collect(Collectors.joining("\n", "", "\n" + plan));
     }
 }

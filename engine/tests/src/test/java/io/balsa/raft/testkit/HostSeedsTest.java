@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * Runs hosts with hot, idle, slow and throwing groups: see {@link HostRun}.
  *
  * <p>{@code -Dseed=N} plays one seed and tells the last events of each group. {@code -Dseeds=N} plays that many, from
- * {@code -Dseeds.first=N} on.
+ * {@code -Dseeds.first=N} on. From seed 5,000,000 on, groups and hosts also come and go.
  */
 class HostSeedsTest {
     private static final int USUAL_SEEDS = 32;
@@ -49,8 +49,16 @@ class HostSeedsTest {
     }
 
     @Test
+    void groupsAndHostsComeAndGo() throws InterruptedException {
+        if (Long.getLong("seed") == null) {
+            play(HostRun.FIRST_TURNOVER_SEED, USUAL_SEEDS);
+        }
+    }
+
+    @Test
     void aReplayIsTheSameRun() {
-        assertEquals(new HostRun(1, false).play().fingerprints(), new HostRun(1, true).play().fingerprints());
+        LongStream.of(1, HostRun.FIRST_TURNOVER_SEED).forEach(seed -> assertEquals(
+            new HostRun(seed, false).play().fingerprints(), new HostRun(seed, true).play().fingerprints()));
     }
 
     @Test
@@ -113,7 +121,8 @@ class HostSeedsTest {
     /** Goes on after a failure, so that a long run names several seeds. */
     private void play(long usualFirst, int usualCount) throws InterruptedException {
         final int count = Integer.getInteger("seeds", usualCount);
-        ParallelSeeds.play(Long.getLong("seeds.first", usualFirst), count, seed -> {
+        final long first = Long.getLong("seeds.first", usualFirst);
+        ParallelSeeds.play(first, count, seed -> {
             final HostRun run = new HostRun(seed, false);
             try {
                 run.play();
@@ -125,7 +134,9 @@ class HostSeedsTest {
         });
         assertEquals(Map.of(), failures, "seeds that broke");
         for (final HostEvent event : HostEvent.values()) {
-            assertTrue(totals.getOrDefault(event, 0L) >= count / USUAL_SEEDS, event + " is hardly exercised");
+            if (event.isExpected(first >= HostRun.FIRST_TURNOVER_SEED)) {
+                assertTrue(totals.getOrDefault(event, 0L) >= count / USUAL_SEEDS, event + " is hardly exercised");
+            }
         }
     }
 

@@ -5,16 +5,21 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 import io.balsa.raft.Change;
+import io.balsa.raft.internal.host.Mismatch;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.testkit.HostPlan.Kind;
 import io.balsa.raft.testkit.Simulation.Feature;
+import io.balsa.raft.testkit.checks.CommittedLog;
+import io.balsa.raft.testkit.checks.Deciders;
 
 /** Runs one group on the simulated hosts, under the checks of a single group, and has it behave as its kind says. */
 final class SimGroup implements SimHosting {
@@ -22,6 +27,7 @@ final class SimGroup implements SimHosting {
     private static final int FLOOD_BURST = 6;
 
     final String name;
+    final Founding founding;
     final Kind kind;
     final SimCluster<Long> cluster;
 
@@ -33,17 +39,21 @@ final class SimGroup implements SimHosting {
     private final long[] startNs;
     private final long[] throwsUntilNs;
     private final boolean[] hasThrown;
+    /** The hosts whose programs run this group. */
+    private final Set<Integer> placed = new TreeSet<>();
+    private boolean keepsDisks;
     private boolean isFlooding;
     private long callNs;
     private long slowUntilNs;
     private long spreadNs = Long.MIN_VALUE;
 
-    SimGroup(HostRun run, String name, Kind kind, boolean transcribed) {
+    SimGroup(HostRun run, Founding founding, Kind kind, boolean transcribed) {
         this.run = run;
-        this.name = name;
+        this.founding = founding;
+        name = founding.name();
         this.kind = kind;
         random = run.random.split();
-        plan = run.plan.drawGroup(kind, random);
+        plan = run.plan.drawGroup(kind, founding.founders(), random);
         members = new SimMember[run.plan.hosts()];
         startNs = new long[members.length];
         throwsUntilNs = new long[members.length];
@@ -72,6 +82,45 @@ final class SimGroup implements SimHosting {
             }
         }
         cluster.start();
+    }
+
+    /** Has this host's program run the group from now on. The caller starts the member. */
+    void place(int host) {
+        placed.add(host);
+    }
+
+    boolean isOn(int host) {
+        return placed.contains(host);
+    }
+
+    /** Ends this host's member for good. It must answer all its callers. */
+    void removeFrom(int host) {
+        placed.remove(host);
+        nodes().get(host).stop("is deleted");
+    }
+
+    /** Lets faults take no more disks of this group. */
+    void keepDisks() {
+        keepsDisks = true;
+    }
+
+    /** Returns the committed members; empty until the group has left level 1, which it must do to serve. */
+    Optional<Membership> committedMembers() {
+        final CommittedLog log = cluster.world().committed();
+        return Optional.ofNullable(log.lastIndex() == 0 ? null : log.get(log.lastIndex()).configuration())
+            .map(Deciders::members);
+    }
+
+    /** Returns whether a member reports trouble with these words. */
+    boolean reports(String words) {
+        return nodes().stream().flatMap(node -> node.process().stream())
+            .flatMap(process -> process.agent().status().quorumTrouble().stream())
+            .anyMatch(line -> line.contains(words));
+    }
+
+    /** Returns whether this member runs, and another host has told it that its group is deleted. */
+    boolean isToldOfDeletion(int node) {
+        return nodes().get(node).isUp() && members[node].transport().mismatch().filter(Mismatch::isDeleted).isPresent();
     }
 
     private void startAfter(int node, long ns) {
@@ -182,7 +231,23 @@ final class SimGroup implements SimHosting {
 
     @Override
     public boolean mayStart(int node) {
-        return run.hosts.get(node).isUp() && run.schedule.now() >= startNs[node];
+        return isOn(node) && run.hosts.get(node).isUp() && run.schedule.now() >= startNs[node];
+    }
+
+    @Override
+    public long clusterId(long drawn) {
+        return run.plan.hasTurnover() ? founding.id().clusterId() : drawn;
+    }
+
+    /** The program of a run with turnover adds members without asking whether their disks are sound. */
+    @Override
+    public boolean mayLoseDisk(int node) {
+        return !run.plan.hasTurnover() || (!keepsDisks && founding.founders().contains(node));
+    }
+
+    @Override
+    public boolean hasTightBudget() {
+        return run.plan.hasTightBudget();
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.internal.host.HostLoop;
+import io.balsa.raft.internal.host.HostMemory;
 import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
 
@@ -17,6 +18,7 @@ final class SimHost {
     private static final long LONGEST_WAKE_NS = 100_000;
 
     final HostLoop<SimMember> loop;
+    final HostMemory memory;
 
     private final HostRun run;
     private final int id;
@@ -28,7 +30,7 @@ final class SimHost {
     private boolean isWoken;
     private boolean isUp = true;
 
-    /** Starts a host whose program names the founders' hosts. A group must introduce any other. */
+    /** Starts a host whose program names {@link HostRun#named}. A group must introduce any other. */
     SimHost(HostRun run, int id) {
         this.run = run;
         this.id = id;
@@ -47,9 +49,12 @@ final class SimHost {
                 return super.locate(peer, address);
             }
         };
-        IntStream.range(HostPlan.FOUNDERS, run.plan.hosts()).filter(peer -> peer != id).forEach(transport::forget);
-        final List<Integer> peers = IntStream.range(0, HostPlan.FOUNDERS).filter(peer -> peer != id).boxed().toList();
-        loop = new HostLoop<>(id, peers, transport, UnaryOperator.identity(), this::nowNs, this::wake);
+        IntStream.range(0, run.plan.hosts()).filter(peer -> peer != id && !run.named.contains(peer))
+            .forEach(transport::forget);
+        final List<Integer> peers = run.named.stream().filter(peer -> peer != id).toList();
+        memory = new HostMemory(run.plan.budgetBytes(), run.plan.budgetBytes());
+        loop = new HostLoop<>(id, peers, transport, UnaryOperator.identity(), this::nowNs, this::wake, memory);
+        run.tombstonesOf(id).forEach(loop.groupIds()::addDeleted);
         wake();
     }
 

@@ -21,11 +21,12 @@ final class SimMember implements HostedMember {
     private static final long WATCH_NS = 8_000_000;
 
     final SimNode<Long> node;
+    final SimGroup group;
 
     private final HostRun run;
-    private final SimGroup group;
     private final SimHost host;
     private final Visits visits;
+    private final FrameView frame = new FrameView();
     private final GroupTransport transport;
     /** The length of the slow call that this visit has begun, or 0. */
     private long callNs;
@@ -44,6 +45,9 @@ final class SimMember implements HostedMember {
     /** Adds the member to its host, and returns the transport for its agent. */
     Transport join(KillSwitch killSwitch, SimNetwork.Observer wire) {
         host.loop.add(this);
+        if (run.plan.hasTurnover()) {
+            host.loop.groupIds().add(group.founding.id(), this);
+        }
         return new WatchedTransport(transport) {
             @Override
             public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
@@ -51,6 +55,7 @@ final class SimMember implements HostedMember {
                 final int answer = super.offer(to, stream, buffer, offset, length);
                 if (answer == ACCEPTED) {
                     wire.onSend(node.id(), to, buffer, offset, length);
+                    requireSameFounding(to, buffer, offset);
                 }
                 run.count(HostEvent.FULL_QUEUE, answer == BACK_PRESSURED ? 1 : 0);
                 return answer;
@@ -61,6 +66,19 @@ final class SimMember implements HostedMember {
                 leave();
             }
         };
+    }
+
+    /** A host that never ran this founding gets only handshakes, whatever it runs under the same name. */
+    private void requireSameFounding(int to, DirectBuffer buffer, int offset) {
+        if (group.nodes().get(to).lives() == 0) {
+            frame.wrap(buffer, offset);
+            group.cluster.world().guarded(() -> {
+                if (frame.kind() != FrameView.Kind.HELLO) {
+                    throw new Violation("Foundings: n" + node.id() + " of " + group.founding + " sends "
+                        + frame.describe() + " to host " + to + ", which never ran that founding");
+                }
+            });
+        }
     }
 
     void leave() {

@@ -1,14 +1,16 @@
 package io.balsa.raft.testkit;
 
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.testkit.checks.Violation;
 
 /**
  * Checks that the leaders become even and stay where they are. They are even when no group could move to a host that
- * leads two groups fewer. An election or a change of members long after the last start of a host may find the spread
- * at rest, which then bears a difference of three.
+ * leads two groups fewer. An election, a change of members or a deletion long after the last start of a host may find
+ * the spread at rest, which then bears a difference of three.
  */
 final class SpreadTrial {
     static final int WAKING_DIFFERENCE = 4;
@@ -22,31 +24,28 @@ final class SpreadTrial {
     private static final long TIMEOUT_NS = 40 * SECOND;
 
     private final HostRun run;
-    private final int[] elections;
-    private final long[] memberships;
+    private final Map<SimGroup, Integer> elections = new HashMap<>();
+    private final Map<SimGroup, Long> memberships = new HashMap<>();
     /** When a group last had a new leader or new members, and when that was without a host's request. */
     private long changedNs;
     private long unaskedNs;
 
     SpreadTrial(HostRun run) {
         this.run = run;
-        elections = new int[run.groups.size()];
-        memberships = new long[elections.length];
     }
 
     /** Notes the changes from now on. */
     void watch() {
-        for (int i = 0; i < elections.length; i++) {
-            final SimGroup group = run.groups.get(i);
-            if (elections[i] != group.cluster.world().elections()) {
-                elections[i] = group.cluster.world().elections();
+        for (final SimGroup group : run.groups) {
+            if (elections.getOrDefault(group, 0) != group.cluster.world().elections()) {
+                elections.put(group, group.cluster.world().elections());
                 changedNs = run.schedule.now();
                 unaskedNs = group.spreadNs() < changedNs - SECOND ? changedNs : unaskedNs;
             }
             final long membership =
                 group.leader().flatMap(SimNode::process).map(leader -> leader.status().members().index()).orElse(0L);
-            if (membership != 0 && membership != memberships[i]) {
-                memberships[i] = membership;
+            if (membership != 0 && membership != memberships.getOrDefault(group, 0L)) {
+                memberships.put(group, membership);
                 changedNs = run.schedule.now();
                 unaskedNs = changedNs;
             }
@@ -54,9 +53,16 @@ final class SpreadTrial {
         run.schedule.after(POLL_NS, this::watch);
     }
 
+    /** Notes that a member was deleted, which may change the counts as an election does. */
+    void onDeletion() {
+        changedNs = run.schedule.now();
+        unaskedNs = changedNs;
+    }
+
     /** Runs the hosts until the leaders are even, and have stayed for long enough that the spread rests. */
     void requireEven() {
-        final long startedNs = run.hosts.stream().mapToLong(SimHost::startedNs).max().orElseThrow();
+        final long startedNs =
+            run.hosts.stream().filter(SimHost::isUp).mapToLong(SimHost::startedNs).max().orElseThrow();
         final long trustedNs = Math.max(startedNs + TRUSTED_NS,
             run.plan.chaosNs() + (run.plan.hasFaults() ? TRUSTED_NS : 0));
         final long endNs = run.schedule.now() + TIMEOUT_NS;

@@ -40,7 +40,7 @@ class SwitchboardTest {
     private final Wire wire = new Wire();
     private final PeerHosts hosts = new PeerHosts(wire, List.of(PEER), UnaryOperator.identity(), () -> {});
     private final LeaderCounts counts = new LeaderCounts(0, hosts);
-    private final Switchboard switchboard = new Switchboard(0, wire, hosts, counts);
+    private final Switchboard switchboard = new Switchboard(0, wire, hosts, counts, HostMemory.ofHeap());
     private final List<String> woken = new ArrayList<>();
     private final GroupTransport first = switchboard.open("first", 1, () -> woken.add("first"));
     private final GroupTransport second = switchboard.open("second", 2, () -> woken.add("second"));
