@@ -16,6 +16,8 @@ final class MemberMemory {
     private static final long IDLE_NS = 2_000_000_000;
     /** A busy member keeps a recalled tail so long, in which it can send and apply its entries from memory. */
     private static final long RECALL_NS = 300_000_000;
+    /** An entry that travels in parts is given up once it has stood still for so long, or up to twice as long. */
+    private static final long STALL_NS = 5_000_000_000L;
     /** The default of a hosted member. A program that raises it, or the log's sizes, wants that memory used. */
     private static final int MAX_SHARED_PROPOSAL_BYTES = 4 << 20;
 
@@ -33,6 +35,7 @@ final class MemberMemory {
     private long activity;
     /** When {@link #activity} last changed, or the idle member last gave its memory back. */
     private long activeNs;
+    private long stallCheckNs;
     private boolean isIdle;
     private boolean isDraining;
     private long tailUnrecalledNs;
@@ -82,6 +85,11 @@ final class MemberMemory {
         pollRing(releasesAll, nowNs);
         if (releasesAll || shares.received().isRecalled()) {
             host.shrinkReceived();
+        }
+        if (nowNs - stallCheckNs >= STALL_NS) {
+            stallCheckNs = nowNs;
+            parts.inbox.assembly().abandonIfStalled();
+            parts.peers.outbox.abandonStalledEntries();
         }
         if (releasesAll || !isIdle) {
             pollUnsent(releasesAll);

@@ -53,7 +53,7 @@ final class FrameQueue {
     }
 
     /** Returns a buffer of {@link #newBuffer} to its first size, if it is empty. */
-    static void shrinkIfEmpty(ExpandableRingBuffer buffer) {
+    private static void shrinkIfEmpty(ExpandableRingBuffer buffer) {
         if (buffer.isEmpty()) {
             buffer.reset(FIRST_BYTES);
         }

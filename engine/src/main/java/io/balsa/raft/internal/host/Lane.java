@@ -37,8 +37,8 @@ final class Lane {
 
     /** Holds the frames of one group. For the thread that visits its member. */
     final class Queue {
-        private final ExpandableRingBuffer frames = FrameQueue.newBuffer();
         private final Runnable wakeMember;
+        private ExpandableRingBuffer frames = FrameQueue.newBuffer();
         /** Where this group's last frame ends in the lane. */
         private long endPosition;
         private boolean wasFull;
@@ -79,9 +79,15 @@ final class Lane {
             return frames.capacity() - FrameQueue.FIRST_BYTES;
         }
 
+        /** Moves a few short frames along, since an idle member has often just queued a heartbeat or a handshake. */
         void shrink() {
             synchronized (Lane.this) {
-                FrameQueue.shrinkIfEmpty(frames);
+                if (grownBytes() > 0 && frames.size() <= FrameQueue.FIRST_BYTES / 2) {
+                    final ExpandableRingBuffer small = FrameQueue.newBuffer();
+                    frames.consume((buffer, offset, length, head) -> small.append(buffer, offset, length),
+                        Integer.MAX_VALUE);
+                    frames = small;
+                }
             }
         }
 

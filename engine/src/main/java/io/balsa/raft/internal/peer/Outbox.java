@@ -58,6 +58,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
     private static final class LongEntry {
         /** Made when the transport refuses a part: the log would read and verify the whole entry for each attempt. */
         private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
+        /** Whether the leader has tried to send it since the last {@link Outbox#abandonStalledEntries}. */
+        private boolean wasTried;
         /** 0 unless parts are left to send. */
         private long index;
         private long leaderTerm;
@@ -463,6 +465,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
             .leaderCommit(leaderCommit);
         partRow = row;
         final LongEntry entry = longEntries[row];
+        entry.wasTried = true;
         if (isHalfSent(row, term, prevLogIndex + 1)) {
             sendParts(entry, entry.copy, 0);
         } else {
@@ -475,6 +478,16 @@ public final class Outbox implements Rows.Table, Shrinkable {
             packed = prevLogIndex + 1;
         }
         return partsCode;
+    }
+
+    /** Gives up the half-sent entries that were left alone since the last call, so their copies can shrink. */
+    public void abandonStalledEntries() {
+        for (final LongEntry entry : longEntries) {
+            if (entry != null) {
+                entry.index = entry.wasTried ? entry.index : 0;
+                entry.wasTried = false;
+            }
+        }
     }
 
     @Override

@@ -20,6 +20,8 @@ public final class PartAssembly implements Shrinkable {
     private long index;
     private int length;
     private int assembled;
+    /** Whether a part was added since the last {@link #abandonIfStalled}. */
+    private boolean hasAdvanced;
 
     /** Returns true when this part made the entry whole: it lies in {@link #buffer()} from 0 on. */
     public boolean add(int sender, long leaderTerm, long entryIndex, int commandLength, int partOffset,
@@ -42,11 +44,22 @@ public final class PartAssembly implements Shrinkable {
         }
         buffer.putBytes(assembled, source, offset, partLength);
         assembled += partLength;
+        hasAdvanced = true;
         return assembled == length;
     }
 
     public DirectBuffer buffer() {
         return buffer;
+    }
+
+    /** Gives up an entry that got no part since the last call, as if a part were lost, so the buffer can shrink. */
+    public void abandonIfStalled() {
+        if (!hasAdvanced) {
+            index = 0;
+            length = 0;
+            assembled = 0;
+        }
+        hasAdvanced = false;
     }
 
     @Override

@@ -111,6 +111,16 @@ class HostSeedsTest {
         LongStream.of(4_007_973, 4_013_078).forEach(seed -> new HostRun(seed, false).play());
     }
 
+    @Test
+    void anIdleMemberShrinksQueuesThatHoldAFrame() {
+        LongStream.of(5_000_052, 5_000_080, 5_000_105, 5_000_181).forEach(seed -> new HostRun(seed, false).play());
+    }
+
+    @Test
+    void theCopiesOfAnAbandonedEntryAreFreed() {
+        LongStream.of(5_000_098, 5_000_100, 5_000_149).forEach(seed -> new HostRun(seed, false).play());
+    }
+
     /** More: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=20000}. */
     @Test
     @Tag("soak")
