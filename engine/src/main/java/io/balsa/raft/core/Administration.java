@@ -49,6 +49,18 @@ public final class Administration {
         return state.is(Role.LEADER) && leadership.handOver(server, nowNs);
     }
 
+    /** Has a leader send its heartbeats in the next cycle, though they are not due yet. */
+    public void hastenHeartbeats() {
+        if (state.is(Role.LEADER)) {
+            leadership.hastenHeartbeats();
+        }
+    }
+
+    /** Returns whether this server leads, and a majority has heard it since then, allowing for the round trip. */
+    public boolean isHeardSince(long sinceNs) {
+        return state.is(Role.LEADER) && leadership.isHeardSince(sinceNs);
+    }
+
     /** Who was asked to lead in this one's place, while that is under way; else -1. */
     public int successor() {
         return state.is(Role.LEADER) ? leadership.successor() : RaftState.NOBODY;

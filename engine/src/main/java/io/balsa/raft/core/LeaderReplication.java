@@ -71,6 +71,15 @@ final class LeaderReplication {
         return Math.min(log.lastIndex(), streamLimit);
     }
 
+    /** Makes a heartbeat to each follower due. */
+    void hastenHeartbeats() {
+        for (int row = 0; row < peers.count(); row++) {
+            if (peers.isFollower(row)) {
+                peers.heartbeatNs[row] -= heartbeatNs;
+            }
+        }
+    }
+
     /** When {@link #replicate} has something to do again although nobody has answered. */
     long dueNs(long nowNs) {
         long dueNs = Long.MAX_VALUE;

@@ -107,6 +107,14 @@ final class Leadership {
         return reconfiguration.waitsForRoom() ? nowNs : replication.dueNs(nowNs);
     }
 
+    void hastenHeartbeats() {
+        replication.hastenHeartbeats();
+    }
+
+    boolean isHeardSince(long sinceNs) {
+        return rounds.isEchoedSince(sinceNs);
+    }
+
     /** Takes one command into the log and returns its index. */
     long propose() {
         log.append(state.currentTerm, 1);

@@ -97,6 +97,11 @@ final class Rounds implements Rows.Table {
         graceEndNs = nowNs + electionTimeoutNs;
     }
 
+    /** Returns whether a majority has echoed a round that began at most one round trip before {@code sinceNs}. */
+    boolean isEchoedSince(long sinceNs) {
+        return electorate.reached(echoed, peers.counts, current) >= sinceNs - peers.longestRoundTripNs();
+    }
+
     boolean quorumIsLost(long nowNs) {
         if (nowNs < graceEndNs) {
             return false;

@@ -274,17 +274,23 @@ public final class DutyCycle {
         }
     }
 
-    /** Returns how long the loop may sleep after an idle cycle. */
-    public long restNs() {
-        return Math.min(interval.restNs(parts.nowNs), restOfPartsNs(parts.nowNs));
+    /** Has the next cycle do what is done once in a heartbeat interval: the heartbeats, and the periodic checks. */
+    void hastenPeriodicWork() {
+        askedForRoomNs -= heartbeatNs;
+        core.administration().hastenHeartbeats();
     }
 
-    private long restOfPartsNs(long nowNs) {
-        if (parts.proposals.isWaitedFor() || parts.changes.areWaitedFor() || parts.handOvers.areWaitedFor()
-            || parts.levels.areWaitedFor()) {
-            return BUSY_NS;
-        }
-        if (peers.deferred.areWaiting() || (sessions != null && sessions.forwarded.areWaiting())) {
+    /** Returns how long the loop may sleep after an idle cycle. */
+    public long restNs() {
+        return parts.proposals.isWaitedFor() || (sessions != null && sessions.forwarded.areWaiting()) ? BUSY_NS
+            : restWithoutCommandsNs();
+    }
+
+    /** Returns {@link #restNs} for a member that is woken when it may append the commands that wait. */
+    long restWithoutCommandsNs() {
+        final long nowNs = parts.nowNs;
+        if (parts.changes.areWaitedFor() || parts.handOvers.areWaitedFor() || parts.levels.areWaitedFor()
+            || peers.deferred.areWaiting()) {
             return BUSY_NS;
         }
         final long dueNs = Math.min(Math.min(core.dueNs(nowNs), peers.links.handshakeDueNs()),

@@ -2,10 +2,10 @@ package io.balsa.raft.internal;
 
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -42,7 +42,9 @@ public final class HostRunner {
     private static final long WATCH_NS = 8_000_000;
     /** Groups often block together, on one lock. After two passes in a row, all visits run beside the loop so long. */
     private static final int POLLS_BESIDE_LOOP = 12;
-    private static final int POLLS_PER_LOGGING = 32;
+    /** Outside the program's code it takes so many passes, since the thread has mostly just waited for a core. */
+    private static final int PASSES_IN_ENGINE = 5;
+    private static final long LOGGING_NS = 250_000_000;
     private static final long POOL_END_NS = 1_000_000_000;
     private static final long NO_VISIT = 0;
 
@@ -60,7 +62,12 @@ public final class HostRunner {
     private final AtomicLong visitOnLoop = new AtomicLong(NO_VISIT);
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Runnable drive = this::drive;
+    /** The members whose visits have left the loop. The watcher removes them when those have ended. */
+    private final Map<HostedRunner<?>, Boolean> besideLoop = new ConcurrentHashMap<>();
     private long visitCount;
+    /** The member of {@code visitOnLoop}, or of the last such visit; null while the loop rests. */
+    private volatile @Nullable HostedRunner<?> memberOnLoop;
+    private volatile boolean watcherRests;
     private volatile boolean visitsAllBesideLoop;
     private volatile boolean closing;
     private volatile boolean running = true;
@@ -191,6 +198,7 @@ public final class HostRunner {
                 if (work > 0) {
                     idle.worked(nowNs());
                 } else if (!isLast) {
+                    memberOnLoop = null;
                     idle.rest(nowNs(), loop.restNs());
                 }
             } while (!isLast);
@@ -200,6 +208,7 @@ public final class HostRunner {
             }
         }
         loopHasEnded = true;
+        wakeWatcher();
     }
 
     /** Runs the visits of one thread, for as long as it is the loop. */
@@ -208,10 +217,12 @@ public final class HostRunner {
 
         @Override
         public boolean test(HostedRunner<?> member) {
-            if (visitsAllBesideLoop || member.needsOwnThread()) {
+            if (member.needsOwnThread() || visitsAllBesideLoop) {
                 visitBesideLoop(member);
                 return true;
             }
+            memberOnLoop = member;
+            wakeWatcher();
             visit = ++visitCount;
             visitOnLoop.setRelease(visit);
             member.visit();
@@ -220,6 +231,8 @@ public final class HostRunner {
     }
 
     private void visitBesideLoop(HostedRunner<?> member) {
+        besideLoop.put(member, true);
+        wakeWatcher();
         pools.loops.execute(() -> {
             member.visit();
             idle.wake();
@@ -228,8 +241,19 @@ public final class HostRunner {
 
     /** Gives the loop to another thread, if it is still in this visit. */
     private void passLoopOn(long visit) {
-        if (visit != NO_VISIT && visitOnLoop.compareAndSet(visit, NO_VISIT)) {
-            pools.loops.execute(drive);
+        final HostedRunner<?> member = memberOnLoop;
+        if (visit != NO_VISIT && member != null && visit == visitOnLoop.get()) {
+            besideLoop.put(member, true); // first, since it may find no memory
+            if (visitOnLoop.compareAndSet(visit, NO_VISIT)) {
+                pools.loops.execute(drive);
+            }
+        }
+    }
+
+    private void wakeWatcher() {
+        if (watcherRests) {
+            watcherRests = false;
+            LockSupport.unpark(watcher);
         }
     }
 
@@ -237,23 +261,31 @@ public final class HostRunner {
         pools.loops.execute(drive);
         long lastVisit = NO_VISIT;
         long lastPass = Long.MIN_VALUE;
+        long passesInRow = 0;
         long besideUntil = 0;
+        long loggingNs = LOGGING_NS;
         for (long polls = 1; !loopHasEnded || (running && !loop.members().isEmpty()); polls++) {
             Thread.interrupted(); // with the mark no park lasts
-            LockSupport.parkNanos(this, WATCH_NS);
+            awaitPoll(loggingNs);
             try {
                 if (lastVisit != NO_VISIT && lastVisit == visitOnLoop.get()) {
-                    besideUntil = polls <= lastPass + 2 ? polls + POLLS_BESIDE_LOOP : besideUntil;
+                    passesInRow = polls <= lastPass + 2 ? passesInRow + 1 : 1;
+                    besideUntil = groupsBlockTogether(passesInRow) ? polls + POLLS_BESIDE_LOOP : besideUntil;
                     lastPass = polls;
                 }
                 visitsAllBesideLoop = polls < besideUntil;
                 passLoopOn(lastVisit);
                 pools.loops.callThread(); // again, if a thread could not start before
                 lastVisit = visitOnLoop.get();
-                watchMembers(polls % POLLS_PER_LOGGING == 0);
+                watchVisits();
+                if (nowNs() >= loggingNs) {
+                    loggingNs = nowNs() + LOGGING_NS;
+                    loop.members().forEach(HostedRunner::logNews);
+                }
                 if (!closing) {
                     silentHosts.logNews(Warnings.NOTICES_HELD_NS);
                 }
+                endMembersAfterFailure();
             } catch (OutOfMemoryError e) {
                 // the loop finds it out as well, and says so
             }
@@ -262,21 +294,53 @@ public final class HostRunner {
         transport.close();
     }
 
-    private void watchMembers(boolean logs) {
-        final long nowNs = nowNs();
+    private boolean groupsBlockTogether(long passesInRow) {
+        final HostedRunner<?> member = memberOnLoop;
+        return passesInRow >= (member != null && member.isInUserCode() ? 2 : PASSES_IN_ENGINE);
+    }
+
+    /** Sleeps until a visit begins or {@code latestNs} has come, and then for the interval between two polls. */
+    private void awaitPoll(long latestNs) {
+        watcherRests = true; // before the reads: a visit that they miss sees this
+        if (memberOnLoop == null && besideLoop.isEmpty() && !visitsAllBesideLoop && !loopHasEnded) {
+            LockSupport.parkNanos(this, latestNs - nowNs());
+        }
+        watcherRests = false;
+        final long pollNs = nowNs() + WATCH_NS;
+        for (long leftNs = WATCH_NS; leftNs > 0; leftNs = pollNs - nowNs()) { // a late unpark ends one park early
+            LockSupport.parkNanos(this, leftNs);
+        }
+    }
+
+    /** Polls each member whose visit is under way. */
+    private void watchVisits() {
+        final HostedRunner<?> onLoop = memberOnLoop;
+        if (onLoop != null && !besideLoop.containsKey(onLoop)) {
+            watchCallOf(onLoop);
+        }
+        if (!besideLoop.isEmpty()) {
+            besideLoop.keySet().forEach(this::watchBesideLoop);
+        }
+    }
+
+    private void watchBesideLoop(HostedRunner<?> member) {
+        watchCallOf(member);
+        // The check is atomic with the removal, so it cannot undo the entry of a visit that begins meanwhile.
+        besideLoop.computeIfPresent(member, (key, same) -> key.visits().isUnderWay() && !key.ended ? same : null);
+    }
+
+    private void watchCallOf(HostedRunner<?> member) {
+        if (member.takeFromSlowCall(nowNs())) {
+            idle.wake();
+        }
+    }
+
+    private void endMembersAfterFailure() {
         final Throwable thrown = failure;
-        final List<HostedRunner<?>> members = loop.members();
-        for (int i = 0; i < members.size(); i++) {
-            final HostedRunner<?> member = members.get(i);
-            if (member.takeFromSlowCall(nowNs)) {
-                idle.wake();
-            }
-            if (logs) {
-                member.logNews();
-            }
-            if (thrown != null) { // there is no loop any more
+        if (thrown != null) { // there is no loop any more
+            for (final HostedRunner<?> member : loop.members()) {
                 member.fail(thrown);
-                if (member.visits().begin(nowNs)) {
+                if (member.visits().begin(nowNs())) {
                     visitBesideLoop(member);
                 }
             }
@@ -307,14 +371,7 @@ public final class HostRunner {
     private void stopAll(Duration timeout) {
         try {
             loop.refuseLeaderships();
-            final List<Thread> closers = loop.members().stream()
-                .map(member -> Thread.ofPlatform().name(member.name + "-close").start(() -> {
-                    member.withdraw(timeout);
-                    member.close(NodeRunner.CLOSE_TIMEOUT_NS);
-                })).toList();
-            closers.forEach(Threads::join);
-        } catch (OutOfMemoryError noThread) {
-            loop.members().forEach(member -> member.close(NodeRunner.CLOSE_TIMEOUT_NS));
+            HostStop.stop(loop.members(), timeout);
         } finally {
             running = false;
             idle.wake();

@@ -21,6 +21,7 @@ import io.balsa.raft.internal.thread.HostPools;
 import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.PoolShare;
+import io.balsa.raft.internal.thread.SideTask;
 import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.Membership;
@@ -36,12 +37,15 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
     private static final long POLL_NS = 5_000_000;
     /** An end that found no memory is tried again after this. */
     private static final long END_AGAIN_NS = 1_000_000_000;
+    /** A visit that is long outside the program's code has mostly waited for a core, so it counts this at most. */
+    private static final long MAX_ENGINE_VISIT_NS = 5_000_000;
 
     final GroupId id;
 
     private final Host host;
     private final Visits visits;
     private final GroupTransport transport;
+    private final HostedCycle hostedCycle;
     private final PoolShare futures;
     private final long takeOverNs;
     /** Keeps an interrupt from a thread that has gone on to another member. */
@@ -51,6 +55,8 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
     private volatile @Nullable NodeThread caller;
     private volatile Members members;
     private volatile @Nullable Throwable failure;
+    /** Whether the watcher has found this visit in the program's code. */
+    private volatile boolean wasInUserCode;
     // These three belong to the watcher.
     private long watchedCall;
     private long watchedSinceNs;
@@ -69,6 +75,7 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
         id = new GroupId(storage.groupName(), storage.generation(), storage.identity().clusterId());
         this.visits = visits;
         this.transport = transport;
+        hostedCycle = new HostedCycle(parts, cycle, host.loop, visits);
         futures = new PoolShare(host.pools.futures);
         takeOverNs = config.heartbeatInterval().toNanos() / 2;
         members = parts.newestMembers();
@@ -76,9 +83,20 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
         storage.log().onProgress(visits::wake);
     }
 
-    /** Whether the visit that has begun needs its own thread. While a call is away, the member makes no other. */
+    /**
+     * Returns whether the visit that has begun needs its own thread. While a call is away, the member makes no other.
+     * The force of a vote would pass the loop on, and all groups would wait until its next thread is scheduled. With
+     * busy cores, those waits would add up to further elections.
+     */
     boolean needsOwnThread() {
-        return !running || (visits.isSlow() && (!parts.loopOwner.isAway() || parts.loopOwner.isBack()));
+        return transport.takeElectionNews() || !running
+            || (visits.isSlow() && (!parts.loopOwner.isAway() || parts.loopOwner.isBack()));
+    }
+
+    /** Returns whether the visit under way is in the state machine or a completion. Any thread. */
+    boolean isInUserCode() {
+        final NodeThread thread = visitor;
+        return thread != null && thread.isInUserCode();
     }
 
     /** Runs the visit that has begun, or ends the member. Throws nothing. */
@@ -109,8 +127,7 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
     private boolean runCycle(@Nullable NodeThread self) {
         final long begunNs = host.clock.getAsLong();
         final boolean mayCall = !parts.loopOwner.isAway();
-        final int work = cycle.doWork(nowNs());
-        if (work == DutyCycle.LOOP_IS_GONE) {
+        if (!hostedCycle.run(begunNs, nowNs())) {
             synchronized (interrupts) {
                 if (caller == self) {
                     caller = null;
@@ -126,12 +143,15 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
         if (members != parts.newestMembers()) {
             members = parts.newestMembers();
         }
-        final long restNs = work > 0 ? 0 : cycle.restNs();
         if (mayCall) { // other visits say nothing of the state machine's speed
-            visits.took(host.clock.getAsLong() - begunNs);
+            final long tookNs = host.clock.getAsLong() - begunNs;
+            visits.took(wasInUserCode ? tookNs : Math.min(tookNs, MAX_ENGINE_VISIT_NS));
+        }
+        if (wasInUserCode) {
+            wasInUserCode = false;
         }
         leave();
-        visits.end(begunNs, restNs);
+        hostedCycle.endVisit();
         return true;
     }
 
@@ -146,6 +166,9 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
      * heartbeats go on. Returns whether it has. For the watcher.
      */
     boolean takeFromSlowCall(long nowNs) {
+        if (isInUserCode()) {
+            wasInUserCode = true;
+        }
         final long call = visitor == null ? LoopOwner.FREE : parts.loopOwner.call();
         if (call == LoopOwner.FREE || call != watchedCall) {
             watchedCall = call;
@@ -273,6 +296,13 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
     }
 
     @Override
+    Runnable answerBeside(Runnable answers) {
+        final SideTask task = new SideTask(answers);
+        attempt(() -> host.pools.loops.execute(task));
+        return () -> task.finish(ANSWERS_NS);
+    }
+
+    @Override
     void beforeStorageCloses() {
         // the visits force the votes themselves
     }
@@ -280,11 +310,14 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
     @Override
     void afterEnd() {
         host.loop.remove(this);
+        hostedCycle.close();
     }
 
     @Override
     boolean awaitThreads() {
-        Threads.uninterrupted(() -> LockSupport.parkNanos(this, POLL_NS));
+        if (!ended || !threads().isEmpty()) {
+            Threads.uninterrupted(() -> LockSupport.parkNanos(this, POLL_NS));
+        }
         return ended && threads().stream().allMatch(NodeThread::isExiting);
     }
 

@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -49,11 +50,11 @@ import org.jspecify.annotations.Nullable;
 public abstract class NodeRunner<R extends @Nullable Object> {
     /** {@link #close} waits for so long, and as long again once it has interrupted the program's code. */
     public static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    /** What is under way at the end is answered in less, unless a completion blocks. */
+    static final long ANSWERS_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long STATUS_TIMEOUT_MS = 1_000;
     private static final long STATUS_POLL_NS = 20_000;
-    /** What is under way at the end is answered in less, unless a completion blocks. */
-    private static final long ANSWERS_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long LOG_NS = TimeUnit.SECONDS.toNanos(1);
 
     final Wiring<R> parts;
@@ -191,20 +192,13 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         attempt(cycle::resign);
         attempt(parts.events::resign);
         // Beside each other: a disk may hang and must not keep callers waiting, nor a completion the files open.
-        final NodeThread answers = new NodeThread(threadOwner(), name + "-answers", () -> attempt(cycle::answerAll));
-        answers.thread().setDaemon(true);
-        attempt(answers::start);
+        final Runnable awaitAnswers = answerBeside(() -> attempt(cycle::answerAll));
         attempt(parts.transport::close);
         attempt(this::beforeStorageCloses);
         attempt(cycle::keepCommitted);
         attempt(cycle::closeState);
         attempt(parts.storage::close);
-        if (answers.thread().getState() == Thread.State.NEW) { // no memory for a thread
-            attempt(cycle::answerAll);
-        }
-        if (!Threads.join(answers.thread(), ANSWERS_NS)) {
-            answers.interrupt();
-        }
+        awaitAnswers.run();
         attempt(() -> status = cycle.status());
         attempt(() -> listeners.publish(new RaftEvent.Stopped(status.appliedIndex(), status.failure())));
         attempt(listeners::end);
@@ -214,6 +208,21 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         attempt(this::afterEnd);
         end.complete(status.failure());
         GuardedLogger.flush();
+    }
+
+    /** Starts {@code answers} on another thread. Returns the step that waits for them, and interrupts them at last. */
+    Runnable answerBeside(Runnable answers) {
+        final NodeThread beside = new NodeThread(threadOwner(), name + "-answers", answers);
+        beside.thread().setDaemon(true);
+        attempt(beside::start);
+        return () -> {
+            if (beside.thread().getState() == Thread.State.NEW) { // no memory for a thread
+                answers.run();
+            }
+            if (!Threads.join(beside.thread(), ANSWERS_NS)) {
+                beside.interrupt();
+            }
+        };
     }
 
     /** Goes on with the next step whatever this one throws; the first failure is the node's. */
@@ -365,43 +374,79 @@ public abstract class NodeRunner<R extends @Nullable Object> {
             await(request.outcome(), Duration.ofNanos(Math.max(0, leftNs)), () -> HandOvers.PENDING);
             again = leftNs > 0 && !Thread.currentThread().isInterrupted() && request.isWorthRepeating();
             if (leftNs <= 0 && request.isWorthRepeating() && parts.leadership.get().leads()) {
-                log.warn("stops as the leader, since no other member took over in time: the group pauses for an "
-                    + "election; before the next stop, check that the others have caught up and run this version");
+                warnOfNoSuccessor();
             }
         }
+    }
+
+    final void warnOfNoSuccessor() {
+        log.warn("stops as the leader, since no other member took over in time: the group pauses for an "
+            + "election; before the next stop, check that the others have caught up and run this version");
+    }
+
+    /** Has the loop end the node, and does not wait for that. */
+    final void beginClose() {
+        expectClose();
+        running = false;
+        wake();
     }
 
     /** Ends the node. Interrupts the program's code after {@code timeoutNs}, and returns after twice that. */
     public void close(long timeoutNs) {
-        expectClose();
-        running = false;
-        wake();
-        if (mayWait() && !haveEnded(timeoutNs)) {
-            interrupt();
-            if (!haveEnded(timeoutNs)) {
-                final String what = ended ? "is closed except for " : "cannot close its files yet: it waits for ";
-                threads().stream().findFirst().ifPresent(stays -> log.warn(what + stays.thread().getName()
-                    + ", which has not come back from " + stays.place() + "; the rest follows when that returns"));
-                GuardedLogger.flush();
+        beginClose(); // before anything that needs memory
+        closeAll(List.of(this), timeoutNs);
+    }
+
+    /** Ends these nodes as {@link #close} does, side by side and within one timeout. */
+    static void closeAll(List<? extends NodeRunner<?>> nodes, long timeoutNs) {
+        for (final NodeRunner<?> node : nodes) {
+            node.beginClose();
+        }
+        final List<NodeRunner<?>> late = stillRunningAfter(timeoutNs, nodes);
+        for (final NodeRunner<?> node : late) {
+            node.interrupt();
+        }
+        for (final NodeRunner<?> node : stillRunningAfter(timeoutNs, late)) {
+            node.warnOfThreadThatStays();
+        }
+        final long deadlineNs = System.nanoTime() + 3 * LOG_NS;
+        for (final NodeRunner<?> node : nodes) {
+            if (node.ended) {
+                node.listeners.awaitEnd(Math.min(LOG_NS, deadlineNs - System.nanoTime()));
+                node.leaderListeners.awaitEnd(Math.min(LOG_NS, deadlineNs - System.nanoTime()));
+                node.awaitFutures(Math.min(LOG_NS, deadlineNs - System.nanoTime()));
             }
         }
-        if (ended) {
-            listeners.awaitEnd(LOG_NS);
-            leaderListeners.awaitEnd(LOG_NS);
-            awaitFutures(LOG_NS);
+        if (!nodes.isEmpty() && (nodes.getFirst().ended || !late.isEmpty())) {
             GuardedLogger.flush(); // the last events
         }
     }
 
-    private boolean haveEnded(long timeoutNs) {
+    private static List<NodeRunner<?>> stillRunningAfter(long timeoutNs, List<? extends NodeRunner<?>> nodes) {
         final long deadlineNs = System.nanoTime() + timeoutNs;
-        boolean over = false;
-        while (!over && System.nanoTime() - deadlineNs < 0) {
+        final List<NodeRunner<?>> late = new ArrayList<>();
+        for (final NodeRunner<?> node : nodes) {
+            if (node.mayWait() && !node.haveEnded(deadlineNs)) {
+                late.add(node);
+            }
+        }
+        return late;
+    }
+
+    private void warnOfThreadThatStays() {
+        final String what = ended ? "is closed except for " : "cannot close its files yet: it waits for ";
+        threads().stream().findFirst().ifPresent(stays -> log.warn(what + stays.thread().getName()
+            + ", which has not come back from " + stays.place() + "; the rest follows when that returns"));
+    }
+
+    private boolean haveEnded(long deadlineNs) {
+        boolean over;
+        do {
             over = awaitThreads() && ended;
             if (!over && threads().stream().anyMatch(thread -> thread.exitsOutside(ApplyCall.class))) {
                 endInPlaceOfLoop();
             }
-        }
+        } while (!over && System.nanoTime() - deadlineNs < 0);
         return over;
     }
 

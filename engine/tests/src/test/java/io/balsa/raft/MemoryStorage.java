@@ -66,6 +66,12 @@ final class MemoryStorage implements Storage {
         return next;
     }
 
+    /** The same directory in another group. */
+    MemoryStorage inCluster(long clusterId) {
+        return new MemoryStorage(new Identity(clusterId, identity.nodeId(), identity.storeId(), true), log, votes,
+            snapshots, boot >> 32, founders, newestLevel);
+    }
+
     /** The same directory with another standing. */
     MemoryStorage reopenedAs(Standing standing) {
         return new MemoryStorage(identity.with(standing), log, votes, snapshots, (boot >> 32) + 1, founders,

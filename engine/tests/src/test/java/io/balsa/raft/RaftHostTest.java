@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.spi.RaftException;
@@ -122,6 +124,33 @@ class RaftHostTest {
         transportClosed.join();
         final String said = assertThrows(RaftException.class, () -> leader("c", INDEXES)).getMessage();
         assertTrue(said.contains("host-1 has stopped (planted)"), said);
+    }
+
+    @Test
+    void aStopStartsNoThreadForEachMember() {
+        final List<RaftNode<Long>> nodes = IntStream.range(0, 100).mapToObj(id -> leader("g" + id, INDEXES)).toList();
+        final long before = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount();
+        host.stop(PATIENCE);
+        final long started = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount() - before;
+        assertTrue(started < nodes.size(), started + " threads were started");
+        nodes.forEach(node -> assertEquals(Optional.empty(), node.ended().join()));
+    }
+
+    @Test
+    void membersThatHangInAStopKeepNoOtherFromItsEnd() {
+        IntStream.range(0, 5).forEach(id -> {
+            final CompletableFuture<Void> hangs = new CompletableFuture<>();
+            start("hung" + id, () -> {
+                hangs.complete(null);
+                released.join();
+            }, INDEXES);
+            hangs.join();
+        });
+        final RaftNode<Long> last = leader("last", INDEXES);
+        final CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> host.stop(Duration.ZERO));
+        assertEquals(Optional.empty(), last.ended().join());
+        released.complete(null);
+        stopped.join();
     }
 
     @Test

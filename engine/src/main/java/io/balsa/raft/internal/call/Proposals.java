@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import io.balsa.raft.Completion;
 import io.balsa.raft.Outcome;
@@ -75,6 +76,7 @@ public class Proposals<R> {
     /** Where the ring ended when commands began to be refused. */
     private volatile long refusedFrom;
     private boolean drained;
+    private @Nullable BooleanSupplier admission;
     /** How long a new command would wait for those before it; 0 while the machine keeps up. */
     private volatile long waitNs;
 
@@ -210,6 +212,11 @@ public class Proposals<R> {
 
     // ---- the loop thread -------------------------------------------------------------------------------------------
 
+    /** Has commands wait as for a busy log, whenever {@code host} answers false. Called before the first cycle. */
+    public void admitBy(BooleanSupplier host) {
+        admission = host;
+    }
+
     /** Returns how many commands and reads were taken from the ring. */
     public int drain(int limit) {
         return rings.read(onRecord, limit);
@@ -335,7 +342,8 @@ public class Proposals<R> {
     /** Says whether the leader can append a command of this length now; null where the log lacks the memory for it. */
     public RaftLog.@Nullable Room roomFor(int commandLength) {
         try {
-            return log.roomFor(commandLength);
+            final RaftLog.Room room = log.roomFor(commandLength);
+            return admission == null || room != RaftLog.Room.YES || admission.getAsBoolean() ? room : RaftLog.Room.BUSY;
         } catch (OutOfMemoryError e) { // nothing is appended yet, so a leader can refuse what a follower must take
             return null;
         }

@@ -6,6 +6,9 @@ import io.balsa.raft.spi.MemoryShares;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.wire.HelloDecoder;
 import io.balsa.raft.wire.MessageHeaderDecoder;
+import io.balsa.raft.wire.RequestVoteDecoder;
+import io.balsa.raft.wire.TimeoutNowDecoder;
+import io.balsa.raft.wire.VoteDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableRingBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -30,6 +33,8 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     private final FrameQueue received;
     private final Int2ObjectHashMap<Route> routes = new Int2ObjectHashMap<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    /** Belongs to the loop. */
+    private final MessageHeaderDecoder arrivingHeader = new MessageHeaderDecoder();
     private final ExpandableRingBuffer.MessageConsumer deliver =
         (buffer, offset, length, head) -> deliver(buffer, offset, length);
     private FrameHandler handler = (buffer, offset, length) -> {};
@@ -37,6 +42,8 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     /** Whether the frame that the member handles now is a handshake. */
     private boolean isInHandshake;
     private boolean closed;
+    /** Whether a frame of an election has come since the last {@link #takeElectionNews}. Belongs to the loop. */
+    private boolean hasElectionNews;
 
     /** What all groups of a host have in common. */
     record Shared(int selfId, String address, PeerHosts hosts, int controlBytes, int appendBytes, int snapshotBytes) {
@@ -66,8 +73,18 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     /** Queues a frame for the member, and wakes it. For the loop. */
     void receive(int from, DirectBuffer buffer, int offset, int length) {
         heard.add(from);
+        final int template = arrivingHeader.wrap(buffer, offset).templateId();
+        hasElectionNews |= template == RequestVoteDecoder.TEMPLATE_ID || template == VoteDecoder.TEMPLATE_ID
+            || template == TimeoutNowDecoder.TEMPLATE_ID;
         received.add(buffer, offset, length);
         wakeMember.run();
+    }
+
+    /** Returns whether a frame has come since the last call that may have the member force a vote. For the loop. */
+    public boolean takeElectionNews() {
+        final boolean had = hasElectionNews;
+        hasElectionNews = false;
+        return had;
     }
 
     @Override

@@ -27,6 +27,7 @@ public final class HostLoop<M extends HostedMember> {
     private final PeerHosts hosts;
     private final Switchboard switchboard;
     private final LeaderSpread spread;
+    private final CommandWindow window;
     private final VisitQueue queue = new VisitQueue();
     private final Map<Visits, M> membersByVisits = new ConcurrentHashMap<>();
     private volatile List<M> members = List.of();
@@ -54,12 +55,13 @@ public final class HostLoop<M extends HostedMember> {
         final LeaderCounts counts = new LeaderCounts(selfId, hosts);
         switchboard = new Switchboard(selfId, transport, hosts, counts, memory);
         spread = new LeaderSpread(counts);
+        window = new CommandWindow(clock);
     }
 
     // ---- any thread ------------------------------------------------------------------------------------------------
 
     public Visits newVisits() {
-        return new Visits(queue, wakeLoop);
+        return new Visits(queue::post, wakeLoop);
     }
 
     /**
@@ -86,6 +88,10 @@ public final class HostLoop<M extends HostedMember> {
 
     public GroupIds groupIds() {
         return switchboard.notices.ids;
+    }
+
+    public CommandWindow commandWindow() {
+        return window;
     }
 
     public List<M> members() {
@@ -122,11 +128,13 @@ public final class HostLoop<M extends HostedMember> {
             spread.tick(members);
             switchboard.notices.tick();
         }
+        window.poll(nowNs);
         int work = switchboard.doWork(nowNs);
         nowNs = clock.getAsLong();
         final long endNs = nowNs + TURN_NS;
         queue.collect(nowNs);
         while (queue.firstDueNs() <= nowNs && nowNs < endNs) {
+            window.onVisit(nowNs - queue.firstDueNs());
             final M member = membersByVisits.get(queue.removeFirst()); // null unless it is added
             if (member != null && member.visits().begin(nowNs)) {
                 if (!visitor.test(member)) {
@@ -143,7 +151,7 @@ public final class HostLoop<M extends HostedMember> {
     public long restNs() {
         final long nowNs = clock.getAsLong();
         queue.collect(nowNs);
-        final long ownDueNs = switchboard.isBackPressured() ? nowNs + TURN_NS : tickNs;
+        final long ownDueNs = switchboard.isBackPressured() ? nowNs + TURN_NS : Math.min(tickNs, window.dueNs());
         return Math.max(0, Math.min(ownDueNs, queue.firstDueNs()) - nowNs);
     }
 }

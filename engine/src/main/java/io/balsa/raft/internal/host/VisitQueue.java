@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
  * is woken is due from the turn that finds it, so it stays behind all that have waited longer.
  */
 final class VisitQueue {
-    /** The heap index of a member that is not in the heap. */
-    static final int ABSENT = -1;
-
     private static final int FIRST_CAPACITY = 16;
 
     private final AtomicReference<@Nullable Visits> posted = new AtomicReference<>();
@@ -41,13 +38,13 @@ final class VisitQueue {
             member.nextPosted = null;
             member.isPosted.set(false); // before the time is read, so that a later change posts it again
             final long dueNs = Math.max(member.dueNs(), nowNs);
-            if (member.heapIndex == ABSENT && dueNs != Long.MAX_VALUE) {
+            if (member.heapIndex == Visits.ABSENT && dueNs != Long.MAX_VALUE) {
                 if (size == heap.length) {
                     heap = Arrays.copyOf(heap, 2 * size);
                 }
                 member.queuedNs = dueNs;
                 siftUp(member, size++);
-            } else if (member.heapIndex != ABSENT && dueNs < member.queuedNs) {
+            } else if (member.heapIndex != Visits.ABSENT && dueNs < member.queuedNs) {
                 member.queuedNs = dueNs;
                 siftUp(member, member.heapIndex);
             }
@@ -66,7 +63,7 @@ final class VisitQueue {
         if (size > 0) {
             siftDownFromTop(last);
         }
-        first.heapIndex = ABSENT;
+        first.heapIndex = Visits.ABSENT;
         return first;
     }
 

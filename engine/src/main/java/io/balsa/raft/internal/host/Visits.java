@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.host;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * time. Its end publishes the member's state to the next one, whatever threads run them.
  */
 public final class Visits {
+    /** The {@code heapIndex} of a member that is not in the heap of the queue. */
+    static final int ABSENT = -1;
+
     /** A visit may take so long. What it takes beyond that is a debt, which quicker visits pay. */
     private static final long ALLOWED_NS = 1_000_000;
     private static final long SLOW_DEBT_NS = 10 * ALLOWED_NS;
@@ -19,11 +23,13 @@ public final class Visits {
 
     // These four belong to the queue.
     final AtomicBoolean isPosted = new AtomicBoolean();
-    @Nullable Visits nextPosted;
-    int heapIndex = VisitQueue.ABSENT;
+    @Nullable
+    Visits nextPosted;
+    int heapIndex = ABSENT;
     long queuedNs;
 
-    private final VisitQueue queue;
+    /** Tells the queue that the time of the next visit has changed. */
+    private final Consumer<Visits> post;
     private final Runnable wakeLoop;
     private final AtomicBoolean isCalled = new AtomicBoolean();
     private volatile boolean isUnderWay;
@@ -31,15 +37,15 @@ public final class Visits {
     /** A member begins as slow, since its first visit restores its state. */
     private long debtNs = SLOW_DEBT_NS;
 
-    Visits(VisitQueue queue, Runnable wakeLoop) {
-        this.queue = queue;
+    Visits(Consumer<Visits> post, Runnable wakeLoop) {
+        this.post = post;
         this.wakeLoop = wakeLoop;
     }
 
     /** Asks for a visit that begins after this call. Any thread. */
     public void wake() {
         if (!isCalled.getAndSet(true)) {
-            queue.post(this);
+            post.accept(this);
             wakeLoop.run();
         }
     }
@@ -59,6 +65,11 @@ public final class Visits {
         return true;
     }
 
+    /** Returns whether a visit has begun and not ended. Any thread. */
+    public boolean isUnderWay() {
+        return isUnderWay;
+    }
+
     /** Whether the visit that has just begun should run beside the loop. */
     public boolean isSlow() {
         return debtNs >= SLOW_DEBT_NS;
@@ -75,9 +86,14 @@ public final class Visits {
      * @param restNs how long from {@code begunNs} the member may be left alone; 0 after a cycle that did something
      */
     public void end(long begunNs, long restNs) {
+        end(begunNs, restNs, Long.MAX_VALUE);
+    }
+
+    /** Ends the visit as {@link #end(long, long)} does, and asks for the next one by {@code latestNs}. */
+    public void end(long begunNs, long restNs, long latestNs) {
         final long gridNs = Math.clamp(Long.highestOneBit(restNs / GRIDS_PER_REST), 1, WIDEST_GRID_NS);
-        dueNs = (begunNs + restNs + gridNs - 1) & -gridNs;
+        dueNs = Math.min(latestNs, (begunNs + restNs + gridNs - 1) & -gridNs);
         isUnderWay = false;
-        queue.post(this);
+        post.accept(this);
     }
 }

@@ -1,0 +1,133 @@
+package io.balsa.raft.internal;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.raft.Outcome;
+import io.balsa.raft.internal.call.HandOvers;
+import io.balsa.raft.spi.Threads;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stops all members of a host from one thread. All finish their commands side by side. A hand-over and an end each keep
+ * a pooled thread while they force files, so only a few members take these steps at a time, and hand-overs come first.
+ */
+@NullMarked
+final class HostStop {
+    private static final int MAX_HAND_OVERS = 16;
+    private static final int MAX_ENDS = 4;
+    /** A step that has taken so long keeps no other member waiting. */
+    private static final long STALL_NS = 250_000_000;
+    private static final long POLL_NS = 1_000_000;
+
+    private final long startedNs = System.nanoTime();
+    private final long timeoutNs;
+    /** Is short enough that each leader gets its turn in the first half of the timeout. */
+    private final long handOverStallNs;
+    /** Is short enough that each member gets its turn within the timeout of a close. */
+    private final long endStallNs;
+    private final List<Leaver> leavers = new ArrayList<>();
+
+    private enum Step {
+        DRAINING, HANDING_OVER, WITHDRAWN, ENDING
+    }
+
+    private HostStop(List<? extends NodeRunner<?>> members, Duration timeout) {
+        timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
+        members.forEach(member -> leavers.add(new Leaver(member)));
+        final long leaders = leavers.stream().filter(Leaver::leads).count();
+        handOverStallNs = Math.min(STALL_NS, timeoutNs / 2 / (1 + leaders / MAX_HAND_OVERS));
+        endStallNs = Math.min(STALL_NS, NodeRunner.CLOSE_TIMEOUT_NS / (1 + members.size() / MAX_ENDS));
+    }
+
+    /** Gives the members' commands and hand-overs {@code timeout} in all, and closes the members. */
+    static void stop(List<? extends NodeRunner<?>> members, Duration timeout) {
+        try {
+            final HostStop stop = new HostStop(members, timeout);
+            while (stop.poll()) {
+                Threads.uninterrupted(() -> LockSupport.parkNanos(stop, POLL_NS));
+            }
+        } catch (OutOfMemoryError e) {
+            // The members end without their hand-overs, which frees memory.
+        }
+        NodeRunner.closeAll(members, NodeRunner.CLOSE_TIMEOUT_NS);
+    }
+
+    /** Takes the steps that are possible now, and returns whether a member has yet to begin its end. */
+    private boolean poll() {
+        final long nowNs = System.nanoTime() - startedNs;
+        leavers.removeIf(leaver -> leaver.member.ended);
+        long handOvers = countSince(Step.HANDING_OVER, nowNs - handOverStallNs);
+        for (final Leaver leaver : leavers) {
+            if (leaver.step == Step.DRAINING && (leaver.drained.isDone() || nowNs >= timeoutNs)) {
+                if (!leaver.leads()) {
+                    leaver.begin(Step.WITHDRAWN, nowNs);
+                } else if (handOvers++ < MAX_HAND_OVERS) {
+                    leaver.begin(Step.HANDING_OVER, nowNs);
+                }
+            }
+            if (leaver.step == Step.HANDING_OVER && leaver.pollHandOver(nowNs >= timeoutNs)) {
+                leaver.begin(Step.WITHDRAWN, nowNs);
+            }
+        }
+        long ends = countSince(Step.ENDING, nowNs - endStallNs);
+        for (final Leaver leaver : leavers) {
+            if (leaver.step == Step.WITHDRAWN && leaver.leads() && leaver.request == null) {
+                leaver.begin(Step.DRAINING, nowNs); // it was elected while it waited
+            } else if (leaver.step == Step.WITHDRAWN && handOvers == 0 && ends++ < MAX_ENDS) {
+                leaver.begin(Step.ENDING, nowNs);
+                leaver.member.beginClose();
+            }
+        }
+        return leavers.stream().anyMatch(leaver -> leaver.step != Step.ENDING);
+    }
+
+    private long countSince(Step step, long sinceNs) {
+        return leavers.stream().filter(leaver -> leaver.step == step && leaver.stepNs > sinceNs).count();
+    }
+
+    /** Holds how far one member has come. */
+    private static final class Leaver {
+        final NodeRunner<?> member;
+        final CompletableFuture<Boolean> drained;
+        Step step = Step.DRAINING;
+        long stepNs;
+        HandOvers.@Nullable Request request;
+
+        Leaver(NodeRunner<?> member) {
+            this.member = member;
+            member.expectClose();
+            drained = member.parts.drain.begin();
+            member.wake();
+        }
+
+        boolean leads() {
+            return member.parts.leadership.get().leads();
+        }
+
+        void begin(Step next, long nowNs) {
+            step = next;
+            stepNs = nowNs;
+        }
+
+        /** Asks for a hand-over while another member may still take it, and returns whether the attempts are over. */
+        boolean pollHandOver(boolean isTimeUp) {
+            if (!leads() || (request != null && !request.isWorthRepeating())) {
+                return true;
+            }
+            if (request == null || request.outcome().isDone()) {
+                request = member.parts.handOvers.ask(Outcome.Rejected.NO_LEADER);
+                member.wake();
+            }
+            if (isTimeUp) {
+                member.warnOfNoSuccessor();
+            }
+            return isTimeUp;
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.balsa.raft.internal.host;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits how many leaders of a host replicate commands at once, so that a host which is short of CPU delays commands
+ * and not heartbeats. A leader needs a {@link Place} to append commands, and keeps it until they are committed. The
+ * others wait in line, while their commands gather in their own bounded queues. No timer of Raft changes.
+ *
+ * <p>The window halves after a period in which a visit came late, or many leaders missed the answers to their
+ * heartbeats. The second sign shows that the followers' hosts are short of CPU. Otherwise it grows as needed. Only the
+ * host's own threads take the monitor.
+ */
+public final class CommandWindow {
+    /** A host with no more busy leaders than this never holds a command back. */
+    static final int MIN_PLACES = 16;
+    /** The window grows beyond this only while leaders wait. */
+    static final int USUAL_PLACES = 32;
+    static final long PERIOD_NS = 125_000_000;
+    static final long LATE_VISIT_NS = 100_000_000;
+    /** A leader that hangs or cannot commit loses its place after this time. */
+    static final long MAX_HOLD_NS = 1_000_000_000;
+
+    /** Growth is slow, since a missed answer shows only two heartbeats later. */
+    private static final int GROWTH_DIVISOR = 8;
+    /** One in so many heartbeats may be unanswered, since single groups have troubles of their own. */
+    private static final int HEARTBEATS_PER_MISS = 16;
+    private static final long NO_BATCH = -1;
+
+    private final LongSupplier clock;
+    /** The places that are held, oldest first. */
+    private final Queue<Place> holders = new ArrayDeque<>();
+    /** Is empty unless {@code holders} fills the window. */
+    private final Queue<Place> waiting = new ArrayDeque<>();
+    private int size = USUAL_PLACES;
+    // These two count within a period.
+    private int heartbeats;
+    private int unanswered;
+    private volatile boolean wasFull;
+    // These two belong to the loop.
+    private boolean wasLate;
+    private long periodEndNs;
+
+    private enum State {
+        FREE, WAITING, HELD
+    }
+
+    /** Is one member's claim on the window. For the thread that visits the member. */
+    public final class Place {
+        private final Runnable wakeMember;
+        private volatile State state = State.FREE;
+        private long heldSinceNs;
+        /** The last entry of the first cycle that used this place. */
+        private long batchEnd = NO_BATCH;
+        private boolean wasRefused;
+
+        private Place(Runnable wakeMember) {
+            this.wakeMember = wakeMember;
+        }
+
+        /** Returns whether the member may append commands. After a refusal, it is woken in its turn. */
+        public boolean take() {
+            if (state == State.FREE) {
+                batchEnd = NO_BATCH;
+                enter(this);
+            }
+            final boolean isHeld = state == State.HELD;
+            wasRefused |= !isHeld;
+            return isHeld;
+        }
+
+        /** Ends a cycle, and frees the place if its batch is committed. Returns whether commands were held back. */
+        public boolean endCycle(boolean leads, long lastIndex, long commitIndex) {
+            if (wasRefused) { // a place that has come since then is for the next cycle
+                wasRefused = false;
+                return true;
+            }
+            if (state == State.HELD) {
+                batchEnd = batchEnd == NO_BATCH ? lastIndex : batchEnd;
+                if (!leads || commitIndex >= batchEnd) {
+                    release();
+                }
+            }
+            return false;
+        }
+
+        /** Frees the place, or leaves the line. */
+        public void release() {
+            leave(this);
+        }
+    }
+
+    CommandWindow(LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    public Place newPlace(Runnable wakeMember) {
+        return new Place(wakeMember);
+    }
+
+    /** Notes whether a majority has answered a leader's heartbeat before the next one. */
+    public synchronized void onHeartbeat(boolean wasAnswered) {
+        heartbeats++;
+        unanswered += wasAnswered ? 0 : 1;
+    }
+
+    /** Notes how long a member that was due has waited for its visit. For the loop. */
+    void onVisit(long waitedNs) {
+        wasLate |= waitedNs > LATE_VISIT_NS;
+    }
+
+    /** Returns when {@link #poll} may let a waiting leader in. For the loop. */
+    long dueNs() {
+        return wasFull ? periodEndNs : Long.MAX_VALUE;
+    }
+
+    /** Resizes the window at the end of each period. For the loop. */
+    void poll(long nowNs) {
+        if (nowNs >= periodEndNs) {
+            periodEndNs = nowNs + PERIOD_NS;
+            endPeriod(nowNs);
+        }
+    }
+
+    private synchronized void endPeriod(long nowNs) {
+        if (wasLate || unanswered > heartbeats / HEARTBEATS_PER_MISS) {
+            size = Math.max(MIN_PLACES, size / 2);
+        } else if (wasFull) {
+            size += size / GROWTH_DIVISOR;
+        } else if (size < USUAL_PLACES) {
+            size = Math.min(USUAL_PLACES, size + size / GROWTH_DIVISOR);
+        }
+        while (!holders.isEmpty() && nowNs - holders.element().heldSinceNs >= MAX_HOLD_NS) {
+            holders.remove().state = State.FREE;
+        }
+        admitWaiting();
+        wasLate = false;
+        heartbeats = 0;
+        unanswered = 0;
+        wasFull = !waiting.isEmpty();
+    }
+
+    private synchronized void enter(Place place) {
+        if (holders.size() < size) {
+            hold(place);
+        } else {
+            waiting.add(place);
+            place.state = State.WAITING;
+            wasFull = true;
+        }
+    }
+
+    private synchronized void leave(Place place) {
+        (place.state == State.HELD ? holders : waiting).remove(place);
+        place.state = State.FREE;
+        admitWaiting();
+    }
+
+    private void admitWaiting() {
+        while (holders.size() < size && !waiting.isEmpty()) {
+            final Place next = waiting.remove();
+            hold(next);
+            next.wakeMember.run();
+        }
+    }
+
+    private void hold(Place place) {
+        place.heldSinceNs = clock.getAsLong();
+        holders.add(place);
+        place.state = State.HELD;
+    }
+}

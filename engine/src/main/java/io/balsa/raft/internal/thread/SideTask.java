@@ -1,0 +1,60 @@
+package io.balsa.raft.internal.thread;
+
+import java.util.concurrent.TimeUnit;
+
+import org.jspecify.annotations.Nullable;
+
+/** Runs a task once on a pooled {@link NodeThread}. An interrupt reaches that task, and never the thread's next one. */
+public final class SideTask implements Runnable {
+    private final Runnable task;
+    private @Nullable NodeThread runner;
+    private boolean hasBegun;
+    private boolean hasEnded;
+
+    public SideTask(Runnable task) {
+        this.task = task;
+    }
+
+    @Override
+    public void run() {
+        synchronized (this) {
+            if (hasBegun) {
+                return;
+            }
+            hasBegun = true;
+            runner = NodeThread.current();
+        }
+        try {
+            task.run();
+        } finally {
+            synchronized (this) {
+                runner = null;
+                hasEnded = true;
+                notifyAll();
+            }
+        }
+    }
+
+    /** Waits so long for the task, and then interrupts it. Runs it here if no thread has come for it by then. */
+    public void finish(long timeoutNs) {
+        awaitOrInterrupt(System.nanoTime() + timeoutNs);
+        run();
+    }
+
+    private synchronized void awaitOrInterrupt(long deadlineNs) {
+        boolean wasInterrupted = false;
+        while (!hasEnded && System.nanoTime() - deadlineNs < 0) {
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, deadlineNs - System.nanoTime());
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
+            }
+        }
+        if (runner != null) {
+            runner.interrupt();
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
