@@ -60,9 +60,9 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         /** The time ran out before a leader could be given the command, or this member was removed. */
         NO_LEADER("this member reached no leader in time, still catches up, or was removed; its status() says which"),
         /** The time ran out while the group lacked a founder or an upgrade, or a member lacked sessions. */
-        NOT_UPGRADED("a new group waits for all its founders: start those that its leader's log names as missing, or"
-            + " found a group on those that are up. All members need ExactlyOnce. Only a group that an older version"
-            + " founded needs Change.upgrade() or `member upgrade`"),
+        NOT_UPGRADED("a new group waits for all its founders: start those that its leader's log names as missing (on a"
+            + " host also status().quorumTrouble()), or found another group on those that are up. If all have started,"
+            + " a member lacks ExactlyOnce or the group's level is too low: see Troubleshooting in docs/embedding.md"),
         /** Too many commands or bytes are under way at this member, or the wait for them would be too long. */
         OVERLOADED("too much is under way; try again later"),
         /** The command is longer than {@link RaftConfig#maxCommandBytes()} less {@link ExactlyOnce#HEADER_BYTES}. */

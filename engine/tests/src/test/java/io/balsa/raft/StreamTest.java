@@ -171,7 +171,7 @@ class StreamTest {
         assertEquals(lastIndex, group.log(1).lastIndex());
         assertTrue(stream.failure().orElseThrow().contains("member upgrade"));
         assertTrue(assertThrows(SubmitOutcome.NoReplyException.class, outcomes.getFirst().join()::orElseThrow)
-            .getMessage().contains("member upgrade"));
+            .getMessage().contains("level is too low: see Troubleshooting in docs/embedding.md"));
     }
 
     @Test
