@@ -159,6 +159,9 @@ class MmapStorageTest {
         final Path dir = Directories.formatted(temp.resolve("node"));
         Directories.use(dir, storage -> {
             assertEquals(Set.of(), storage.founders());
+            storage.keepFounders(Set.of(7));
+            storage.keepFounders(Set.of());
+            assertEquals(Set.of(), storage.founders());
             storage.keepFounders(Set.of(65535, 0, 1));
         });
         Directories.use(dir, storage -> {

@@ -224,8 +224,9 @@ public final class Inbox implements Transport.FrameHandler {
     private boolean admitByFounding() {
         return switch (header.templateId()) {
             case RequestVoteDecoder.TEMPLATE_ID -> founding.admitLeader(row, core.isVoter() || admitsUs());
-            case AppendEntriesDecoder.TEMPLATE_ID, AppendPartDecoder.TEMPLATE_ID, InstallSnapshotDecoder.TEMPLATE_ID,
-                TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> founding.admitLeader(row, true);
+            case AppendEntriesDecoder.TEMPLATE_ID, AppendPartDecoder.TEMPLATE_ID, InstallSnapshotDecoder.TEMPLATE_ID ->
+                founding.admitEntries(row);
+            case TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> founding.admitLeader(row, true);
             default -> true;
         };
     }

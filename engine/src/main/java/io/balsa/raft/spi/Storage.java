@@ -189,6 +189,7 @@ public interface Storage extends AutoCloseable {
     /**
      * Makes durable on which hosts the group of a hosted member was founded. It may wait for the disk.
      *
+     * @param ids empty if the founders are no longer known
      * @throws RaftException when that could not be forced
      * @hidden
      */

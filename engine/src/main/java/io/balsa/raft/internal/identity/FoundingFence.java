@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  * <li>A founder stores the ids before its first message. Any other directory is <i>blank</i> at first, and stores the
- * ids of its first leader or candidate before it takes an entry or grants a vote. Stored ids never change, so
- * snapshots and changes of members leave them alone.
+ * ids of its first leader or candidate before it takes an entry or grants a vote. Stored ids never change once the
+ * log holds a membership, so snapshots and changes of members leave them alone.
  * <li>A handshake with other founders is refused, and a peer's incarnation is learned only from an accepted handshake.
  * All other frames name both incarnations, so the refusal of either side stops them in both directions.
  * <li>A peer that was blank at its last handshake must send another before it counts as leader or candidate.
  * </ul>
  *
- * <p>An older program shows its founders only until its log holds a membership. A directory that got its first
- * membership without learning the founders never learns them, and has only the {@link StorageFence}.
+ * <p>An older program shows its founders only until its log holds a membership. A directory that gets its first
+ * membership from a leader that states no founders has none from then on, and has only the {@link StorageFence}.
  */
 public final class FoundingFence implements Rows.Table {
     /** Handshake flag: behind the last field follow the number of founders and their ids, with 2 bytes each. */
@@ -166,6 +166,21 @@ public final class FoundingFence implements Rows.Table {
         }
         if (binds && isUndecided() && !claim.founders.isEmpty()) {
             adopt(claim.founders);
+        }
+        return true;
+    }
+
+    /**
+     * Returns whether the core may get this peer's entries or snapshot. A leader that states no founders may be adding
+     * a directory that was bootstrapped by mistake. Its ids would later part it from other members, so it drops them.
+     */
+    public boolean admitEntries(int row) {
+        final Claim claim = claims[row];
+        if (claim == null || !admitLeader(row, true)) {
+            return false;
+        }
+        if (claim.founders.isEmpty() && !founders.isEmpty() && configurations.newestIndex() == 0) {
+            adopt(Set.of());
         }
         return true;
     }

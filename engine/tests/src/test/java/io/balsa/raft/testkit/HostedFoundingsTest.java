@@ -3,6 +3,7 @@ package io.balsa.raft.testkit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -179,6 +180,24 @@ class HostedFoundingsTest {
     }
 
     @Test
+    void mistakenFoundersDoNotSplitAGroupThatNeverKnewItsOwn() {
+        older.add(0);
+        found(Set.of(0), 0);
+        assertServes(0);
+        for (final int id : List.of(1, 2)) {
+            found(Set.of(0, id), id);
+            foundings.remove(id); // it comes as a newcomer
+            assertInstanceOf(ChangeOutcome.Done.class,
+                await(members.get(0).change(Change.add(id, network.addressOf(id)))));
+            assertServes(id);
+            crash(id);
+            start(id, ALL);
+        }
+        crash(0);
+        assertServes(1);
+    }
+
+    @Test
     void eachRefusalNamesTheMissingHostAndAdvisesNoUpgrade() {
         found(Set.of(0, 1, 2), 0, 1);
         pass(10);
@@ -192,7 +211,10 @@ class HostedFoundingsTest {
             }
             assertEquals(new ChangeOutcome.Refused(words), await(member.setLease(TIMEOUT)));
             final CommandStream<byte[], Long> stream = member.stream();
-            await(stream.submitAsync(new byte[8], TIMEOUT.multipliedBy(30)));
+            final SubmitOutcome<Long> outcome = await(stream.submitAsync(new byte[8], TIMEOUT.multipliedBy(30)));
+            final String thrown = assertThrows(SubmitOutcome.NoReplyException.class, outcome::orElseThrow).getMessage();
+            assertSays("quorumTrouble()", thrown);
+            assertFalse(thrown.contains("upgrad"), thrown);
             assertEquals(Optional.of(words), stream.failure());
         }
         found(Set.of(0, 1, 2), 2);

@@ -19,7 +19,7 @@ import io.balsa.raft.spi.Storage;
  */
 public final class FoundersFile {
     private static final String NAME = ".founders";
-    private static final Pattern LINE = Pattern.compile("((\\p{XDigit}++) (" + MembersFile.ID_LIST + ")) (\\w++)\n");
+    private static final Pattern LINE = Pattern.compile("((\\p{XDigit}++) (" + MembersFile.ID_LIST + ")?) (\\w++)\n");
 
     private FoundersFile() {
     }
@@ -37,7 +37,9 @@ public final class FoundersFile {
                 throw new RaftException(file + " is damaged; move the whole directory away and rebuild the member, or"
                     + " remove the file if the group was founded only once");
             }
-            return line.group(2).equals(Long.toHexString(storeId)) ? MembersFile.parseIds(line.group(3)) : Set.of();
+            final String ids = line.group(3);
+            return ids != null && line.group(2).equals(Long.toHexString(storeId)) ? MembersFile.parseIds(ids)
+                : Set.of();
         } catch (NoSuchFileException e) {
             return Set.of();
         } catch (IOException e) {
