@@ -20,6 +20,7 @@ import io.balsa.harness.Launch;
 import io.balsa.mmap.internal.directory.DirectoryLock;
 import io.balsa.mmap.internal.directory.StoreMark;
 import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.shared.DataFolder;
 import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Storage;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deletes generation 1 of the group "g" on host 0. A machine is a folder that holds the host's and its volumes. */
@@ -196,6 +198,39 @@ class GroupDirectoriesTest {
         Files.move(machine.resolve("volume-log"), machine.resolve("away"));
         assertRefused("leads nowhere", () -> groups.delete("g", 1));
         Files.move(machine.resolve("away"), machine.resolve("volume-log"));
+        assertFalse(isGoneAfterRestart(machine, whole));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aGroupWhoseVolumeIsNotMountedStaysWhole(DataFolder folder) throws IOException {
+        found(OLD);
+        Files.createFile(folder.markInDirectory(dir));
+        final List<String> whole = files(machine);
+        assertRefused("is not mounted", () -> groups.delete("g", 1));
+        assertFalse(isGoneAfterRestart(machine, whole));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ".new"})
+    void whatARebuildHasSetAsideOnAVolumeIsRemoved(String suffix) throws IOException {
+        linkToVolume("g/log");
+        linkToVolume("g/snapshots");
+        found(OLD);
+        for (final DataFolder folder : DataFolder.values()) {
+            Files.writeString(Files.createDirectory(Path.of(folder.damaged(dir) + suffix)).resolve("old"), "data");
+        }
+        groups.delete("g", 1);
+        assertEquals(TOMBSTONE, files(machine));
+        found(NEW);
+    }
+
+    @Test
+    void aNameThatLeadsToAnotherGroupsDirectoryDeletesNothing() throws IOException {
+        found(OLD);
+        final List<String> whole = files(machine);
+        Files.createSymbolicLink(dir.resolveSibling("h"), dir);
+        assertRefused("is not deleted", () -> groups.delete("h", 1));
         assertFalse(isGoneAfterRestart(machine, whole));
     }
 

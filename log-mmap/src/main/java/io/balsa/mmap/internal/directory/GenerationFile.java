@@ -21,7 +21,7 @@ public final class GenerationFile {
         return dir.resolve(".generation");
     }
 
-    /** Returns what the file says of the group {@code name}; empty if the file is missing or damaged. */
+    /** Returns what the file says of the group {@code name}; empty if the file is missing, damaged or another's. */
     public static Optional<GroupId> read(Path file, String name, Disk disk) throws IOException {
         if (Files.notExists(file) || !Files.isDirectory(file.getParent())) {
             return Optional.empty();
@@ -45,7 +45,8 @@ public final class GenerationFile {
     private static String lineOf(GroupId id) {
         final String numbers = id.generation() + " " + Long.toHexString(id.clusterId());
         final CRC32C checksum = new CRC32C();
-        checksum.update(numbers.getBytes(StandardCharsets.US_ASCII));
+        // The name counts too, since a wrong link or mount may lead to the directory of another group.
+        checksum.update((id.name() + " " + numbers).getBytes(StandardCharsets.UTF_8));
         return numbers + " " + Long.toHexString(checksum.getValue()) + "\n";
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
+import io.balsa.mmap.shared.DataFolder;
 
 /**
  * Removes a member's files durably, and can be repeated after a crash. The directory, its log and its snapshots may
@@ -18,19 +19,21 @@ import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 public final class Removal {
     private static final String OWN_FILES = "{vote,vote.new,members,members.new,damaged,.committed*,.founder*,"
         + ".second-founding,.named,.state-on-disk,.generation*}";
-    private static final String LOG_FILES = "run-*";
-    private static final String SNAPSHOT_FILES = "*.{snapshot,snapshot.damaged,saving,receiving}";
+    private static final String LOG_FILES = "{run-*,damaged-log,damaged-log.new}";
+    private static final String SNAPSHOT_FILES =
+        "{*.snapshot,*.snapshot.damaged,*.saving,*.receiving,damaged-snapshots,damaged-snapshots.new}";
 
     private Removal() {
     }
 
-    /** Refuses a link that leads nowhere, since the files behind it would return with their volume. */
+    /** Refuses a dangling link and a bare mount point, since the files behind them would return with their volume. */
     public static void requireVolumes(Path dir) throws IOException {
         for (final Path folder : foldersOf(dir)) {
             if (Files.isSymbolicLink(folder) && !Files.exists(folder)) {
                 throw new FileSystemException(folder.toString(), null, "the link leads nowhere");
             }
         }
+        DataFolder.requireVolumes(dir);
     }
 
     /** Removes the files. The caller holds the directory's lock. */
