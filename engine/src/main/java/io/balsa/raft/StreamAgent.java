@@ -42,7 +42,7 @@ public final class StreamAgent<R extends @Nullable Object> {
     public static final int WINDOW = 1024;
 
     private static final long LEAST_PAUSE_NS = 1_000_000;
-    private static final long MOST_PAUSE_NS = 64 * LEAST_PAUSE_NS;
+    private static final long MAX_PAUSE_NS = 64 * LEAST_PAUSE_NS;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Route<R> route;
@@ -580,7 +580,7 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     private void pause() {
-        pauseNs = Math.clamp(2 * pauseNs, LEAST_PAUSE_NS, MOST_PAUSE_NS);
+        pauseNs = Math.clamp(2 * pauseNs, LEAST_PAUSE_NS, MAX_PAUSE_NS);
         resumeNs = cycleNs + pauseNs;
     }
 

@@ -30,7 +30,7 @@ final class StreamWindow {
     private static final int CALM_PLACES = 8;
     private static final long CALM_NS = 5_000_000_000L;
     private static final long LEAST_HORIZON_NS = 200_000_000;
-    private static final long MOST_HORIZON_NS = 750_000_000;
+    private static final long MAX_HORIZON_NS = 750_000_000;
     /** A delay that lasts so many times its length, while the room shrinks, is a longer round trip. */
     private static final int STEADY_TRIPS = 4;
     private static final int MAX_GAIN = 8;
@@ -186,7 +186,7 @@ final class StreamWindow {
         roundTripNs = Math.min(roundTripNs, quickestNs);
         // The backlog of other streams looks like a long round trip, so the callers' timeout bounds the horizon.
         final long horizonNs = Math.max(LEAST_HORIZON_NS,
-            Math.min(roundTripNs + roundTripNs / 2, Math.min(MOST_HORIZON_NS, timeoutNs / 3)));
+            Math.min(roundTripNs + roundTripNs / 2, Math.min(MAX_HORIZON_NS, timeoutNs / 3)));
         final boolean isLate = delayNs > horizonNs;
         completed = completed * Math.exp((double) (adjustedNs - nowNs) / horizonNs)
             + (isLate ? (double) answered * horizonNs / delayNs : answered);

@@ -28,7 +28,7 @@ public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotP
     private static final int SMALLEST = 256 << 10;
     private static final int LARGEST = 1 << 30;
     private static final Duration DEFAULT_PAUSE = Duration.ofMillis(5);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
     /** How entries reach the files. Both ways write one format, so a node may switch at any start. */
     public enum Writer {
@@ -46,7 +46,7 @@ public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotP
         requireSize("tailBytes", tailBytes);
         Objects.requireNonNull(snapshotPace, "snapshotPace");
         Objects.requireNonNull(writer, "writer");
-        if (Objects.requireNonNull(forcePause, "forcePause").isNegative() || forcePause.compareTo(LONGEST_PAUSE) > 0) {
+        if (Objects.requireNonNull(forcePause, "forcePause").isNegative() || forcePause.compareTo(MAX_PAUSE) > 0) {
             throw new IllegalArgumentException("forcePause: from 0 to 1 s, not " + forcePause);
         }
     }

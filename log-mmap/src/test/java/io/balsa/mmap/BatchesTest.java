@@ -120,7 +120,7 @@ class BatchesTest {
             log.beginBatch();
             Directories.append(log, 1, LENGTH);
             Directories.append(log, 2, LENGTH);
-            Directories.append(log, 2, EntryPacker.MOST_BYTES);
+            Directories.append(log, 2, EntryPacker.MAX_BYTES);
             Directories.appendBatchDurably(log, 2, 500, LENGTH);
         }
         // A record takes whole runs of the tail, here four of 51 entries.

@@ -34,11 +34,11 @@ final class SnapshotCost {
     private static final int ENTRY_BYTES = 256;
     private static final long BEFORE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long THINK_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
-    private static final int MOST_ENTRIES = 1 << 20;
+    private static final int MAX_ENTRIES = 1 << 20;
 
     /** How long entries took, in nanoseconds. */
     private static final class Latencies {
-        private final long[] all = new long[MOST_ENTRIES];
+        private final long[] all = new long[MAX_ENTRIES];
         private int count;
 
         void report(String when) {
@@ -162,7 +162,7 @@ final class SnapshotCost {
 
     /** Appends an entry, waits until it is durable, thinks, and does so again. */
     private void measure(BooleanSupplier enough, Latencies latencies) {
-        while (!enough.getAsBoolean() && latencies.count < MOST_ENTRIES) {
+        while (!enough.getAsBoolean() && latencies.count < MAX_ENTRIES) {
             final long start = System.nanoTime();
             final long index = log.append(1, RaftLog.COMMAND, command, 0, ENTRY_BYTES);
             while (lastPersisted < index) {

@@ -17,7 +17,7 @@ final class HadoopSettings {
     /** Stands for Hadoop's timeout of 0, which is none. It still fits a long as nanoseconds. */
     private static final long NO_TIMEOUT_MS = TimeUnit.DAYS.toMillis(36_500);
     /** Exceeds every file, and leaves room to add an offset. */
-    private static final long LONGEST_SPLIT = 1L << 60;
+    private static final long MAX_SPLIT_BYTES = 1L << 60;
     private static final String UNCHANGED = "cat";
     private static final String IDENTITY = "org.apache.hadoop.mapred.lib.Identity";
     private static final Pattern CLASS =
@@ -58,7 +58,7 @@ final class HadoopSettings {
             .map(ms -> ms == 0 ? NO_TIMEOUT_MS : Math.min(ms, NO_TIMEOUT_MS)), given.timeoutMs(), "task timeout in ms")
             .orElse(spec.taskTimeoutMs());
         final long splitBytes = agreed(Setting.LEAST_SPLIT, Setting.LEAST_SPLIT.number(options, 0, Long.MAX_VALUE)
-            .map(least -> Math.max(Math.min(least, LONGEST_SPLIT), spec.splitBytes())), given.splitBytes(),
+            .map(least -> Math.max(Math.min(least, MAX_SPLIT_BYTES), spec.splitBytes())), given.splitBytes(),
             "split size").orElse(spec.splitBytes());
         final JobSpec applied = new JobSpec(
             Setting.JOB_NAME.in(options).filter(name -> !name.isEmpty()).orElse(spec.name()), spec.classes(),

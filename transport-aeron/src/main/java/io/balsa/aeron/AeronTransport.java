@@ -49,7 +49,7 @@ public final class AeronTransport implements Transport {
     /** After this long without a snapshot frame, and twice that at most, a peer's publication for them is given up. */
     static final long IDLE_NS = TimeUnit.SECONDS.toNanos(5);
     /** Aeron's timers run only while the loop is awake, and a peer gives up a connection after a silent second. */
-    private static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LOOK_FOR_PUBLICATION_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long LOOK_AFTER_PEERS_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -446,7 +446,7 @@ public final class AeronTransport implements Transport {
         public void await(long timeoutNs) {
             if (offeredBytes == 0) {
                 aeron.await(Math.min(timeoutNs,
-                    incomplete || changesTerms ? LOOK_FOR_PUBLICATION_NS : LONGEST_SLEEP_NS));
+                    incomplete || changesTerms ? LOOK_FOR_PUBLICATION_NS : MAX_SLEEP_NS));
             }
         }
 

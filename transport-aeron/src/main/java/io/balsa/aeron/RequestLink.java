@@ -75,7 +75,7 @@ public final class RequestLink implements AutoCloseable {
     /** Between two attempts at what a peer has not taken. */
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** How long the media driver may be left alone. */
-    private static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LOOK_AT_TIMEOUTS_NS = TimeUnit.MILLISECONDS.toNanos(5);
     /** How long a closing port waits for its clients to take its last answers. */
     private static final long LAST_ANSWERS_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -211,7 +211,7 @@ public final class RequestLink implements AutoCloseable {
     static RequestLink openAsClient(String host, Path base, Optional<ClientKey> key, EmbeddedAeron.Tuning tuning) {
         final LinkRole role = LinkRole.client(key.map(ClientKey::secret));
         final RequestLink link = open(host, ANY_PORT, base, role, InetAddress::getByName, tuning);
-        link.aeron.sockets().flows.wantAtMost(ConnectionCap.LONGEST_TERM);
+        link.aeron.sockets().flows.wantAtMost(ConnectionCap.MAX_TERM_LENGTH);
         return link;
     }
 
@@ -467,7 +467,7 @@ public final class RequestLink implements AutoCloseable {
     }
 
     private long sleepNs(long nowNs) {
-        long sleepNs = LONGEST_SLEEP_NS;
+        long sleepNs = MAX_SLEEP_NS;
         for (final LinkPeer peer : peers.values()) {
             sleepNs = peer.isWaiting() ? RETRY_NS : sleepNs;
         }
@@ -545,7 +545,7 @@ public final class RequestLink implements AutoCloseable {
         if (nowNs - sweepNs < 0) {
             return;
         }
-        sweepNs = nowNs + LONGEST_SLEEP_NS;
+        sweepNs = nowNs + MAX_SLEEP_NS;
         if (!questions.isEmpty() || !oneWay.isEmpty()) {
             oneWay = peers.entrySet().stream().filter(peer -> peer.getValue().isOneWay())
                 .map(peer -> peer.getKey().whom).collect(Collectors.toSet());

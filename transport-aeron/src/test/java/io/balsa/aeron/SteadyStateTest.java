@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SteadyStateTest {
     private static final int ROUND_TRIPS = 1_000;
     /** Some ten times what the optimising compiler needs on a busy machine. */
-    private static final int MOST_SPANS = 2_000;
+    private static final int MAX_SPANS = 2_000;
 
     @TempDir
     private Path directory;
@@ -39,7 +39,7 @@ class SteadyStateTest {
             // the iterators of its pollers in all until the optimising compiler has removed them.
             long least = Long.MAX_VALUE;
             int spans = 0;
-            while (least > 0 && spans < MOST_SPANS) {
+            while (least > 0 && spans < MAX_SPANS) {
                 final long before = threads.getCurrentThreadAllocatedBytes();
                 game.play(ROUND_TRIPS);
                 least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);

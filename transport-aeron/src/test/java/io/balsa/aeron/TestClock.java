@@ -13,7 +13,7 @@ import org.agrona.concurrent.NanoClock;
  * wants a pause skips time.
  */
 class TestClock implements NanoClock, EpochClock, EmbeddedAeron.Tuning {
-    private static final long LONGEST_STEP_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private long realNs = System.nanoTime();
     private long nowNs = realNs;
@@ -26,7 +26,7 @@ class TestClock implements NanoClock, EpochClock, EmbeddedAeron.Tuning {
     public synchronized long nanoTime() {
         final long stepNs = System.nanoTime() - realNs;
         realNs += stepNs;
-        nowNs += Math.min(stepNs, LONGEST_STEP_NS);
+        nowNs += Math.min(stepNs, MAX_STEP_NS);
         return nowNs;
     }
 

@@ -21,12 +21,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class AeronClusterSubject implements Subject {
     private static final long KEEP_ALIVE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
-    private static final int LONGEST_COMMAND = 1 << 20;
+    private static final int MAX_COMMAND_BYTES = 1 << 20;
 
     private final Nodes nodes;
     private final Setting setting;
     private final Layout layout;
-    private final UnsafeBuffer message = new UnsafeBuffer(new byte[LONGEST_COMMAND]);
+    private final UnsafeBuffer message = new UnsafeBuffer(new byte[MAX_COMMAND_BYTES]);
     private MediaDriver driver;
     private AeronCluster client;
     private long nextKeepAliveNs;

@@ -46,7 +46,7 @@ final class BalsaMember implements Member {
             if (!setting.trims()) {
                 raft.snapshotEveryBytes(0);
             }
-        }).start(new Replica(new SmallMap())), answers, Caller.MOST_OUTSTANDING);
+        }).start(new Replica(new SmallMap())), answers, Caller.MAX_OUTSTANDING);
     }
 
     /** Takes operations in the first {@code slots} slots. */

@@ -13,7 +13,7 @@ import org.HdrHistogram.Histogram;
 
 /** Runs a closed loop of a call that blocks: each of {@code width} virtual threads repeats it. */
 record BlockingCallers(int width, Call call) implements Load {
-    private static final long LONGEST_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long MAX_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** Makes one call, and throws if it fails. Callers, and the calls of each, are numbered from 0. */
     interface Call {
@@ -22,7 +22,7 @@ record BlockingCallers(int width, Call call) implements Load {
 
     /** Runs one caller on this thread, for a call that is too short to bear a virtual thread's scheduling. */
     static Histogram onThisThread(Runnable call, long ns) {
-        final Histogram latencies = new Histogram(LONGEST_NS, 3);
+        final Histogram latencies = new Histogram(MAX_NS, 3);
         new BlockingCallers(1, (caller, number) -> call.run()).repeat(0, System.nanoTime() + ns, latencies);
         return latencies;
     }
@@ -41,7 +41,7 @@ record BlockingCallers(int width, Call call) implements Load {
 
     @Override
     public Histogram run(long ns) throws InterruptedException, ExecutionException {
-        final Histogram latencies = new AtomicHistogram(LONGEST_NS, 3);
+        final Histogram latencies = new AtomicHistogram(MAX_NS, 3);
         final long untilNs = System.nanoTime() + ns;
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             final List<Future<?>> callers = new ArrayList<>();
@@ -63,7 +63,7 @@ record BlockingCallers(int width, Call call) implements Load {
             final long startNs = now;
             call.make(caller, number++);
             now = System.nanoTime();
-            latencies.recordValue(Math.min(now - startNs, LONGEST_NS));
+            latencies.recordValue(Math.min(now - startNs, MAX_NS));
         } while (now - untilNs < 0);
     }
 }

@@ -18,10 +18,10 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
  */
 final class Caller implements Answers {
     /** So many operations may be under way at once. */
-    static final int MOST_OUTSTANDING = 8192;
+    static final int MAX_OUTSTANDING = 8192;
 
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(20);
-    private static final long LONGEST_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long MAX_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long TRY_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
     private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(60);
@@ -29,11 +29,11 @@ final class Caller implements Answers {
     private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final Subject subject;
-    private final Slot[] slots = new Slot[MOST_OUTSTANDING];
-    private final ManyToOneConcurrentArrayQueue<Slot> answered = new ManyToOneConcurrentArrayQueue<>(MOST_OUTSTANDING);
-    private final Slot[] free = new Slot[MOST_OUTSTANDING];
+    private final Slot[] slots = new Slot[MAX_OUTSTANDING];
+    private final ManyToOneConcurrentArrayQueue<Slot> answered = new ManyToOneConcurrentArrayQueue<>(MAX_OUTSTANDING);
+    private final Slot[] free = new Slot[MAX_OUTSTANDING];
     private final IdleStrategy polling;
-    private final Histogram latencies = new Histogram(LONGEST_NS, 3);
+    private final Histogram latencies = new Histogram(MAX_NS, 3);
     private final Thread thread = Thread.currentThread();
     /** Null outside an open loop. */
     private Timeline timeline;
@@ -137,7 +137,7 @@ final class Caller implements Answers {
      * @return how many were never sent
      */
     int openLoop(Operation operation, Timeline planned) throws Exception {
-        begin(MOST_OUTSTANDING);
+        begin(MAX_OUTSTANDING);
         timeline = planned;
         final long giveUpNs = planned.span().toNs() + CATCH_UP_NS;
         int sent = 0;
@@ -197,7 +197,7 @@ final class Caller implements Answers {
     }
 
     private void tryOnce(Operation operation, long now) {
-        final Slot slot = slots[nextCommand & (MOST_OUTSTANDING - 1)];
+        final Slot slot = slots[nextCommand & (MAX_OUTSTANDING - 1)];
         slot.startNs = now;
         try {
             operation.offer(slot.number);
@@ -296,7 +296,7 @@ final class Caller implements Answers {
                 continue; // the late answer to a try before this run
             }
             slot.underWay = false;
-            latencies.recordValue(Math.min(slot.endNs - slot.startNs, LONGEST_NS));
+            latencies.recordValue(Math.min(slot.endNs - slot.startNs, MAX_NS));
             if (timeline != null) {
                 timeline.answered(slot.operation, slot.endNs);
             }

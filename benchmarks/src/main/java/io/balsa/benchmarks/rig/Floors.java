@@ -20,7 +20,7 @@ import org.agrona.CloseHelper;
 /** What the disk and the wire take by themselves: nothing that is durable on a majority can be quicker. */
 final class Floors {
     private static final int FILE_BYTES = 64 << 20;
-    private static final long LONGEST_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long MAX_NS = TimeUnit.MINUTES.toNanos(1);
 
     private Floors() {
     }
@@ -28,7 +28,7 @@ final class Floors {
     /** Appends and forces {@code length} bytes, by three threads on a file each: three nodes on one disk. */
     static Histogram files(Path dir, boolean mapped, int length, long warmNs, long measureNs)
         throws IOException, InterruptedException, ExecutionException {
-        final Histogram all = new Histogram(LONGEST_NS, 3);
+        final Histogram all = new Histogram(MAX_NS, 3);
         try (Disks files = new Disks(dir, mapped)) {
             files.onEach(file -> repeat(() -> file.append(length), warmNs, measureNs)).forEach(all::add);
         }
@@ -106,7 +106,7 @@ final class Floors {
     }
 
     private static Histogram repeat(Operation operation, long warmNs, long measureNs) throws IOException {
-        final Histogram latencies = new Histogram(LONGEST_NS, 3);
+        final Histogram latencies = new Histogram(MAX_NS, 3);
         final long fromNs = System.nanoTime() + warmNs;
         final long toNs = fromNs + measureNs;
         for (long now = System.nanoTime(); now - toNs < 0;) {

@@ -35,10 +35,10 @@ final class Gate implements Answers {
     static final int BUFFER_BYTES = 4 << 20;
 
     private final ManyToOneConcurrentArrayQueue<Answer> answers =
-        new ManyToOneConcurrentArrayQueue<>(2 * Caller.MOST_OUTSTANDING);
-    private final Answer[] done = new Answer[Caller.MOST_OUTSTANDING];
+        new ManyToOneConcurrentArrayQueue<>(2 * Caller.MAX_OUTSTANDING);
+    private final Answer[] done = new Answer[Caller.MAX_OUTSTANDING];
     private final ByteBuffer in = ByteBuffer.allocateDirect(BUFFER_BYTES);
-    private final ByteBuffer out = ByteBuffer.allocateDirect(4 * ANSWER_BYTES * Caller.MOST_OUTSTANDING);
+    private final ByteBuffer out = ByteBuffer.allocateDirect(4 * ANSWER_BYTES * Caller.MAX_OUTSTANDING);
     private final boolean sleeps;
     private volatile Optional<SocketWait> wait = Optional.empty();
     private volatile String lastRefusal = "";

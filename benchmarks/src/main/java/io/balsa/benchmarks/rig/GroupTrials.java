@@ -17,7 +17,7 @@ final class GroupTrials implements Trials {
     private static final int LARGE_KEYS = 16;
     private static final int WIDTH = 16;
     private static final Link WARM_LINK = Link.parse("regions20+0.1%");
-    private static final int WARM_STATE_BYTES = HostsPlan.MOST_STATE_BYTES / 2;
+    private static final int WARM_STATE_BYTES = HostsPlan.MAX_STATE_BYTES / 2;
 
     private final Plan plan;
     private final Hosts hosts;

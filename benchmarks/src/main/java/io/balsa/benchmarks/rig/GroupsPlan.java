@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
 abstract sealed class GroupsPlan {
     static final int COMMAND_BYTES = 64;
 
-    private static final int MOST_GROUPS = 1000;
-    private static final int MOST_SECONDS = 600;
+    private static final int MAX_GROUPS = 1000;
+    private static final int MAX_SECONDS = 600;
 
     @Option(names = "--groups", paramLabel = "N", description = "groups of three members")
     int groups;
@@ -51,8 +51,8 @@ abstract sealed class GroupsPlan {
             require(!systems.isEmpty() && ManyGroups.SYSTEMS.containsAll(systems),
                 "--systems takes some of " + ManyGroups.SYSTEMS + ", not " + systems);
             require(!outstanding.isEmpty(), "--outstanding needs a number");
-            outstanding.forEach(width -> requireWithin("--outstanding", width, 1, Caller.MOST_OUTSTANDING / groups));
-            requireWithin("--warmup-cap", warmUpCapSeconds, 0, MOST_SECONDS);
+            outstanding.forEach(width -> requireWithin("--outstanding", width, 1, Caller.MAX_OUTSTANDING / groups));
+            requireWithin("--warmup-cap", warmUpCapSeconds, 0, MAX_SECONDS);
         }
 
         /** Lets the compilers run first. Among a peer's hundreds of busy threads they would get little time. */
@@ -99,9 +99,9 @@ abstract sealed class GroupsPlan {
 
         @Override
         void check() {
-            requireWithin("--groups", groups, HostProcess.FEWEST_GROUPS, MOST_GROUPS);
+            requireWithin("--groups", groups, HostProcess.FEWEST_GROUPS, MAX_GROUPS);
             super.check();
-            requireWithin("--idle", idleSeconds, 0.1, MOST_SECONDS);
+            requireWithin("--idle", idleSeconds, 0.1, MAX_SECONDS);
             requireWithin("--snapshot-mib", snapshotMib, 1, 16_384);
             require(!parts.isEmpty(), "--parts needs a name");
         }
@@ -136,10 +136,10 @@ abstract sealed class GroupsPlan {
     }
 
     void check() {
-        requireWithin("--groups", groups, 1, MOST_GROUPS);
+        requireWithin("--groups", groups, 1, MAX_GROUPS);
         requireWithin("--repeats", repeats, 1, 100);
-        requireWithin("--seconds", seconds, 0.1, MOST_SECONDS);
-        requireWithin("--warmup", warmUpSeconds, 0, MOST_SECONDS);
+        requireWithin("--seconds", seconds, 0.1, MAX_SECONDS);
+        requireWithin("--warmup", warmUpSeconds, 0, MAX_SECONDS);
     }
 
     /** Returns these options, followed by those of the command line. */

@@ -18,7 +18,7 @@ final class HostsMeasure {
     static final Link LOOPBACK = new Link("loopback", Long.MAX_VALUE, 0, 0, 0);
 
     /** Failures take long, so a trial is given up after so many. */
-    private static final int MOST_FAILURES = 2;
+    private static final int MAX_FAILURES = 2;
 
     private final Plan plan;
     private final Trials trials;
@@ -63,13 +63,13 @@ final class HostsMeasure {
     }
 
     private void warmUp() {
-        for (int attempt = 1; attempt <= MOST_FAILURES; attempt++) {
+        for (int attempt = 1; attempt <= MAX_FAILURES; attempt++) {
             try {
                 trials.warmUp();
                 return;
             } catch (Exception e) {
                 System.err.println("rig: the warm-up failed (" + reason(e) + "): "
-                    + (attempt < MOST_FAILURES ? "it begins anew" : "the first figures may be cold"));
+                    + (attempt < MAX_FAILURES ? "it begins anew" : "the first figures may be cold"));
             }
         }
     }
@@ -82,7 +82,7 @@ final class HostsMeasure {
         final long startNs = System.nanoTime();
         boolean prepared = false;
         int failures = 0;
-        for (int repeat = 0; repeat < plan.repeats() && failures < MOST_FAILURES; repeat++) {
+        for (int repeat = 0; repeat < plan.repeats() && failures < MAX_FAILURES; repeat++) {
             final Map<String, String> circumstances = Cell.circumstances(plan, trial, link);
             final Map<String, Double> figures = new TreeMap<>();
             try {

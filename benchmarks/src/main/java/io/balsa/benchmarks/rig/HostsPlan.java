@@ -23,8 +23,8 @@ record HostsPlan(List<Link> links, List<Trial> asked, List<String> rmemMax, Stri
     static final String MACHINE = "machine";
     /** The length of the values that are pipelined, and that make up a snapshot. */
     static final int VALUE_BYTES = 64_000;
-    static final int MOST_LARGE_BYTES = 1_000_000;
-    static final int MOST_STATE_BYTES = 1000 * VALUE_BYTES;
+    static final int MAX_LARGE_BYTES = 1_000_000;
+    static final int MAX_STATE_BYTES = 1000 * VALUE_BYTES;
 
     /** By default a member is down only on links that lose packets. */
     List<Trial> trials(Link link) {
@@ -58,12 +58,12 @@ record HostsPlan(List<Link> links, List<Trial> asked, List<String> rmemMax, Stri
 
     /** By default what the link carries in 160 ms: 200 KB at 10 Mbit/s. */
     int largeBytes(Link link) {
-        return largeBytes > 0 ? largeBytes : (int) Math.min(MOST_LARGE_BYTES, link.bytesPerSecond() * 160 / 1000);
+        return largeBytes > 0 ? largeBytes : (int) Math.min(MAX_LARGE_BYTES, link.bytesPerSecond() * 160 / 1000);
     }
 
     /** By default what the link carries in two seconds, in whole values. */
     int stateBytes(Link link) {
-        final int bytes = stateBytes > 0 ? stateBytes : (int) Math.min(MOST_STATE_BYTES, 2 * link.bytesPerSecond());
+        final int bytes = stateBytes > 0 ? stateBytes : (int) Math.min(MAX_STATE_BYTES, 2 * link.bytesPerSecond());
         return bytes - bytes % VALUE_BYTES;
     }
 

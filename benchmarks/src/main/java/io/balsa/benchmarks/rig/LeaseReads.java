@@ -35,7 +35,7 @@ final class LeaseReads {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long MEASURE_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int REPEATS = 3;
-    private static final int LONGEST_SECONDS = 110;
+    private static final int MAX_SECONDS = 110;
     private static final int EX_UNAVAILABLE = 69;
     private static final Table<Row> TABLE = new Table<Row>()
         .text("reading", Row::reading)
@@ -67,7 +67,7 @@ final class LeaseReads {
                 for (int id = 0; id < Subject.NODES; id++) {
                     members.add(start(hosts, id, scratch.resolve("member-" + id)));
                 }
-                if (!members.getFirst().endsWithin(Duration.ofSeconds(LONGEST_SECONDS))
+                if (!members.getFirst().endsWithin(Duration.ofSeconds(MAX_SECONDS))
                     || members.getFirst().status() != 0) {
                     throw new IllegalStateException("member 0 did not finish its reads, see above");
                 }

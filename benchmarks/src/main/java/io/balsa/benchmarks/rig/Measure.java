@@ -37,7 +37,7 @@ final class Measure {
     /** After so many segments of the default size, Balsa's log has freed some, and begun others since. */
     private static final int AGEING_SEGMENTS = 5;
     private static final int AGEING_COMMAND_BYTES = 1024;
-    private static final long LONGEST_AGEING_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long MAX_AGEING_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final Contender contender;
     private final Plan plan;
@@ -137,7 +137,7 @@ final class Measure {
     private void age(Subject subject, Caller caller) throws Exception {
         final IntFunction<Load> closed = closedWrites(subject, caller, Command.all(AGEING_COMMAND_BYTES));
         final int widest = Math.max(WARM_WIDTH, Collections.max(plan.outstanding()));
-        final long untilNs = System.nanoTime() + LONGEST_AGEING_NS;
+        final long untilNs = System.nanoTime() + MAX_AGEING_NS;
         long left = (long) AGEING_SEGMENTS * MmapConfig.defaults().segmentBytes();
         // The load widens step by step, since a cold leader that is flooded can miss its heartbeats.
         for (int width = 1; left > 0 && System.nanoTime() - untilNs < 0; width = Math.min(2 * width, widest)) {

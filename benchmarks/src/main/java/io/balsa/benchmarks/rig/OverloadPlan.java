@@ -16,7 +16,7 @@ abstract sealed class OverloadPlan {
     static final int OUTSTANDING = 64;
 
     private static final int MOST = 1_000_000;
-    private static final int MOST_CLIENTS = 250;
+    private static final int MAX_CLIENTS = 250;
     private static final int MAX_CALL_BYTES = 64 << 10;
 
     @Option(names = "--keys", paramLabel = "no|yes", description = "yes: with a cluster key and a client key")
@@ -123,7 +123,7 @@ abstract sealed class OverloadPlan {
         keyWords = distinct("--keys", keyWords);
         keyWords.forEach(word -> require(word.matches("no|yes"), "--keys takes no and yes, not '" + word + "'"));
         requireWithin("--rounds", rounds, 1, MOST);
-        requireWithin("--clients", clients, 1, MOST_CLIENTS);
+        requireWithin("--clients", clients, 1, MAX_CLIENTS);
         requireWithin("--call-us", callUs, 0, MOST);
         requireTime("--timeout", timeoutSeconds);
         requireTime("--warmup", warmUpSeconds);

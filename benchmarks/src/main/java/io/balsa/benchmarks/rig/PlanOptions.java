@@ -170,8 +170,8 @@ final class PlanOptions {
         requireWithin("--retries", retries, 0, 10);
         require(batchMs > 0 && batchMs <= 50, "--batch-ms takes a time above 0 and up to 50, not " + batchMs);
         for (int rate : rates) {
-            require(rate > 0 && rate * rateSeconds <= Timeline.MOST_OPERATIONS, "an open loop has 1 to "
-                + Timeline.MOST_OPERATIONS + " operations: change --rates " + rate + " or --rate-seconds");
+            require(rate > 0 && rate * rateSeconds <= Timeline.MAX_OPERATIONS, "an open loop has 1 to "
+                + Timeline.MAX_OPERATIONS + " operations: change --rates " + rate + " or --rate-seconds");
         }
         return new Plan(systems, outstanding, sizes, layouts, durable, rates,
             OptionParser.is("--reads", reads, "yes", "no"), writesOnly, kills, killed, repeats, rounds, nanos(warm),
@@ -200,10 +200,10 @@ final class PlanOptions {
         require(!links.isEmpty() && !rmemMax.isEmpty(), "--link and --rmem-max need a value");
         require(!given.hasMatchedOption("--tcp") || tcp.matches("cubic|bbr"), "--tcp takes cubic or bbr, not " + tcp);
         if (given.hasMatchedOption("--large")) {
-            requireWithin("--large", largeBytes, Long.BYTES, HostsPlan.MOST_LARGE_BYTES);
+            requireWithin("--large", largeBytes, Long.BYTES, HostsPlan.MAX_LARGE_BYTES);
         }
         if (given.hasMatchedOption("--state")) {
-            requireWithin("--state", stateBytes, 1_000_000, HostsPlan.MOST_STATE_BYTES);
+            requireWithin("--state", stateBytes, 1_000_000, HostsPlan.MAX_STATE_BYTES);
         }
         return new HostsPlan(links.stream().map(Link::parse).toList(), trials,
             rmemMax.stream().map(PlanOptions::bufferLimit).toList(), tcp, largeBytes, stateBytes);

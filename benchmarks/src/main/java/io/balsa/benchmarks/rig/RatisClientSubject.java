@@ -29,7 +29,7 @@ final class RatisClientSubject implements Subject {
         nodes.start();
         final RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
-        RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, Caller.MOST_OUTSTANDING);
+        RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, Caller.MAX_OUTSTANDING);
         client = RaftClient.newBuilder().setRaftGroup(RatisMember.group()).setProperties(properties)
             .setRetryPolicy(RetryPolicies.retryForeverWithSleep(RETRY)).build();
         // Otherwise the caller's tries would pile up in the ordered window while the nodes start.

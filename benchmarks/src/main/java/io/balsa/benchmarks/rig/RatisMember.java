@@ -40,7 +40,7 @@ import org.apache.ratis.util.TimeDuration;
  */
 final class RatisMember implements Member {
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(UUID.nameUUIDFromBytes(new byte[1]));
-    private static final int MOST_ENTRIES_OF_A_FORCE = 1024;
+    private static final int MAX_ENTRIES_OF_A_FORCE = 1024;
     private static final long ENTRIES_BETWEEN_SNAPSHOTS = 100_000;
     /** Outlasts a run, because the timer of an answered request fails whichever request is pending by then. */
     private static final long SNAPSHOT_TIMEOUT_MS = TimeUnit.DAYS.toMillis(1);
@@ -140,11 +140,11 @@ final class RatisMember implements Member {
         }
         RaftServerConfigKeys.setStorageDir(properties, List.of(setting.home(id).toFile()));
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, !setting.forced());
-        RaftServerConfigKeys.Log.setForceSyncNum(properties, MOST_ENTRIES_OF_A_FORCE);
+        RaftServerConfigKeys.Log.setForceSyncNum(properties, MAX_ENTRIES_OF_A_FORCE);
         // These entries only record the commit index, which a majority can work out again.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-        RaftServerConfigKeys.Write.setElementLimit(properties, Caller.MOST_OUTSTANDING);
+        RaftServerConfigKeys.Write.setElementLimit(properties, Caller.MAX_OUTSTANDING);
         // Three nodes share one heap: the log's index and the caches of entries and of replies would fill it.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, ENTRIES_BETWEEN_SNAPSHOTS);

@@ -33,7 +33,7 @@ final class RespSubject implements Subject {
     private final Writes writes;
     private final Nodes nodes;
     private final List<String> addresses;
-    private final RespClient[] clients = new RespClient[Caller.MOST_OUTSTANDING];
+    private final RespClient[] clients = new RespClient[Caller.MAX_OUTSTANDING];
     private Selector selector;
     private Answers answers;
     private int leader = -1;

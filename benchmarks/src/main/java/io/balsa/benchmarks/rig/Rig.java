@@ -18,9 +18,9 @@ import io.balsa.benchmarks.hosts.Hosts;
  * a repeat, all with the same JVM options.
  */
 final class Rig {
-    private static final int LONGEST_JOB_MINUTES = 10;
+    private static final int MAX_JOB_MINUTES = 10;
     /** A job at the sockets warms up for each of PING, SET and GET. */
-    private static final int MOST_WARM_UPS = 3;
+    private static final int MAX_WARM_UPS = 3;
     /** Ratis pauses between two appends for a millisecond for each so many outstanding commands. */
     private static final int RATIS_COMMANDS_PER_MS = 50;
     private static final int EX_UNAVAILABLE = 69;
@@ -140,7 +140,7 @@ final class Rig {
     private List<Cell> measure(Job job) throws IOException, InterruptedException {
         final long parts = job.layout() == Layout.HOSTS ? plan.hosts().links().size() : 1;
         final long limitNs =
-            TimeUnit.MINUTES.toNanos(parts * LONGEST_JOB_MINUTES) + MOST_WARM_UPS * plan.warmCapNs(job.layout())
+            TimeUnit.MINUTES.toNanos(parts * MAX_JOB_MINUTES) + MAX_WARM_UPS * plan.warmCapNs(job.layout())
                 + 2L * plan.rates().size() * plan.rateNs();
         return Attempts.leastDisturbed(job.toString(), job.layout() == Layout.HOSTS ? 0 : plan.retries(),
             () -> runner.isEnding() ? List.of()

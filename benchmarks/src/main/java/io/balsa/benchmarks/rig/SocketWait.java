@@ -7,7 +7,7 @@ import java.nio.channels.SocketChannel;
 
 /** Lets a thread sleep until its connection is ready, where polling would take the cores from the nodes. */
 final class SocketWait implements AutoCloseable {
-    private static final int LONGEST_MS = 5;
+    private static final int MAX_MS = 5;
 
     private final Selector selector = Selector.open();
     private final SelectionKey key;
@@ -19,7 +19,7 @@ final class SocketWait implements AutoCloseable {
     /** Sleeps until there is input, room for unsent output, or a {@link #wake}; a few milliseconds at most. */
     void sleep(boolean hasOutput) throws IOException {
         key.interestOps(SelectionKey.OP_READ | (hasOutput ? SelectionKey.OP_WRITE : 0));
-        selector.select(LONGEST_MS);
+        selector.select(MAX_MS);
         selector.selectedKeys().clear();
     }
 

@@ -49,7 +49,7 @@ final class SofaJraftMember implements Member {
     private static final int HOSTED_RING_SLOTS = 2048;
     /** The default pool has no queue. With tens of groups it rejects the wake-ups of replicators, which then stall. */
     private static final ThreadPoolExecutor HOSTED_POOL = new ThreadPoolExecutor(2 * Utils.cpus(), 2 * Utils.cpus(), 0,
-        TimeUnit.SECONDS, new LinkedBlockingQueue<>(Subject.NODES * Caller.MOST_OUTSTANDING));
+        TimeUnit.SECONDS, new LinkedBlockingQueue<>(Subject.NODES * Caller.MAX_OUTSTANDING));
     private static final Set<String> POOLED_GROUPS = ConcurrentHashMap.newKeySet();
 
     private final Replica replica = new Replica();

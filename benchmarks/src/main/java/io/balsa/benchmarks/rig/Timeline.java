@@ -14,11 +14,11 @@ import org.HdrHistogram.Histogram;
 
 /** Holds the latency of each operation of an open loop. Times are on the monotonic clock, which processes share. */
 final class Timeline {
-    static final long MOST_OPERATIONS = 20_000_000;
+    static final long MAX_OPERATIONS = 20_000_000;
     /** A timeline begins so long after it is planned, since its allocation must delay no operation. */
     static final long LEAD_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final long LONGEST_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long MAX_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final long startNs;
     private final int perSecond;
@@ -88,7 +88,7 @@ final class Timeline {
      */
     Histogram without(List<Span> pauses) {
         final List<Span> apart = Span.union(pauses);
-        final Histogram histogram = new Histogram(LONGEST_NS, 3);
+        final Histogram histogram = new Histogram(MAX_NS, 3);
         int first = 0;
         for (int operation = 0; operation < count(); operation++) {
             final Span wait = waitOf(operation);
@@ -99,7 +99,7 @@ final class Timeline {
             for (int pause = first; pause < apart.size() && apart.get(pause).meets(wait); pause++) {
                 ns -= apart.get(pause).commonNs(wait);
             }
-            histogram.recordValue(Math.clamp(ns, 0, LONGEST_NS));
+            histogram.recordValue(Math.clamp(ns, 0, MAX_NS));
         }
         return histogram;
     }

@@ -17,9 +17,9 @@ final class WarmUp {
     private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(1);
     /** The median of so many rounds is compared with that of the rounds before them. */
     private static final int WINDOW = 3;
-    private static final double MOST_RISE = 1.05;
+    private static final double MAX_RISE = 1.05;
     /** The part of the time for which all compiler threads together may be at work. */
-    private static final double MOST_COMPILING = 0.15;
+    private static final double MAX_COMPILING = 0.15;
 
     private final long leastNs;
     private final long mostNs;
@@ -75,8 +75,8 @@ final class WarmUp {
             return false;
         }
         final List<Round> last = rounds.subList(count - WINDOW, count);
-        return rate(last) <= MOST_RISE * rate(rounds.subList(count - 2 * WINDOW, count - WINDOW))
-            && Spread.of(last, Round::compiling).median() <= MOST_COMPILING;
+        return rate(last) <= MAX_RISE * rate(rounds.subList(count - 2 * WINDOW, count - WINDOW))
+            && Spread.of(last, Round::compiling).median() <= MAX_COMPILING;
     }
 
     private static double rate(List<Round> window) {

@@ -23,7 +23,7 @@ final class CallerTest {
 
     /** Answers from a thread of its own, at once, but for one long pause. */
     private static final class Stalling implements Subject {
-        private final BlockingQueue<Integer> handed = new ArrayBlockingQueue<>(Caller.MOST_OUTSTANDING);
+        private final BlockingQueue<Integer> handed = new ArrayBlockingQueue<>(Caller.MAX_OUTSTANDING);
         private final AtomicInteger underWay = new AtomicInteger();
         private final AtomicInteger mostUnderWay = new AtomicInteger();
         private final int stallAt;

@@ -21,7 +21,7 @@ import java.util.zip.GZIPOutputStream;
 
 /** Holds one request of HTTP/1.x and writes its response. A body is never read: it ends the connection. */
 final class Exchange {
-    static final int LONGEST_HEAD = 64 << 10;
+    static final int MAX_HEAD_BYTES = 64 << 10;
 
     private static final Pattern REQUEST =
         Pattern.compile("([A-Z]+) (?:https?://[^/ ]+)?(/[^? ]*)(?:\\?([^ ]*))? HTTP/1\\.([01])");
@@ -52,7 +52,7 @@ final class Exchange {
         this.hasCertificate = hasCertificate;
         final List<String> lines = head.strip().lines().toList();
         request = REQUEST.matcher(lines.isEmpty() ? "" : lines.getFirst());
-        boolean sound = head.length() < LONGEST_HEAD && request.matches();
+        boolean sound = head.length() < MAX_HEAD_BYTES && request.matches();
         for (int i = 1; sound && i < lines.size(); i++) {
             final Matcher field = FIELD.matcher(lines.get(i));
             sound = field.matches();
@@ -63,11 +63,11 @@ final class Exchange {
         isWellFormed = sound;
     }
 
-    /** Reads up to the empty line that ends a request's head, and {@link #LONGEST_HEAD} bytes at most. */
+    /** Reads up to the empty line that ends a request's head, and {@link #MAX_HEAD_BYTES} bytes at most. */
     static String readHead(InputStream in) throws IOException {
         final StringBuilder head = new StringBuilder();
         int lineEnds = 0;
-        while (lineEnds < 2 && head.length() < LONGEST_HEAD) {
+        while (lineEnds < 2 && head.length() < MAX_HEAD_BYTES) {
             final int next = in.read();
             if (next < 0) {
                 throw new EOFException();

@@ -15,8 +15,8 @@ import io.balsa.raft.spi.Durations;
 
 /** Keeps a node's last five minutes of rates and latencies, and its last leaders, for the page. Any thread. */
 final class History {
-    private static final int MOST_POINTS = 300;
-    private static final int MOST_LEADERS = 50;
+    private static final int MAX_POINTS = 300;
+    private static final int MAX_LEADERS = 50;
 
     /**
      * Describes one second.
@@ -53,7 +53,7 @@ final class History {
         final long entries = before.leaderCommitIndex().isEmpty() ? now.calls().committed() - before.calls().committed()
             : Math.max(0, now.leaderCommitIndex().orElse(now.status().commitIndex())
                 - before.leaderCommitIndex().getAsLong());
-        keep(points, MOST_POINTS, new Point(sample.at().getEpochSecond(), now.status().role() == Role.LEADER,
+        keep(points, MAX_POINTS, new Point(sample.at().getEpochSecond(), now.status().role() == Role.LEADER,
             Math.round(entries / seconds), Math.round((now.calls().reads() - before.calls().reads()) / seconds),
             stages));
     }
@@ -63,7 +63,7 @@ final class History {
             divergedAt = at;
         }
         if (event instanceof RaftEvent.LeaderChanged change) {
-            keep(leaders, MOST_LEADERS,
+            keep(leaders, MAX_LEADERS,
                 new Leader(at.toEpochMilli(), change.term(), change.leaderId(), change.leaderless().toMillis()));
         }
     }

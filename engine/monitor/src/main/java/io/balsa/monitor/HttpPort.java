@@ -39,7 +39,7 @@ final class HttpPort implements AutoCloseable {
 
     private static final int BACKLOG = 128;
     private static final int IDLE_MS = 30_000;
-    private static final int MOST_UNREAD_BYTES = 64 << 10;
+    private static final int MAX_UNREAD_BYTES = 64 << 10;
     private static final DateTimeFormatter DATE =
         DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US).withZone(ZoneOffset.UTC);
 
@@ -107,7 +107,7 @@ final class HttpPort implements AutoCloseable {
             }
             // Closing over unread bytes resets the connection, and the client may lose its answer.
             socket.shutdownOutput();
-            socket.getInputStream().skipNBytes(MOST_UNREAD_BYTES);
+            socket.getInputStream().skipNBytes(MAX_UNREAD_BYTES);
         } catch (IOException e) {
             // the client has left, stayed silent, or lost its place
         } catch (RuntimeException | Error e) { // the executor would keep it in a future that nobody reads

@@ -173,8 +173,8 @@ class MonitorServerTest {
         assertEquals(400, status(one.http(), "live", LOCAL));
         assertEquals(400, status(one.http(), "\026\003\001", LOCAL));
         assertEquals(400, status(one.http(), "GET /live", "no colon"));
-        assertEquals(400, status(one.http(), "GET /live", "Cookie: " + "x".repeat(Exchange.LONGEST_HEAD)));
-        assertEquals(200, status(one.http(), "GET /live", "Cookie: " + "x".repeat(Exchange.LONGEST_HEAD - 100)));
+        assertEquals(400, status(one.http(), "GET /live", "Cookie: " + "x".repeat(Exchange.MAX_HEAD_BYTES)));
+        assertEquals(200, status(one.http(), "GET /live", "Cookie: " + "x".repeat(Exchange.MAX_HEAD_BYTES - 100)));
     }
 
     @Test

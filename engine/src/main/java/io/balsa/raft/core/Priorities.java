@@ -11,7 +11,7 @@ import java.util.Arrays;
  */
 final class Priorities implements Rows.Table {
     private static final int TIMEOUTS = 10;
-    private static final long LONGEST_WAIT_NS = 300_000_000_000L;
+    private static final long MAX_WAIT_NS = 300_000_000_000L;
     private static final long NOT_READY = Long.MAX_VALUE;
 
     private final RaftState state;
@@ -74,7 +74,7 @@ final class Priorities implements Rows.Table {
     /** A hand-over to this voter has begun. */
     void onAttempt(int row) {
         readySinceNs[row] = NOT_READY;
-        waitNs[row] = Math.max(firstWaitNs, Math.min(2 * waitNs[row], LONGEST_WAIT_NS));
+        waitNs[row] = Math.max(firstWaitNs, Math.min(2 * waitNs[row], MAX_WAIT_NS));
     }
 
     /** This server has heard its leader. */

@@ -19,7 +19,7 @@ final class LoopForces {
     /** After a read, the loop stays free for the next ones for so long. */
     private static final long QUIET_NS = 20_000_000;
     /** The state machine runs before the force. Where it takes longer, the two overlap again for so many batches. */
-    private static final long LONGEST_DELAY_NS = 100_000;
+    private static final long MAX_DELAY_NS = 100_000;
     private static final int BATCHES_OF_OVERLAP = 32;
 
     private final RaftLog log;
@@ -101,7 +101,7 @@ final class LoopForces {
      */
     boolean force() {
         isPlanned = false;
-        if (clock.getAsLong() - plannedNs > LONGEST_DELAY_NS) {
+        if (clock.getAsLong() - plannedNs > MAX_DELAY_NS) {
             overlapsLeft = BATCHES_OF_OVERLAP;
         }
         loopOwner.beginBatch(); // keeps the watcher awake

@@ -54,8 +54,8 @@ final class PeerParts {
         addresses = new PeerAddresses(transport, rows, config.nodeId());
         outbox = new Outbox(transport, log, links, checks, identity.clusterId(), config.nodeId(), storage.boot(),
             identity.storeId(), identity.voter(), config.advertise());
-        final long bufferBytes = Math.min(heapBytes / HEAP_SHARE, Credentials.MOST_BUFFERED);
-        outbox.addHandshakeFlags(bufferBytes == Credentials.MOST_BUFFERED ? Credentials.HAS_SNAPSHOT_ROOM : 0);
+        final long bufferBytes = Math.min(heapBytes / HEAP_SHARE, Credentials.MAX_BUFFERED);
+        outbox.addHandshakeFlags(bufferBytes == Credentials.MAX_BUFFERED ? Credentials.HAS_SNAPSHOT_ROOM : 0);
         deferred = new DeferredAppends(this::logIsBusy, bufferBytes, electionTimeoutNs);
         attendance = new Attendance(links, transport, electionTimeoutNs);
     }

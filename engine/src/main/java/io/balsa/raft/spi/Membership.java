@@ -59,7 +59,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     private static final int VOTES = 1;
     private static final int VOTED = 2;
     private static final int WILL_VOTE = 4;
-    private static final int LONGEST_ADDRESS = 255;
+    private static final int MAX_ADDRESS_LENGTH = 255;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     /** Sorts the members by id, and checks each value against its bounds. */
@@ -109,7 +109,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         public Member {
             require(id >= 0 && id <= 0xFFFF, "member ids are 0 to 65535, not " + id);
             require(holdsAddress(address),
-                "the address of node " + id + " has more than " + LONGEST_ADDRESS + " bytes: " + address);
+                "the address of node " + id + " has more than " + MAX_ADDRESS_LENGTH + " bytes: " + address);
             require(priority >= 0 && priority <= 0xFF, "the priority of node " + id + ": 0 to 255, not " + priority);
         }
 
@@ -157,7 +157,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
      * @hidden
      */
     public static boolean holdsAddress(String address) {
-        return address.getBytes(StandardCharsets.UTF_8).length <= LONGEST_ADDRESS;
+        return address.getBytes(StandardCharsets.UTF_8).length <= MAX_ADDRESS_LENGTH;
     }
 
     /** Returns this member, if it is one. */
@@ -263,7 +263,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         for (int i = 0; i < count; i++) {
             requireWhole(end - at >= FIXED_MEMBER);
             final int addressLength = bytes.getShort(at + 11, ORDER) & 0xFFFF;
-            requireWhole(addressLength <= Math.min(LONGEST_ADDRESS, end - at - FIXED_MEMBER));
+            requireWhole(addressLength <= Math.min(MAX_ADDRESS_LENGTH, end - at - FIXED_MEMBER));
             final int roles = bytes.getByte(at + 2);
             members.add(new Member(bytes.getShort(at, ORDER) & 0xFFFF, (roles & VOTES) != 0, (roles & VOTED) != 0,
                 (roles & WILL_VOTE) != 0, bytes.getLong(at + 3, ORDER),

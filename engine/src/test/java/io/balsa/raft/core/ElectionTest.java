@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** §5.2 and §5.4.1: who campaigns and when, who gets a vote, and who has won. */
 class ElectionTest {
     private static final long JITTER = 1 << 22;
-    private static final long LONGEST_DRAW = 2 * (TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS) - 1);
+    private static final long MAX_DRAW = 2 * (TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS) - 1);
 
     @Test
     @DisplayName("term and vote are on disk before a vote is asked for")
@@ -65,7 +65,7 @@ class ElectionTest {
                 final boolean outdated = id >= 4;
                 servers[id - 1] = server(id).withLogTerms(outdated ? new long[] {1} : new long[] {1, 1})
                     .drawingTimeoutsFrom(() -> outdated
-                        ? random.nextLong(JITTER) : LONGEST_DRAW - random.nextLong(JITTER));
+                        ? random.nextLong(JITTER) : MAX_DRAW - random.nextLong(JITTER));
                 if (preVote) {
                     servers[id - 1].withPreVote();
                 }
@@ -99,7 +99,7 @@ class ElectionTest {
     @Test
     @DisplayName("T-04: timeouts are drawn afresh for each election, from [T, 2T)")
     void timeoutsAreDrawnAfreshForEachElection() {
-        final long[] draws = {0, LONGEST_DRAW, 0};
+        final long[] draws = {0, MAX_DRAW, 0};
         final int[] drawn = {0};
         final Server s1 = server(1).drawingTimeoutsFrom(() -> draws[drawn[0]++]);
         s1.waits(TIMEOUT_MS).hasTerm(1);

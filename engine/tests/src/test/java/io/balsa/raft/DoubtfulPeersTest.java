@@ -28,13 +28,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore, a crash or a compaction has taken the evidence of who is out. No sound member may suffer for that. */
 class DoubtfulPeersTest {
-    private static final int LONGEST_COMMAND = 256;
+    private static final int MAX_COMMAND_BYTES = 256;
     private static final long CYCLE_NS = 100_000;
 
     private final Map<Integer, MemoryStorage> storages = new HashMap<>();
     /** The members that a node is started with, where they are not all three. */
     private final Map<Integer, List<Integer>> startedWith = new HashMap<>();
-    private final AgentGroup group = new AgentGroup(3, 1024, LONGEST_COMMAND, 64 << 10, id -> new Ledger(0),
+    private final AgentGroup group = new AgentGroup(3, 1024, MAX_COMMAND_BYTES, 64 << 10, id -> new Ledger(0),
         config -> configOf(config.build().nodeId()).toBuilder());
     private Durability durability = Durability.FORCED;
 
@@ -44,7 +44,7 @@ class DoubtfulPeersTest {
 
     private RaftConfig configOf(int id) {
         return RaftConfig.builder(id, startedWith.getOrDefault(id, List.of(1, 2, 3)))
-            .maxCommandBytes(LONGEST_COMMAND).windowBytes(64 << 10).proposalBytes(4 << 20).maxPending(1024)
+            .maxCommandBytes(MAX_COMMAND_BYTES).windowBytes(64 << 10).proposalBytes(4 << 20).maxPending(1024)
             .snapshotEveryBytes(0).keepLogBytes(0).build();
     }
 

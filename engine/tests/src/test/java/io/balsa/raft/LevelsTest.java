@@ -19,11 +19,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks when a group of three rises to which level, and what a node does at a level that it does not know. */
 class LevelsTest {
-    private static final int LONGEST_COMMAND = 256;
+    private static final int MAX_COMMAND_BYTES = 256;
     private static final String UNKNOWN_LEVEL = "this group is at level " + Levels.newest()
         + ", and this program knows levels up to 2: start the program that the other members run";
 
-    private final AgentGroup group = new AgentGroup(3, 1024, LONGEST_COMMAND, 64 << 10, id -> new Ledger(0),
+    private final AgentGroup group = new AgentGroup(3, 1024, MAX_COMMAND_BYTES, 64 << 10, id -> new Ledger(0),
         AgentGroup.MANUAL_SNAPSHOTS);
 
     @ParameterizedTest
@@ -130,7 +130,7 @@ class LevelsTest {
     }
 
     private void commits(int leader) {
-        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(leader), 5, LONGEST_COMMAND);
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(leader), 5, MAX_COMMAND_BYTES);
         group.runsUntil(() -> answers.committed == 5, "commands are committed");
     }
 

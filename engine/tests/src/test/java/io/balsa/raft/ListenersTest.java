@@ -108,11 +108,11 @@ class ListenersTest {
         final RaftEvent deposed = new RaftEvent.RoleChanged(Role.FOLLOWER, Role.LEADER, 2);
         final RaftEvent other = new RaftEvent.SnapshotInstalled(1, 1, 1);
         listeners.publish(deposed);
-        Collections.nCopies(Listeners.MOST_QUEUED, other).forEach(listeners::publish);
+        Collections.nCopies(Listeners.MAX_QUEUED, other).forEach(listeners::publish);
         release.complete(null);
         listeners.end();
         listeners.awaitEnd(PATIENCE.toNanos());
-        assertEquals(List.of(new RaftEvent.Missed(Listeners.MOST_QUEUED), deposed, other), List.copyOf(events));
+        assertEquals(List.of(new RaftEvent.Missed(Listeners.MAX_QUEUED), deposed, other), List.copyOf(events));
     }
 
     @Test

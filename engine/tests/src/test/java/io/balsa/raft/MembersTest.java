@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 /** Who belongs to a group of whole nodes, by their logs and snapshots, and which of them can read what these say. */
 @SuppressWarnings("FutureReturnValueIgnored") // what becomes of a change shows in the log
 class MembersTest {
-    private static final int LONGEST_COMMAND = 256;
+    private static final int MAX_COMMAND_BYTES = 256;
 
     private static AgentGroup group(int... levels) {
-        final AgentGroup group = new AgentGroup(levels.length, 1024, LONGEST_COMMAND, 64 << 10, id -> new Ledger(0),
+        final AgentGroup group = new AgentGroup(levels.length, 1024, MAX_COMMAND_BYTES, 64 << 10, id -> new Ledger(0),
             AgentGroup.MANUAL_SNAPSHOTS);
         IntStream.rangeClosed(1, levels.length).forEach(id -> runsLevel(group, id, levels[id - 1]));
         return group;
@@ -52,7 +52,7 @@ class MembersTest {
     /** Node 1 leads a group that was founded by older programs, all of which have been replaced. */
     private static AgentGroup replaced() {
         final AgentGroup group = group(1, 1, 1);
-        final AgentGroup.Answers answers = AgentGroup.offer(group.elect(1), 1, LONGEST_COMMAND);
+        final AgentGroup.Answers answers = AgentGroup.offer(group.elect(1), 1, MAX_COMMAND_BYTES);
         group.runsUntil(() -> answers.committed == 1, "it is not new");
         for (int id = 1; id <= 3; id++) {
             runsLevel(group, id, Levels.newest());
@@ -91,7 +91,7 @@ class MembersTest {
     void aNodeThatStartsGoesByItsSnapshot() {
         final AgentGroup group = named(1);
         final Membership.Entry before = members(group, 1);
-        AgentGroup.offer(group.agent(1), 5, LONGEST_COMMAND);
+        AgentGroup.offer(group.agent(1), 5, MAX_COMMAND_BYTES);
         group.runsFor(10);
         snapshot(group, 1);
         group.runsUntil(() -> group.log(1).firstIndex() > before.index(), "the log goes");
@@ -153,7 +153,7 @@ class MembersTest {
         group.runsFor(100);
         group.network.cut(1, 4);
         group.network.cut(1, 5);
-        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 1, LONGEST_COMMAND);
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 1, MAX_COMMAND_BYTES);
         group.runsUntil(() -> answers.committed == 1, "1, 2 and 3 are a majority");
     }
 
@@ -212,7 +212,7 @@ class MembersTest {
         isolate(group, 3);
         final CompletableFuture<ChangeOutcome> promoted = group.agent(1).change(Change.add(3, ""));
         group.runsUntil(() -> members(group, 1).membership().find(3).orElseThrow().willVote(), "it is to vote");
-        AgentGroup.offer(group.agent(1), 5, LONGEST_COMMAND);
+        AgentGroup.offer(group.agent(1), 5, MAX_COMMAND_BYTES);
         group.runsFor(10);
         snapshot(group, 1);
         group.runsUntil(() -> group.log(1).firstIndex() > members(group, 1).index(), "the log goes");
@@ -272,7 +272,7 @@ class MembersTest {
         for (final Change change : List.of(Change.remove(2), Change.remove(3), Change.addLearner(3, "three"))) {
             assertInstanceOf(ChangeOutcome.Done.class, outcome(group, change));
         }
-        AgentGroup.offer(group.agent(1), 5, LONGEST_COMMAND);
+        AgentGroup.offer(group.agent(1), 5, MAX_COMMAND_BYTES);
         group.runsFor(200);
         snapshot(group, 3); // so that no configuration there names node 2
         group.network.port(1).loses[2][Transport.APPEND] = true;
@@ -342,7 +342,7 @@ class MembersTest {
         runsLevel(group, 3, 1);
         group.elect(1);
         isolate(group, 2);
-        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 1, LONGEST_COMMAND);
+        final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 1, MAX_COMMAND_BYTES);
         group.runsUntil(() -> answers.committed == 1, "1 and 3 are a majority");
     }
 }

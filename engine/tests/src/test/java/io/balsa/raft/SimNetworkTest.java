@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Without faults, the simulated network keeps the contract of the real one. */
 class SimNetworkTest extends TransportContract {
     private static final long TURN_NS = 100_000;
-    private static final long LONGEST_TRAVEL_NS = 1_000_000_000;
+    private static final long MAX_TRAVEL_NS = 1_000_000_000;
 
     private final Schedule schedule = new Schedule();
     private final SimNetwork wires = new SimNetwork(3, new int[] {4 << 10, 32 << 10, 32 << 10},
@@ -116,7 +116,7 @@ class SimNetworkTest extends TransportContract {
     }
 
     private List<Integer> heard(Transport receiver) {
-        letFramesArrive(LONGEST_TRAVEL_NS);
+        letFramesArrive(MAX_TRAVEL_NS);
         final List<Integer> numbers = new ArrayList<>();
         receiver.poll((buffer, offset, length) -> numbers.add(buffer.getInt(offset)), 16);
         return numbers;

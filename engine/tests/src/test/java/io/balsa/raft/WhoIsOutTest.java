@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 
 /** Directories that were removed, replaced or founded a second time, beside the group that they are out of. */
 class WhoIsOutTest {
-    private static final int LONGEST_COMMAND = 256;
+    private static final int MAX_COMMAND_BYTES = 256;
 
     /** Whether node 3 starts as the only founder. */
     private boolean foundsAlone;
     private MemoryStorage former;
-    private final AgentGroup group = new AgentGroup(3, 1024, LONGEST_COMMAND, 64 << 10, id -> machine(),
+    private final AgentGroup group = new AgentGroup(3, 1024, MAX_COMMAND_BYTES, 64 << 10, id -> machine(),
         config -> AgentGroup.MANUAL_SNAPSHOTS.apply(foundsAlone ? config.nodeId(3).members(List.of(3)) : config));
 
     WhoIsOutTest() {

@@ -8,7 +8,7 @@ final class RecordGuard<C> implements CommandGuard {
     /** Jackson needs much stack for each level, and may have less of it in the loop than in the caller's thread. */
     private static final int DEEPEST_FORMER = 100;
     /** The reason may quote the sender's bytes. */
-    private static final int LONGEST_REASON = 200;
+    private static final int MAX_REASON_LENGTH = 200;
 
     private final RecordCodec<C> codec;
     private final String machine;
@@ -42,7 +42,7 @@ final class RecordGuard<C> implements CommandGuard {
     }
 
     private String refusal(String reason) {
-        final String line = reason.substring(0, Math.min(reason.length(), LONGEST_REASON))
+        final String line = reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH))
             .replaceFirst("; run the version .*", "").replaceAll("\\R|\\p{Cntrl}", " ");
         return "the bytes are no command of " + machine + " (" + line + "): write them with RecordCodec.ofMachine("
             + machine + ".class), or first run the sender's version on all members";

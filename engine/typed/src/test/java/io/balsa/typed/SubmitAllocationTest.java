@@ -27,8 +27,8 @@ class SubmitAllocationTest {
     /** Under way together, so that the periodic work of slow members counts for little. */
     private static final int COMMANDS = 2_000;
     /** Leaves room for the futures of {@code submitAsync}, and for the copy that a follower sends. */
-    private static final long MOST_BYTES = 2_000;
-    private static final long MOST_STREAM_BYTES = 1_600;
+    private static final long MAX_BYTES = 2_000;
+    private static final long MAX_STREAM_BYTES = 1_600;
     /** Four times what an idle group allocates. A window that load stretches past a second is not charged for it. */
     private static final long PERIODIC_BYTES_PER_MS = 256;
 
@@ -67,9 +67,9 @@ class SubmitAllocationTest {
             final int leader = group.leaderId();
             for (final int id : new int[] {leader, (leader + 1) % 3}) {
                 final TypedNode<Command, Long> node = group.member(id);
-                assertAtMost(MOST_BYTES, "member " + id, group, command -> node.submitAsync(command, PATIENCE));
+                assertAtMost(MAX_BYTES, "member " + id, group, command -> node.submitAsync(command, PATIENCE));
                 try (CommandStream<Command, Long> stream = node.stream()) {
-                    assertAtMost(MOST_STREAM_BYTES, "stream of member " + id, group,
+                    assertAtMost(MAX_STREAM_BYTES, "stream of member " + id, group,
                         command -> stream.submitAsync(command, PATIENCE));
                 }
             }

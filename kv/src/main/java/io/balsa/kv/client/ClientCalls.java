@@ -28,7 +28,7 @@ import io.balsa.raft.spi.Causes;
  */
 public final class ClientCalls implements AutoCloseable {
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
+    private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
     /** How long a silent node gets before another one is asked. */
     private static final Duration FIRST_TIMEOUT = Duration.ofMillis(400);
     /** How long to wait for a reply that the caller can do without. */
@@ -39,7 +39,7 @@ public final class ClientCalls implements AutoCloseable {
     private static final long BYTES_PER_TIMEOUT = 100_000;
     private static final long NO_SESSION = 0;
     private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(1);
-    private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
 
     /** Sends one request over a connection and returns its reply. */
     @FunctionalInterface
@@ -71,7 +71,7 @@ public final class ClientCalls implements AutoCloseable {
 
     private ClientCalls(KnownNodes nodes, Duration timeout, CallClock clock, Connector connector,
                         Exchange exchange, boolean needsLeader) {
-        if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
+        if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
             throw new IllegalArgumentException("timeout: 1 ms to 1 day, not " + timeout);
         }
         this.route = new LeaderSearch.Route(nodes);
@@ -255,7 +255,7 @@ public final class ClientCalls implements AutoCloseable {
         @Override
         void pause() {
             clock.pause(Math.min(pauseNs, deadlineNs - clock.nowNs()));
-            pauseNs = Math.min(pauseNs * 2, LONGEST_PAUSE_NS);
+            pauseNs = Math.min(pauseNs * 2, MAX_PAUSE_NS);
         }
 
         @Override

@@ -17,7 +17,7 @@ import io.balsa.raft.spi.RaftException;
 /** A connection over which one node takes a snapshot and hands it out, a piece at a time. Not for several threads. */
 public final class SnapshotFetch implements AutoCloseable {
     /** A node that is there accepts a connection and sends a piece well within this. */
-    private static final Duration LONGEST_PIECE = Duration.ofSeconds(30);
+    private static final Duration MAX_PIECE = Duration.ofSeconds(30);
     /** Writing a snapshot may take minutes, in which only probes show a connection that is dead. */
     private static final int PROBE_SECONDS = 10;
 
@@ -97,7 +97,7 @@ public final class SnapshotFetch implements AutoCloseable {
     }
 
     private static Duration shorter(Duration timeout) {
-        return timeout.compareTo(LONGEST_PIECE) < 0 ? timeout : LONGEST_PIECE;
+        return timeout.compareTo(MAX_PIECE) < 0 ? timeout : MAX_PIECE;
     }
 
     private static long deadline(Duration timeout) {

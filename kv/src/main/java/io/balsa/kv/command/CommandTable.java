@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Finds the commands on keys by their names. */
 public final class CommandTable {
-    private static final int LONGEST_NAME = 32;
+    private static final int MAX_NAME_LENGTH = 32;
     /** Tests add a command of a level above all others here. */
     static final Map<String, CommandSpec> BY_NAME = Stream.of(StringCommands.ALL, CounterCommands.ALL,
         KeyCommands.ALL, ExpiryCommands.ALL, DatabaseCommands.ALL, TableCommands.ALL, HashCommands.ALL, SetCommands.ALL,
@@ -34,7 +34,7 @@ public final class CommandTable {
 
     /** Returns a word in upper case, cut where it is longer than any name. */
     public static String name(byte[] word) {
-        return new String(word, 0, Math.min(word.length, LONGEST_NAME), US_ASCII).toUpperCase(Locale.ROOT);
+        return new String(word, 0, Math.min(word.length, MAX_NAME_LENGTH), US_ASCII).toUpperCase(Locale.ROOT);
     }
 
     /** Returns all commands, ordered by name. */

@@ -17,7 +17,7 @@ import io.balsa.kv.store.User;
  */
 final class AccessWords {
     private static final int PASSWORD_BITS = 256;
-    private static final int MOST_BITS = 4_096;
+    private static final int MAX_BITS = 4_096;
 
     private AccessWords() {
     }
@@ -68,8 +68,8 @@ final class AccessWords {
                 Stream.of(Right.values()).map(right -> right.category().getBytes(ISO_8859_1)).toList())));
             case "genpass" -> {
                 final long bits = rest.between(0, 1).size() == 0 ? PASSWORD_BITS : rest.number(0);
-                TextWords.require(bits >= 1 && bits <= MOST_BITS,
-                    "ACL GENPASS takes a number of bits, 1 to " + MOST_BITS);
+                TextWords.require(bits >= 1 && bits <= MAX_BITS,
+                    "ACL GENPASS takes a number of bits, 1 to " + MAX_BITS);
                 yield new AccessRequest.NewPassword((int) bits);
             }
             default -> throw new IllegalArgumentException("unknown subcommand of ACL. Known are SETUSER, DELUSER, "

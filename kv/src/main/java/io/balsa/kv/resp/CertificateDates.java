@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param chainUntil the first end among it and its issuers; a client may know a way around an issuer that has ended
  */
 public record CertificateDates(Path file, Instant from, Instant until, Instant chainUntil) {
-    private static final Duration LONGEST_NOTICE = Duration.ofDays(14);
+    private static final Duration MAX_NOTICE = Duration.ofDays(14);
 
     static CertificateDates of(Path file, List<X509Certificate> chain) {
         return new CertificateDates(file, chain.getFirst().getNotBefore().toInstant(),
@@ -32,7 +32,7 @@ public record CertificateDates(Path file, Instant from, Instant until, Instant c
 
     /** Returns the fault, or a notice in the last tenth of the lifetime and two weeks ahead at most. */
     Optional<String> warning(Instant now) {
-        final Duration notice = Collections.min(List.of(LONGEST_NOTICE, Duration.between(from, until).dividedBy(10)));
+        final Duration notice = Collections.min(List.of(MAX_NOTICE, Duration.between(from, until).dividedBy(10)));
         return fault(now).map(fault -> "clients cannot connect: " + fault)
             .or(() -> now.plus(notice).isAfter(chainUntil)
                 ? Optional.of("a certificate in " + file + " ends at " + chainUntil + "; renew it") : Optional.empty());

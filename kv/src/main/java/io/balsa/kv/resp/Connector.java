@@ -19,7 +19,7 @@ public record Connector(Optional<TlsContext> tls, Login login) {
     public static final Connector PLAIN = new Connector(Optional.empty(), new Login.None());
     /** What a node with TLS answers, in the clear, to a client without. */
     public static final String TLS_ONLY = "this port speaks TLS only; connect with TLS (--tls)";
-    private static final long LONGEST_LOGIN_NS = TimeUnit.SECONDS.toNanos(15);
+    private static final long MAX_LOGIN_NS = TimeUnit.SECONDS.toNanos(15);
 
     /** Says how a client authenticates. */
     public sealed interface Login {
@@ -71,7 +71,7 @@ public record Connector(Optional<TlsContext> tls, Login login) {
                         // the node says so at the first request if it wants more
                     }
                     case Login.Password(String user, String password) ->
-                        requireOk(address, connection.ask(Math.min(loginByNs, answerByNs + LONGEST_LOGIN_NS),
+                        requireOk(address, connection.ask(Math.min(loginByNs, answerByNs + MAX_LOGIN_NS),
                             "AUTH", user, password));
                     case Login.Key(ClusterKey key) -> prove(key, connection, address, nextAnswerByNs);
                 }

@@ -17,7 +17,7 @@ public final class RespWriter {
     private static final byte[] ABSENT_ARRAY = ascii("*-1\r\n");
     private static final byte[] NULL = ascii("_\r\n");
     private static final byte[] OK = ascii("+OK\r\n");
-    private static final int LONGEST_NUMBER = 20;
+    private static final int MAX_NUMBER_LENGTH = 20;
 
     private final OutputStream out;
     private final byte[] buffer = new byte[BUFFER_BYTES];
@@ -115,7 +115,7 @@ public final class RespWriter {
     }
 
     private void header(char type, long number) throws IOException {
-        if (used + LONGEST_NUMBER + 3 > BUFFER_BYTES) {
+        if (used + MAX_NUMBER_LENGTH + 3 > BUFFER_BYTES) {
             drain();
         }
         buffer[used++] = (byte) type;

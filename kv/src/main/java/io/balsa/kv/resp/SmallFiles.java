@@ -14,7 +14,7 @@ import io.balsa.raft.spi.Causes;
 
 /** Reads certificates, secrets and settings. Every failure is an {@link IllegalArgumentException} of one line. */
 public final class SmallFiles {
-    private static final int MOST_BYTES = 4 << 20;
+    private static final int MAX_BYTES = 4 << 20;
 
     private SmallFiles() {
     }
@@ -22,9 +22,9 @@ public final class SmallFiles {
     /** Reads a file of UTF-8 text, without the byte order mark that some editors put first. */
     public static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            final byte[] bytes = in.readNBytes(MOST_BYTES);
+            final byte[] bytes = in.readNBytes(MAX_BYTES);
             if (in.read() >= 0) {
-                throw new IllegalArgumentException(file + " is longer than " + MOST_BYTES + " bytes; check its path");
+                throw new IllegalArgumentException(file + " is longer than " + MAX_BYTES + " bytes; check its path");
             }
             final String text = new String(bytes, UTF_8);
             if (text.startsWith("\uFFFD\uFFFD") && text.indexOf('\0') >= 0) {

@@ -16,7 +16,7 @@ import io.balsa.kv.data.Decimal;
  * @param words   with one character for each byte
  */
 record TextWords(String command, List<String> words) {
-    private static final int LONGEST_QUOTE = 128;
+    private static final int MAX_QUOTE_LENGTH = 128;
 
     static TextWords of(String name, List<byte[]> request) {
         return new TextWords(name.toLowerCase(Locale.ROOT),
@@ -80,10 +80,11 @@ record TextWords(String command, List<String> words) {
 
     static String unknownCommand(List<byte[]> request) {
         final StringBuilder shown = new StringBuilder();
-        for (int i = 1; i < request.size() && shown.length() < LONGEST_QUOTE; i++) {
-            shown.append(quoted(request.get(i), LONGEST_QUOTE - shown.length())).append(' ');
+        for (int i = 1; i < request.size() && shown.length() < MAX_QUOTE_LENGTH; i++) {
+            shown.append(quoted(request.get(i), MAX_QUOTE_LENGTH - shown.length())).append(' ');
         }
-        return "unknown command " + quoted(request.getFirst(), LONGEST_QUOTE) + ", with args beginning with: " + shown;
+        return "unknown command " + quoted(request.getFirst(), MAX_QUOTE_LENGTH)
+            + ", with args beginning with: " + shown;
     }
 
     private static String quoted(byte[] word, int atMostBytes) {
@@ -101,6 +102,6 @@ record TextWords(String command, List<String> words) {
     }
 
     private static String cut(String word) {
-        return word.substring(0, Math.min(word.length(), LONGEST_QUOTE));
+        return word.substring(0, Math.min(word.length(), MAX_QUOTE_LENGTH));
     }
 }

@@ -16,7 +16,7 @@ import io.balsa.kv.script.lua.Numbers;
 /** Converts the result of a script to a reply within the {@link Limits}. */
 final class ReplyBuilder {
     /** Errors and statuses are cut to this many bytes. */
-    static final int LONGEST_LINE = 1024;
+    static final int MAX_LINE_LENGTH = 1024;
     private static final int VALUE_BYTES = 48;
 
     private final Budget budget;
@@ -42,7 +42,7 @@ final class ReplyBuilder {
     }
 
     static String cut(String text) {
-        return text.substring(0, Math.min(text.length(), LONGEST_LINE));
+        return text.substring(0, Math.min(text.length(), MAX_LINE_LENGTH));
     }
 
     private static String line(String text) {

@@ -34,7 +34,7 @@ record Script(String sha, LuaFunction body, boolean readOnly, long bytes) {
     static Script compile(byte[] source, Budget budget) {
         final String text = new String(source, ISO_8859_1);
         final int start = text.startsWith("#!") ? text.indexOf('\n') : 0;
-        if (start < 0 || start > ReplyBuilder.LONGEST_LINE) {
+        if (start < 0 || start > ReplyBuilder.MAX_LINE_LENGTH) {
             throw LuaException.of("Invalid script shebang");
         }
         final boolean readOnly = start > 0 && flags(text.substring(0, start)).contains("no-writes");

@@ -25,7 +25,7 @@ public final class Scripts {
     private static final long CACHE_BYTES = 16 << 20;
     /** A small heap lowers the bounds of a run and of the cache to this part of it. */
     private static final int HEAP_PARTS = 16;
-    private static final int LONGEST_QUOTE = 128;
+    private static final int MAX_QUOTE_LENGTH = 128;
     private static final List<String> HELP = List.of("SCRIPT <subcommand> [<arg> ...]. Subcommands are:",
         "EXISTS <sha1> [<sha1> ...]", "    Tell which scripts the leader has in its cache.",
         "FLUSH [ASYNC|SYNC]", "    Empty the leader's cache.",
@@ -152,6 +152,6 @@ public final class Scripts {
     }
 
     private static String cut(byte[] word) {
-        return new String(word, 0, Math.min(word.length, LONGEST_QUOTE), ISO_8859_1);
+        return new String(word, 0, Math.min(word.length, MAX_QUOTE_LENGTH), ISO_8859_1);
     }
 }

@@ -67,7 +67,7 @@ public final class RespServer implements AutoCloseable {
     private static final int BACKLOG = 512;
     /** One thread serves more than a node commits; the rest is for the replica, and for the client's side. */
     private static final int CORES_EACH = 4;
-    private static final int MOST_LOOPS = 4;
+    private static final int MAX_LOOPS = 4;
     private static final int MAX_CURSORS = 4_096;
     private static final long CURSOR_BYTES = 8 << 20;
     private static final long IDLE_LOOK_NS = TimeUnit.SECONDS.toNanos(5);
@@ -142,7 +142,7 @@ public final class RespServer implements AutoCloseable {
         machine.shareHeapWith(shared.budget()::used);
         router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));
         this.loops =
-            IntStream.range(0, Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_EACH, 1, MOST_LOOPS))
+            IntStream.range(0, Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_EACH, 1, MAX_LOOPS))
                 .mapToObj(i -> new Loop("resp-" + i, new SharedReads(replica), router.forwarder())).toList();
         // Not virtual: the connections may have work for every carrier.
         this.acceptor = Thread.ofPlatform().daemon().name("resp-accept").unstarted(this::accept);

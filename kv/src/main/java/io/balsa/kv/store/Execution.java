@@ -22,9 +22,9 @@ sealed class Execution permits ScriptRun {
         + " bytes, " + Limits.REPLY_VALUES + " values or " + Limits.REPLY_DEPTH + " nested arrays; nothing was "
         + "changed. Ask for less at a time");
     /** Every member does the work of an entry, at each replay again. These bounds are part of what an entry means. */
-    private static final long MOST_STRING_BYTES = 32 << 20;
+    private static final long MAX_STRING_BYTES = 32 << 20;
     static final KvReply.Failure TOO_COSTLY = KvReply.Failure.error("the commands would search more than " + Work.STEPS
-        + " elements or rewrite more than " + MOST_STRING_BYTES + " bytes; nothing was changed. Split them");
+        + " elements or rewrite more than " + MAX_STRING_BYTES + " bytes; nothing was changed. Split them");
 
     private final Draft draft;
     private final UnaryOperator<KvReply> asKept;
@@ -140,7 +140,7 @@ sealed class Execution permits ScriptRun {
 
     /** Tells whether the commands so far have used up what one entry may cost. */
     final boolean isExhausted() {
-        return estimatedSteps > Work.STEPS || draft.stringBytes() > MOST_STRING_BYTES;
+        return estimatedSteps > Work.STEPS || draft.stringBytes() > MAX_STRING_BYTES;
     }
 
     private KvReply unmet(byte[] key, byte[] expected) {

@@ -20,7 +20,7 @@ public record Passwords(int iterations, String salt, List<String> hashes) {
     public static final int MOST = 8;
     public static final int SALT_BYTES = 16;
     public static final int HASH_BYTES = 32;
-    static final int MOST_ITERATIONS = 100_000_000;
+    static final int MAX_ITERATIONS = 100_000_000;
 
     public Passwords {
         hashes = List.copyOf(hashes);

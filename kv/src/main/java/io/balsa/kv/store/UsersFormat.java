@@ -131,7 +131,7 @@ final class UsersFormat {
     }
 
     private static Passwords passwords(SnapshotInput in) throws IOException {
-        final int iterations = in.count("iterations", Passwords.MOST_ITERATIONS);
+        final int iterations = in.count("iterations", Passwords.MAX_ITERATIONS);
         final String salt = hex(in, iterations == 0 ? 0 : Passwords.SALT_BYTES);
         final List<String> hashes = new ArrayList<>();
         for (int left = in.count("passwords", iterations == 0 ? 0 : Passwords.MOST); left > 0; left--) {

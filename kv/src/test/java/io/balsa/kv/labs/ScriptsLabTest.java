@@ -40,7 +40,7 @@ class ScriptsLabTest {
     /** More operations under way at once would pass the checker's budget. */
     private static final int PIPELINING_CLIENTS = 2;
     private static final int ROUNDS = 60;
-    private static final int LONGEST_PIPELINE = 3;
+    private static final int MAX_PIPELINE_LENGTH = 3;
     /** The reply of a transaction whose watched key has changed. */
     private static final long CANCELLED = -1;
     private static final String READ = "local a, b = tonumber(redis.call('get', 'a') or 0), "
@@ -178,7 +178,7 @@ class ScriptsLabTest {
         IntStream.range(0, CLIENTS).forEach(client -> lab.fork("client " + client, () -> {
             final SimClerk clerk = store.clerk();
             for (int i = 0; i < ROUNDS || deposed.get() < 2; i++) {
-                final List<Operation> round = drawRound(random, client < PIPELINING_CLIENTS ? LONGEST_PIPELINE : 1);
+                final List<Operation> round = drawRound(random, client < PIPELINING_CLIENTS ? MAX_PIPELINE_LENGTH : 1);
                 final int[] invoked = IntStream.range(0, round.size())
                     .map(at -> recorder.invoked(client + at * CLIENTS, round.get(at))).toArray();
                 final List<Long> replies = perform(clerk, round);

@@ -60,7 +60,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
      */
     private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(2);
     /** Nobody who asks for ever keeps a service from ending. */
-    private static final long LONGEST_END_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long MAX_END_NS = TimeUnit.SECONDS.toNanos(30);
     /** In place of the time of the next one. */
     private static final long DONE = Long.MAX_VALUE;
 
@@ -461,7 +461,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
 
     private void lookForTheEnd(Jobs jobs, long nowNs) {
         endedNs = jobs.haveEnded() ? OptionalLong.of(endedNs.orElse(nowNs)) : OptionalLong.empty();
-        over = endedNs.isPresent() && (nowNs - endedNs.getAsLong() >= LONGEST_END_NS
+        over = endedNs.isPresent() && (nowNs - endedNs.getAsLong() >= MAX_END_NS
             || (nowNs - endedNs.getAsLong() >= QUIET_NS && nowNs - askedNs >= QUIET_NS));
     }
 

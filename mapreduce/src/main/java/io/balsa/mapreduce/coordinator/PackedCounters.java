@@ -14,9 +14,9 @@ import io.balsa.mapreduce.Counters;
 final class PackedCounters {
     static final PackedCounters NONE = new PackedCounters(new CounterNames(), new byte[0]);
 
-    private static final int LONGEST_PAIR = 15;
+    private static final int MAX_PAIR_BYTES = 15;
     /** Of the number of a name, in a job that is within its limit. */
-    private static final int LONGEST_NUMBER = 3;
+    private static final int MAX_NUMBER_LENGTH = 3;
 
     private final CounterNames names;
     private final byte[] pairs;
@@ -31,7 +31,7 @@ final class PackedCounters {
         if (counters.values().isEmpty()) {
             return NONE;
         }
-        final ByteBuffer out = ByteBuffer.allocate(LONGEST_PAIR * counters.values().size());
+        final ByteBuffer out = ByteBuffer.allocate(MAX_PAIR_BYTES * counters.values().size());
         counters.values().forEach((name, amount) -> {
             put(names.add(name), out);
             put(amount, out);
@@ -42,7 +42,7 @@ final class PackedCounters {
     /** Returns the most that {@link #length} would be for these counters. */
     static long lengthOf(Counters counters) {
         return counters.values().values().stream()
-            .mapToLong(amount -> LONGEST_NUMBER + Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(amount | 1), 7))
+            .mapToLong(amount -> MAX_NUMBER_LENGTH + Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(amount | 1), 7))
             .sum();
     }
 

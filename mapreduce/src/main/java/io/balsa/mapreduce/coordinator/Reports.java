@@ -15,7 +15,7 @@ final class Reports {
     /** {@link Admission} counts so much with each task, which is enough for a few counters. */
     private static final long COUNTED_BYTES = 64;
     /** A status shows the first examples in the order of maps, which end in about that order. */
-    private static final int MOST_EXAMPLES = 100 * Sums.MAX_EXAMPLES;
+    private static final int MAX_EXAMPLES = 100 * Sums.MAX_EXAMPLES;
 
     private Reports() {
     }
@@ -83,7 +83,7 @@ final class Reports {
 
     /** Returns a report without its examples of skipped records if the job has plenty. Their number stays. */
     static Request.Done shortened(Request.Done done, JobState job) {
-        if (job.maps().examples() < MOST_EXAMPLES) {
+        if (job.maps().examples() < MAX_EXAMPLES) {
             return done;
         }
         final Sums sums = done.sums();

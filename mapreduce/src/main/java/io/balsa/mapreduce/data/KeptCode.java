@@ -18,7 +18,7 @@ import io.balsa.mapreduce.JobSpec;
  */
 final class KeptCode {
     private static final Duration LOOK = Duration.ofSeconds(1);
-    private static final Duration LONGEST_IDLE = Duration.ofMinutes(30);
+    private static final Duration MAX_IDLE = Duration.ofMinutes(30);
     private static final Map<Key, KeptCode> KEPT = new ConcurrentHashMap<>();
 
     private record Key(long job, List<String> jars) {
@@ -86,7 +86,7 @@ final class KeptCode {
     private boolean forgetIfUnused() {
         final boolean ended = Files.notExists(Path.of(key.jars().getFirst()));
         return KEPT.compute(key,
-            (same, kept) -> tasks == 0 && (ended || System.nanoTime() - idleSinceNs > LONGEST_IDLE.toNanos()) ? null
+            (same, kept) -> tasks == 0 && (ended || System.nanoTime() - idleSinceNs > MAX_IDLE.toNanos()) ? null
                 : kept) == null;
     }
 }

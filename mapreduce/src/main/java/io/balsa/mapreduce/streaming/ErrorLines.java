@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * counters are for the thread that has learned that {@link #read} returned, and the lines for any thread.
  */
 final class ErrorLines {
-    private static final int LONGEST_LINE = 4_096;
+    private static final int MAX_LINE_LENGTH = 4_096;
     private static final int KEPT_LINES = 10;
     private static final int KEPT_CHARACTERS = 300;
     private static final String COUNTER = "counter:([^,]{0,128}),([^,]{1,128}),\\s*([-+]?\\d{1,18})";
@@ -40,10 +40,10 @@ final class ErrorLines {
         mostCounters = rules.mostCounters();
     }
 
-    /** Reads to the end. A longer line than {@value #LONGEST_LINE} bytes counts as several. */
+    /** Reads to the end. A longer line than {@value #MAX_LINE_LENGTH} bytes counts as several. */
     void read(InputStream errors) throws IOException {
-        final byte[] chunk = new byte[LONGEST_LINE];
-        final byte[] line = new byte[LONGEST_LINE];
+        final byte[] chunk = new byte[MAX_LINE_LENGTH];
+        final byte[] line = new byte[MAX_LINE_LENGTH];
         int length = 0;
         for (int count = next(errors, chunk); count >= 0; count = next(errors, chunk)) {
             for (int i = 0; i < count; i++) {

@@ -16,8 +16,8 @@ final class Leftovers {
     private static final long WORK_TICKS = 5;
     /** No system uses up its pids in this time. */
     private static final long SHORT_RUN_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final int MOST_ROUNDS = 100;
-    private static final int MOST_NAMES = 3;
+    private static final int MAX_ROUNDS = 100;
+    private static final int MAX_NAMES = 3;
 
     private final long leader;
     private final long leaderStarted;
@@ -50,9 +50,9 @@ final class Leftovers {
         if (holders.isEmpty()) {
             return "a process that this account cannot see";
         }
-        return holders.stream().limit(MOST_NAMES).map(ProcessEntry::describe)
+        return holders.stream().limit(MAX_NAMES).map(ProcessEntry::describe)
             .collect(Collectors.joining(", ", holders.size() == 1 ? "process " : "processes ",
-                holders.size() > MOST_NAMES ? " and " + (holders.size() - MOST_NAMES) + " more" : ""));
+                holders.size() > MAX_NAMES ? " and " + (holders.size() - MAX_NAMES) + " more" : ""));
     }
 
     /**
@@ -62,7 +62,7 @@ final class Leftovers {
      */
     void kill(boolean pipesOpen) {
         final Set<Long> killed = new HashSet<>();
-        for (int round = 0; round < MOST_ROUNDS; round++) {
+        for (int round = 0; round < MAX_ROUNDS; round++) {
             final List<ProcessEntry> found =
                 find(pipesOpen).stream().filter(process -> !killed.contains(process.pid())).toList();
             if (found.isEmpty()) {

@@ -17,7 +17,7 @@ import io.balsa.mapreduce.code.Seals;
 /** The side files as commands meet them: programs that win over the system's, and copies that all tasks share. */
 public final class SideFiles {
     private static final Pattern ALIAS = Pattern.compile("\\w[\\w.+-]*");
-    private static final int LONGEST_FIRST_LINE = 256;
+    private static final int MAX_FIRST_LINE_LENGTH = 256;
 
     private final JobSpec spec;
     private final Path folder;
@@ -75,7 +75,7 @@ public final class SideFiles {
 
     private String firstLine(String name) {
         try (InputStream file = Files.newInputStream(folder.resolve(name))) {
-            return new String(file.readNBytes(LONGEST_FIRST_LINE), StandardCharsets.ISO_8859_1).split("\n", 2)[0];
+            return new String(file.readNBytes(MAX_FIRST_LINE_LENGTH), StandardCharsets.ISO_8859_1).split("\n", 2)[0];
         } catch (final IOException e) {
             return ""; // the shell reports a file that cannot be read
         }

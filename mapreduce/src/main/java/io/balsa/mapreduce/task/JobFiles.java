@@ -34,7 +34,7 @@ public final class JobFiles {
     /** The file in an output directory that lists the named outputs there. */
     public static final String NAMED_OUTPUTS = ".mr-named-outputs";
 
-    private static final int MOST_ATTEMPTS = 100;
+    private static final int MAX_ATTEMPTS = 100;
     private static final FileAttribute<?> OWNERS =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
@@ -72,7 +72,7 @@ public final class JobFiles {
                     return requireOwn(directory);
                 }
                 // The end of another job removes the parent while it is empty, which shows as either exception.
-                if (attempt == MOST_ATTEMPTS) {
+                if (attempt == MAX_ATTEMPTS) {
                     throw e;
                 }
             }

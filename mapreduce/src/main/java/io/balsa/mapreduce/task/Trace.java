@@ -9,9 +9,9 @@ public final class Trace {
     private static final List<String> CALLERS = List.of("io.balsa.mapreduce.data.", "io.balsa.mapreduce.worker.",
         "io.balsa.mapreduce.spark.", "java.", "jdk.", "scala.", "org.apache.spark.");
     /** Of each exception: a trace is stored with its job, and a recursion without end fills thousands of lines. */
-    private static final int MOST_FRAMES = 24;
-    private static final int MOST_CAUSES = 5;
-    private static final int LONGEST_MESSAGE = 1000;
+    private static final int MAX_FRAMES = 24;
+    private static final int MAX_CAUSES = 5;
+    private static final int MAX_MESSAGE_LENGTH = 1000;
 
     private Trace() {
     }
@@ -20,10 +20,11 @@ public final class Trace {
     public static String of(Throwable thrown) {
         final List<String> lines = new ArrayList<>();
         Throwable next = thrown;
-        for (int i = 0; next != null && i < MOST_CAUSES; i++) {
+        for (int i = 0; next != null && i < MAX_CAUSES; i++) {
             final String message = String.valueOf(next);
             lines.add((i == 0 ? "" : "Caused by: ")
-                + (message.length() <= LONGEST_MESSAGE ? message : message.substring(0, LONGEST_MESSAGE) + "..."));
+                + (message.length() <= MAX_MESSAGE_LENGTH ? message
+                    : message.substring(0, MAX_MESSAGE_LENGTH) + "..."));
             addFrames(next.getStackTrace(), lines);
             next = next.getCause();
         }
@@ -45,11 +46,11 @@ public final class Trace {
         if (end == 0) {
             end = frames.length; // none is the job's: then the engine's tell
         }
-        for (int i = 0; i < Math.min(end, MOST_FRAMES); i++) {
+        for (int i = 0; i < Math.min(end, MAX_FRAMES); i++) {
             lines.add("\tat " + frames[i]);
         }
-        if (end > MOST_FRAMES) {
-            lines.add("\t... " + (end - MOST_FRAMES) + " more");
+        if (end > MAX_FRAMES) {
+            lines.add("\t... " + (end - MAX_FRAMES) + " more");
         }
     }
 }

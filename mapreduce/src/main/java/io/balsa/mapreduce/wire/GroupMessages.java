@@ -36,7 +36,7 @@ public final class GroupMessages {
     public static final ChangeWords CHANGES = new ChangeWords(GROUP, address -> Endpoint.parse(address).port());
 
     /** A refusal may quote the question, and must fit a message. */
-    private static final int LONGEST_QUESTION = 4096;
+    private static final int MAX_QUESTION_BYTES = 4096;
     private static final byte[] PREFIX = encode(List.of(GROUP, ""));
 
     private GroupMessages() {
@@ -72,7 +72,7 @@ public final class GroupMessages {
 
     /** Whether a message is a question about the group. */
     public static boolean isQuestion(byte[] message) {
-        return message.length >= PREFIX.length && message.length <= LONGEST_QUESTION
+        return message.length >= PREFIX.length && message.length <= MAX_QUESTION_BYTES
             && Arrays.equals(message, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
     }
 

@@ -31,9 +31,9 @@ final class Submission {
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(5);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** What a list in a message can count. */
-    private static final int MOST_RUNS = 65_534;
+    private static final int MAX_RUNS = 65_534;
     /** Longer lists of splits fit no entry of a coordinator's log. */
-    private static final int MOST_BYTES = RaftLog.MAX_COMMAND_BYTES;
+    private static final int MAX_BYTES = RaftLog.MAX_COMMAND_BYTES;
 
     private final long id;
     private final InputPlan plan;
@@ -61,9 +61,9 @@ final class Submission {
                 + StoredPlan.MOST_MAPS + " can be; "
                 + (spec.lab() ? "leave out --lab, which has a map for each file" : "give a larger --split"));
         }
-        if (spec.lab() && spec.reduces() > MOST_RUNS) {
+        if (spec.lab() && spec.reduces() > MAX_RUNS) {
             throw new InvalidJobException("job " + spec.name() + " asks for " + spec.reduces()
-                + " reduces; with --lab give 1 to " + MOST_RUNS);
+                + " reduces; with --lab give 1 to " + MAX_RUNS);
         }
         final boolean service = !timeout.isZero();
         final String need = needOfLevelThree(plan.splits());
@@ -120,7 +120,7 @@ final class Submission {
         final Request.Submit listed = submit(splits.stream().map(Split::withoutStamp).toList(),
             EncodedSpec.of(job.withoutHadoopRules().withMarksInWords(false)
                 .withCopies(HeldJars.originalsOf(job.jars()), Map.of())));
-        if (listed.spec().bytes().length > MOST_BYTES || RequestCodec.encode(listed).length > MOST_BYTES) {
+        if (listed.spec().bytes().length > MAX_BYTES || RequestCodec.encode(listed).length > MAX_BYTES) {
             throw new InvalidJobException("job " + spec.name() + " " + tooMany(splits) + ", but " + why);
         }
         requireAccepted(ask(listed));
@@ -135,8 +135,8 @@ final class Submission {
         if (spec.firstLevel() >= Levels.PACKED_JOBS) {
             return "has commands, side files or no reduces";
         }
-        if (spec.reduces() > MOST_RUNS) {
-            return "has more than " + MOST_RUNS + " reduces";
+        if (spec.reduces() > MAX_RUNS) {
+            return "has more than " + MAX_RUNS + " reduces";
         }
         return splits.size() > StoredPlan.MOST_MAPS ? tooMany(splits) : "";
     }

@@ -19,7 +19,7 @@ final class Faults {
     private static final Duration CLOCK_LAG = Duration.ofSeconds(2);
     private static final int PAD_BYTES = 768 << 10;
     private static final int PADS_MISSED = 3;
-    private static final Duration LONGEST_FILL = Duration.ofSeconds(60);
+    private static final Duration MAX_FILL = Duration.ofSeconds(60);
     private static final Duration LEAST_FLOOD = Duration.ofSeconds(2);
     /** A write and a read that take longer together still meet a backlog. */
     private static final Duration QUICK = Duration.ofSeconds(1);
@@ -157,7 +157,7 @@ final class Faults {
 
     /** A log allocates ahead, so it is padded until the node falls behind. That takes up to two segments. */
     private void fillDisk(Node node, Duration length) throws IOException, InterruptedException {
-        final long deadlineNs = journal.nowNs() + LONGEST_FILL.toNanos();
+        final long deadlineNs = journal.nowNs() + MAX_FILL.toNanos();
         long appliedIndex = 0;
         int missed = 0;
         while (missed < PADS_MISSED && node.runs() && journal.nowNs() < deadlineNs) {
@@ -172,7 +172,7 @@ final class Faults {
             }
         }
         if (missed < PADS_MISSED) {
-            journal.note("the log of " + node + " did not run out of space in " + LONGEST_FILL.toSeconds() + " s");
+            journal.note("the log of " + node + " did not run out of space in " + MAX_FILL.toSeconds() + " s");
         }
         Thread.sleep(length.dividedBy(2));
         site.free(node.place());

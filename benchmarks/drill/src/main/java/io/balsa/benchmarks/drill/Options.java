@@ -16,8 +16,8 @@ import picocli.CommandLine.ParameterException;
 @Command(name = "drill", sortOptions = false,
     description = "Starts two groups of its own, puts them under load and faults, and judges what the clients saw.")
 final class Options {
-    private static final int MOST_MINUTES = 24 * 60;
-    private static final int MOST_SHARDS = 50;
+    private static final int MAX_MINUTES = 24 * 60;
+    private static final int MAX_SHARDS = 50;
 
     @Option(names = "--minutes", paramLabel = "N", description = "how long the load runs (default: 1)")
     double minutes = 1;
@@ -88,11 +88,11 @@ final class Options {
         } catch (ParameterException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
-        if (!(options.minutes > 0 && options.minutes <= MOST_MINUTES)) {
-            throw new IllegalArgumentException("--minutes must be above 0 and at most " + MOST_MINUTES);
+        if (!(options.minutes > 0 && options.minutes <= MAX_MINUTES)) {
+            throw new IllegalArgumentException("--minutes must be above 0 and at most " + MAX_MINUTES);
         }
-        if (options.shards < 1 || options.shards > MOST_SHARDS) {
-            throw new IllegalArgumentException("--shards takes 1 to " + MOST_SHARDS + ", not " + options.shards);
+        if (options.shards < 1 || options.shards > MAX_SHARDS) {
+            throw new IllegalArgumentException("--shards takes 1 to " + MAX_SHARDS + ", not " + options.shards);
         }
         if (options.runMs != null && (options.runMs < 1 || options.runMs >= Throttle.PERIOD_MS)) {
             throw new IllegalArgumentException(

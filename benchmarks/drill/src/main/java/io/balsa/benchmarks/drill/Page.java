@@ -10,7 +10,7 @@ import io.balsa.harness.report.Svg;
 final class Page {
     /** Each chart of latency spans at most this, so that single faults stay readable in a long run. */
     private static final long CHART_SECONDS = 600;
-    private static final int MOST_FINDINGS = 50;
+    private static final int MAX_FINDINGS = 50;
     private static final String HEAD = """
         <!DOCTYPE html>
         <html lang="en"><meta charset="utf-8"><title>Balsa drill</title>
@@ -41,7 +41,7 @@ final class Page {
             .append(Svg.escaped(report.verdict())).append("</h1>\n");
         element("pre", report.title());
         element("p", report.summary());
-        findings.stream().limit(MOST_FINDINGS).forEach(finding -> element("pre", finding));
+        findings.stream().limit(MAX_FINDINGS).forEach(finding -> element("pre", finding));
         table("The longest outages", List.of("no write acknowledged for", "group", "from", "faults that overlapped"),
             report.longestOutages());
         table("Growth", List.of("resource", "node that grew most", "middle third", "last third", "verdict"),

@@ -9,7 +9,7 @@ import io.balsa.aeron.RequestHandler;
 /** Keeps each client's last question of a {@link CloseWatch} until the port closes. For the port's thread. */
 final class CloseNotices {
     /** Beyond this the oldest question is dropped. Its client has probably left, and otherwise notices the silence. */
-    private static final int MOST_CLIENTS = 1 << 14;
+    private static final int MAX_CLIENTS = 1 << 14;
 
     private final SequencedMap<Asker, RequestHandler.Reply> waiting = new LinkedHashMap<>();
 
@@ -18,7 +18,7 @@ final class CloseNotices {
 
     void add(ClientGrant grant, Ticket ticket, RequestHandler.Reply reply) {
         waiting.putLast(new Asker(grant.name(), ticket.client()), reply);
-        if (waiting.size() > MOST_CLIENTS) {
+        if (waiting.size() > MAX_CLIENTS) {
             waiting.pollFirstEntry();
         }
     }

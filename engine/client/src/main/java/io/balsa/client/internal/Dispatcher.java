@@ -30,7 +30,7 @@ public final class Dispatcher implements ClientHandler {
         "; name the group with BalsaClient.Builder.cluster or --cluster-name, as its members do with BalsaNode.cluster"
             + " (on hosts: BalsaClient.group and BalsaHost.group)";
     /** The port remembers the names of so many groups whose members have ended. */
-    private static final int MOST_ENDED = 4096;
+    private static final int MAX_ENDED = 4096;
     /** What a request under way counts beside its own bytes. */
     private static final int BYTES_BESIDE = 512;
     /** No refusal, since a client that was only silent goes on. */
@@ -66,7 +66,7 @@ public final class Dispatcher implements ClientHandler {
         if (groups.remove(group.name(), group)) {
             ended.putLast(group.name(), group.fate());
         }
-        if (ended.size() > MOST_ENDED) {
+        if (ended.size() > MAX_ENDED) {
             ended.pollFirstEntry();
         }
     }

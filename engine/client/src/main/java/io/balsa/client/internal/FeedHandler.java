@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /** Answers clients' requests for the feed at a member. */
 public final class FeedHandler {
     /** A batch covers this much of the log at most, or one longer command. Either fits one message. */
-    static final int MOST_BYTES = 1 << 20;
+    static final int MAX_BYTES = 1 << 20;
     /** The member gathers all batches side by side, so a new request gets its share of this many bytes. */
     private static final int SHARED_BYTES = 4 << 20;
-    private static final int MOST_REQUESTS = 1024;
+    private static final int MAX_REQUESTS = 1024;
 
     private final LocalMember<?> member;
-    private final Quota underWay = new Quota(MOST_REQUESTS);
+    private final Quota underWay = new Quota(MAX_REQUESTS);
 
     private FeedHandler(LocalMember<?> member) {
         this.member = member;
@@ -32,9 +32,9 @@ public final class FeedHandler {
     private CompletableFuture<Result> handle(PortRequest request) {
         final FeedMessages.Asked asked = FeedMessages.readRequest(request.body());
         if (underWay.left() <= 0) {
-            return CompletableFuture.completedFuture(Result.overloaded(MOST_REQUESTS + " consumers wait at its port"));
+            return CompletableFuture.completedFuture(Result.overloaded(MAX_REQUESTS + " consumers wait at its port"));
         }
-        final int share = (int) Math.min(MOST_BYTES, SHARED_BYTES / (underWay.held() + 1));
+        final int share = (int) Math.min(MAX_BYTES, SHARED_BYTES / (underWay.held() + 1));
         final int maxBytes = Math.min(asked.maxBytes(), share);
         // The client takes a member for lost after an election timeout of silence.
         final long waitNs = Math.min(asked.waitNs(), member.config().electionTimeout().toNanos() / 2);

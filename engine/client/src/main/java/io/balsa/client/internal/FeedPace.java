@@ -27,7 +27,7 @@ final class FeedPace {
             return;
         }
         if (delayNs < roundTripNs + QUICK_NS) {
-            bytes = Math.clamp(2L * askedBytes, bytes, FeedHandler.MOST_BYTES);
+            bytes = Math.clamp(2L * askedBytes, bytes, FeedHandler.MAX_BYTES);
         } else if (delayNs > roundTripNs + 3 * QUICK_NS) {
             bytes = Math.clamp(askedBytes / 2, MIN_BYTES, bytes);
         }

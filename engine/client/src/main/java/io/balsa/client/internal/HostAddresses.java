@@ -17,8 +17,8 @@ final class HostAddresses {
     /** A name that is asked for is looked up again after this long. The JVM's own cache spares the name server. */
     static final long FRESH_NS = 1_000_000_000;
 
-    private static final int MOST_HOSTS = 1024;
-    private static final int MOST_ADDRESSES = 128;
+    private static final int MAX_HOSTS = 1024;
+    private static final int MAX_ADDRESSES = 128;
 
     private final NameService names;
     private final Executor threads;
@@ -55,7 +55,7 @@ final class HostAddresses {
         }
         final long nowNs = clock.getAsLong();
         final Host host = hosts.computeIfAbsent(port.host(), name -> new Host(name, nowNs));
-        if (hosts.size() > MOST_HOSTS) {
+        if (hosts.size() > MAX_HOSTS) {
             hosts.pollFirstEntry();
         }
         if (!host.isUnderWay && nowNs - host.dueNs >= 0) {
@@ -68,7 +68,7 @@ final class HostAddresses {
     private void lookUp(String name, Host host) {
         try {
             final List<String> found =
-                Arrays.stream(names.addressesOf(name)).limit(MOST_ADDRESSES).map(InetAddress::getHostAddress).toList();
+                Arrays.stream(names.addressesOf(name)).limit(MAX_ADDRESSES).map(InetAddress::getHostAddress).toList();
             // A server that rotates its answers would make a client's round pass over some addresses.
             if (!Set.copyOf(found).equals(Set.copyOf(host.addresses))) {
                 host.addresses = found;

@@ -16,7 +16,7 @@ import io.balsa.raft.spi.Membership;
 /** Turns the ports that a client was given or has learned into those that it asks: one for each address. */
 final class PortAddresses {
     /** So many ports are learned from answers, beside those that the client was given. */
-    static final int MOST_LEARNED = Membership.MOST_MEMBERS;
+    static final int MAX_LEARNED = Membership.MOST_MEMBERS;
 
     private final List<Endpoint> given;
     private final Function<Endpoint, List<Endpoint>> names;
@@ -57,7 +57,7 @@ final class PortAddresses {
 
     private void add(Endpoint port) {
         learned.addLast(port);
-        if (learned.size() > MOST_LEARNED) {
+        if (learned.size() > MAX_LEARNED) {
             learned.removeFirst();
         }
     }

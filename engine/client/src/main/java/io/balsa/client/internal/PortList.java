@@ -26,8 +26,8 @@ public record PortList(long digest, List<Endpoint> ports) {
     static final PortList NONE = new PortList(0, List.of());
 
     /** A name of 253 characters, a colon and a port. */
-    private static final int LONGEST_ADDRESS = 259;
-    private static final int MOST_BYTES = Long.BYTES + Membership.MOST_MEMBERS * (LONGEST_ADDRESS + 1);
+    private static final int MAX_ADDRESS_LENGTH = 259;
+    private static final int MAX_BYTES = Long.BYTES + Membership.MOST_MEMBERS * (MAX_ADDRESS_LENGTH + 1);
 
     /** Lists those of the advertised texts that are addresses. */
     static PortList of(List<String> advertised, boolean leads) {
@@ -39,7 +39,8 @@ public record PortList(long digest, List<Endpoint> ports) {
 
     /** Returns the address in an advertised text; empty where a client could reach no port by it. */
     static Optional<Endpoint> address(String text) {
-        if (text.isEmpty() || text.length() > LONGEST_ADDRESS || text.startsWith("0.0.0.0:") || text.startsWith("[::]:")
+        if (text.isEmpty() || text.length() > MAX_ADDRESS_LENGTH
+            || text.startsWith("0.0.0.0:") || text.startsWith("[::]:")
             || text.chars().anyMatch(letter -> letter <= ' ' || letter > '~' || letter == '/')) {
             return Optional.empty();
         }
@@ -85,7 +86,7 @@ public record PortList(long digest, List<Endpoint> ports) {
         if (field.length == 0) {
             return NONE;
         }
-        MessageReader.require(field.length >= Long.BYTES && field.length <= MOST_BYTES, "list of ports");
+        MessageReader.require(field.length >= Long.BYTES && field.length <= MAX_BYTES, "list of ports");
         return new PortList(ByteBuffer.wrap(field).order(ByteOrder.LITTLE_ENDIAN).getLong(), field.length == Long.BYTES
             ? List.of() : addresses(new String(field, Long.BYTES, field.length - Long.BYTES, UTF_8).lines()));
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers clients' queries at a member, and refuses those that would wait for more than half of their time. */
 public final class QueryHandler {
     /** The member's own reads wait behind so many functions at most. */
-    private static final int MOST_QUERIES = 4096;
+    private static final int MAX_QUERIES = 4096;
     private static final Result TOO_LATE = Result.overloaded("the query has waited too long for its turn");
 
     private final ServedGroup group;
@@ -34,7 +34,7 @@ public final class QueryHandler {
         this.member = member;
         pace = new QueryPace(group::nowNs);
         unwatchedRanNs = group.nowNs();
-        underWay = new Quota(Math.clamp(member.config().maxPending() / 4, 1, MOST_QUERIES));
+        underWay = new Quota(Math.clamp(member.config().maxPending() / 4, 1, MAX_QUERIES));
         group.on(PortOperation.QUERY, this::handle);
     }
 

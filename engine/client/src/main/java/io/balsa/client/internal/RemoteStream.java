@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemoteStream<R extends @Nullable Object> implements StreamAgent.DirectRoute<R> {
     private static final int FEW_BATCHES = 4;
-    private static final int MOST_BATCHES = 8;
+    private static final int MAX_BATCHES = 8;
     /** So many commands are worth a request of their own, so the members work on them while the caller goes on. */
     private static final int MANY_COMMANDS = 256;
     /** A batch is closed at this length, so that one command of any allowed length still fits behind the others. */
@@ -35,7 +35,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
     private final StreamMessages.Opened opened;
     private final StreamAgent<R> agent;
     private final Queue<Attempt<R>> unsent = new ArrayDeque<>();
-    private final List<Sent<R>> underWay = new ArrayList<>(MOST_BATCHES);
+    private final List<Sent<R>> underWay = new ArrayList<>(MAX_BATCHES);
     private Endpoint lastMember;
 
     private static final class Attempt<R extends @Nullable Object> implements StreamAgent.Attempt {
@@ -138,7 +138,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
             // a session that has just been taken lets commands go
         }
         underWay.removeIf(this::isOver);
-        while (!unsent.isEmpty() && underWay.size() < (unsent.size() < MANY_COMMANDS ? FEW_BATCHES : MOST_BATCHES)) {
+        while (!unsent.isEmpty() && underWay.size() < (unsent.size() < MANY_COMMANDS ? FEW_BATCHES : MAX_BATCHES)) {
             sendBatch();
         }
         return agent.hasLeft();

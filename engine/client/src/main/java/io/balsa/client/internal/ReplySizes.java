@@ -11,11 +11,11 @@ import io.balsa.raft.CommandId;
  * It allows twice what a {@link io.balsa.raft.StreamAgent} sends, so it mostly slows down older clients. Any thread.
  */
 final class ReplySizes {
-    private static final int MOST_BYTES = 8 << 20;
+    private static final int MAX_BYTES = 8 << 20;
     private static final int BEFORE_A_REPLY = 8;
     /** The latest reply counts for one part in so many of the expected length. */
     private static final int REPLIES_WEIGHED = 8;
-    private static final int MOST_SESSIONS = 1 << 15;
+    private static final int MAX_SESSIONS = 1 << 15;
 
     private final Map<Long, Expected> sessions = new ConcurrentHashMap<>();
 
@@ -37,13 +37,13 @@ final class ReplySizes {
         /** Returns how many commands may be taken from this one on; at least one of the first unanswered. */
         long allowedFrom(CommandId first) {
             final int expected = bytes;
-            final long most = expected == UNKNOWN ? BEFORE_A_REPLY : Math.max(1, MOST_BYTES / (expected + 1L));
+            final long most = expected == UNKNOWN ? BEFORE_A_REPLY : Math.max(1, MAX_BYTES / (expected + 1L));
             return most - (first.sequence() - first.firstUnanswered());
         }
     }
 
     Expected of(long session) {
-        if (sessions.size() > MOST_SESSIONS) { // most have ended unseen; the others begin with a short batch again
+        if (sessions.size() > MAX_SESSIONS) { // most have ended unseen; the others begin with a short batch again
             sessions.clear();
         }
         return sessions.computeIfAbsent(session, unknown -> new Expected());

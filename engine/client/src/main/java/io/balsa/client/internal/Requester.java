@@ -34,19 +34,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Requester {
     /** Batches go beyond this: a stream has few, and a refusal would end it. */
-    static final int MOST_CALLS = 1 << 16;
+    static final int MAX_CALLS = 1 << 16;
     /** The same bound for the bytes of the requests. */
     static final int MAX_BYTES = 64 << 20;
     /** So many attempts of one request may still be answered, and beyond them those that are in transit. */
     private static final int OPEN_ATTEMPTS = 32;
     /** A transfer prolongs one attempt by so many election timeouts at most. */
-    private static final int MOST_WAITS = 100;
+    private static final int MAX_WAITS = 100;
     /** A longer request may be late because the path is narrow. */
     private static final int SHORT_BYTES = 256 << 10;
     /** A port of the wrong group proves little, so the others get this many further turns, of up to three timeouts. */
     private static final int SILENCES_BESIDE_STRANGERS = 30;
     /** A refusal for overload adds up to a quarter of an election timeout to the pause, which doubles so often. */
-    private static final int MOST_DOUBLINGS = 3;
+    private static final int MAX_DOUBLINGS = 3;
     /** A batch has no timeout, and goes to one more member after so many election timeouts. */
     private static final int TIMEOUTS_OF_A_BATCH = 20;
 
@@ -153,8 +153,8 @@ public final class Requester {
         } else if (call.body.length > Result.MAX_BODY) {
             call.finish(call.asked, Result.refused("a request of " + call.body.length + " bytes is too long: at most "
                 + Result.MAX_BODY + " reach a port of group " + group));
-        } else if (calls.size() >= MOST_CALLS && !call.operation.equals(PortOperation.SUBMIT)) {
-            call.finish(call.asked, Result.refused(MOST_CALLS + " requests of this client are under way for group "
+        } else if (calls.size() >= MAX_CALLS && !call.operation.equals(PortOperation.SUBMIT)) {
+            call.finish(call.asked, Result.refused(MAX_CALLS + " requests of this client are under way for group "
                 + group + "; wait for their answers"), Kind.OVERLOADED);
         } else if (heldBytes + call.countedBytes() > MAX_BYTES) {
             call.finish(call.asked, Result.refused("requests of " + (MAX_BYTES >> 20) + " MiB of this client are under"
@@ -314,7 +314,7 @@ public final class Requester {
             }
             // The answer to a batch of commands is mostly short, and its failover must not wait for other traffic.
             final boolean mayBeLong = body.length > SHORT_BYTES || !operation.equals(PortOperation.SUBMIT);
-            if (mayBeLong && wire.isTransferring(asked) && ++waits <= MOST_WAITS) {
+            if (mayBeLong && wire.isTransferring(asked) && ++waits <= MAX_WAITS) {
                 failover.prolong(ports.electionTimeoutNs(), nowNs);
             }
             attempt(nowNs);
@@ -368,7 +368,7 @@ public final class Requester {
             waits = 0;
             unanswered++;
             if (unanswered > 1 && ports.isAwake(asked, nowNs)) { // it is behind, and copies would add to its work
-                failover.prolong(ports.electionTimeoutNs() << Math.min(unanswered - 1, MOST_DOUBLINGS), nowNs);
+                failover.prolong(ports.electionTimeoutNs() << Math.min(unanswered - 1, MAX_DOUBLINGS), nowNs);
             }
             final Sent earlier = inTransitTo(asked);
             if (earlier != null) { // it stands for this copy, so it counts as the newest
@@ -534,7 +534,7 @@ public final class Requester {
         /** Holds the next attempt back, and returns for how long. Chance keeps the refused callers apart. */
         private long pause(long nowNs) {
             final long longestNs = (ports.electionTimeoutNs() / 4) << overloads;
-            overloads = Math.min(overloads + 1, MOST_DOUBLINGS);
+            overloads = Math.min(overloads + 1, MAX_DOUBLINGS);
             final long pauseNs = Failover.PAUSE_NS + random.nextLong(longestNs / 2, longestNs + 1);
             pausedUntilNs = nowNs + pauseNs;
             return pauseNs;

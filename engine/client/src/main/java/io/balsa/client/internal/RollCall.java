@@ -23,7 +23,7 @@ final class RollCall {
     static final int OPERATION = 15;
 
     /** Exceeds what a port has under way. A client lists its oldest requests. */
-    private static final int MOST_NUMBERS = 1 << 17;
+    private static final int MAX_NUMBERS = 1 << 17;
 
     private final long vouchNs;
     private final long[] numbers;
@@ -36,7 +36,7 @@ final class RollCall {
     /** Takes the {@link Ticket#number}s in any order. */
     static RollCall of(long vouchNs, Collection<Long> numbers) {
         return new RollCall(vouchNs,
-            numbers.stream().mapToLong(Long::longValue).sorted().limit(MOST_NUMBERS).toArray());
+            numbers.stream().mapToLong(Long::longValue).sorted().limit(MAX_NUMBERS).toArray());
     }
 
     /** Returns, for an answer, how long the client may rely on this member; 0 where it should ask another. */
@@ -69,7 +69,7 @@ final class RollCall {
     static RollCall decode(byte[] bytes) {
         final MessageReader in = new MessageReader(bytes, RollCallDecoder.TEMPLATE_ID, RollCallDecoder.BLOCK_LENGTH);
         final ByteBuffer steps = ByteBuffer.wrap(in.data());
-        final long[] numbers = new long[Math.min(steps.remaining(), MOST_NUMBERS)];
+        final long[] numbers = new long[Math.min(steps.remaining(), MAX_NUMBERS)];
         int count = 0;
         for (long last = 0; steps.hasRemaining(); numbers[count++] = last) {
             final long number = last + readStep(steps);

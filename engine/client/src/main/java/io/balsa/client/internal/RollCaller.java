@@ -18,13 +18,13 @@ final class RollCaller {
     /** While requests wait, a port gets so many roll calls in an election timeout. */
     private static final int CALLS_IN_TIMEOUT = 4;
     /** While callers leave, it gets so many at most. */
-    private static final int MOST_CALLS_IN_TIMEOUT = 32;
+    private static final int MAX_CALLS_IN_TIMEOUT = 32;
     /** So many roll calls at one port may still be answered. */
     private static final int OPEN_CALLS = 8;
     /** One sending is relied on for so many election timeouts at most: a member's state machine may hang. */
-    private static final int MOST_TIMEOUTS = 100;
+    private static final int MAX_TIMEOUTS = 100;
     /** The same bound for long timeouts; the link waits longer for an answer. */
-    private static final long LONGEST_NS = 30_000_000_000L;
+    private static final long MAX_NS = 30_000_000_000L;
     /** A live port without roll calls gets a request again after so many election timeouts; the last one repeats. */
     private static final int[] REPEAT_AFTER = {4, 8, 16};
 
@@ -105,7 +105,7 @@ final class RollCaller {
 
         /** Returns how much longer the request needs no repetition anywhere; zero or less once it does. */
         long vouchedNs(long nowNs) {
-            return Math.min(vouchedUntilNs, sentNs + timeouts(MOST_TIMEOUTS)) - nowNs;
+            return Math.min(vouchedUntilNs, sentNs + timeouts(MAX_TIMEOUTS)) - nowNs;
         }
 
         /** Returns how much longer the request counts as queued behind earlier ones, which the port is serving. */
@@ -134,7 +134,7 @@ final class RollCaller {
         void leave() {
             if (roll.waits.remove(number, this) && !roll.hasNews) {
                 roll.hasNews = true;
-                roll.timer.setAfter(roll.calledNs + ports.electionTimeoutNs() / MOST_CALLS_IN_TIMEOUT - timers.nowNs());
+                roll.timer.setAfter(roll.calledNs + ports.electionTimeoutNs() / MAX_CALLS_IN_TIMEOUT - timers.nowNs());
             }
         }
 
@@ -158,7 +158,7 @@ final class RollCaller {
         }
 
         private long timeouts(int count) {
-            return Math.min(count * ports.electionTimeoutNs(), LONGEST_NS);
+            return Math.min(count * ports.electionTimeoutNs(), MAX_NS);
         }
     }
 

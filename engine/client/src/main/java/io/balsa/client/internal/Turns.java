@@ -12,9 +12,9 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Turns {
     /** A thread is relieved once it has run so many tasks and turns. A turn has at most as many tasks. */
-    static final int MOST_STEPS = 128;
+    static final int MAX_STEPS = 128;
     /** Callers wait while so many tasks do. Other tasks are bounded by the requests under way. */
-    static final int MOST_QUEUED = 1024;
+    static final int MAX_QUEUED = 1024;
 
     private static final long LOOK_NS = 100_000;
 
@@ -42,7 +42,7 @@ final class Turns {
     /** Holds back a caller that is faster than the agent. It must be outside a turn. */
     void awaitRoom() {
         boolean wasInterrupted = false;
-        while (queued.get() >= MOST_QUEUED) {
+        while (queued.get() >= MAX_QUEUED) {
             wasInterrupted |= Thread.interrupted(); // a thread with the interrupt flag would spin instead of parking
             LockSupport.parkNanos(this, LOOK_NS);
         }
@@ -54,7 +54,7 @@ final class Turns {
     /** Causes one more turn. */
     void wake() {
         if (wakes.getAndIncrement() == 0) {
-            serve(MOST_STEPS);
+            serve(MAX_STEPS);
         }
     }
 
@@ -71,7 +71,7 @@ final class Turns {
 
     /** Runs the tasks of one turn. */
     void runTasks() {
-        for (int left = MOST_STEPS; left > 0 && !tasks.isEmpty(); left--) {
+        for (int left = MAX_STEPS; left > 0 && !tasks.isEmpty(); left--) {
             steps++;
             queued.decrementAndGet();
             tasks.remove().run();

@@ -540,7 +540,7 @@ class ClientAgentTest {
     @Test
     void aBurstOfQueriesEndsNoStream() {
         final StreamAgent<String> stream = stream();
-        for (int i = 0; i < Requester.MOST_CALLS; i++) {
+        for (int i = 0; i < Requester.MAX_CALLS; i++) {
             agent.query("echo", new byte[0], Reading.STALE, LONG_NS);
         }
         assertFails("are under way", agent.query("echo", new byte[0], Reading.STALE, LONG_NS));

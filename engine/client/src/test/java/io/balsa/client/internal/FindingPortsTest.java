@@ -149,7 +149,7 @@ class FindingPortsTest {
         for (int number = 1; number <= 100; number++) {
             b.advertise("n" + number + ":1");
             assertServed(ask(), 0);
-            assertEquals(1 + Math.min(number, PortAddresses.MOST_LEARNED), agent.requester().ports().size());
+            assertEquals(1 + Math.min(number, PortAddresses.MAX_LEARNED), agent.requester().ports().size());
         }
         b.leadership = a.leadership;
         assertServed(ask(), 0);

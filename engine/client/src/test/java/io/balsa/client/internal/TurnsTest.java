@@ -30,7 +30,7 @@ class TurnsTest {
     }
 
     private List<Integer> flood() {
-        final List<Integer> all = IntStream.range(0, 2 * Turns.MOST_QUEUED).boxed().toList();
+        final List<Integer> all = IntStream.range(0, 2 * Turns.MAX_QUEUED).boxed().toList();
         turns.execute(() -> all.forEach(number -> turns.execute(() -> ran.add(number))));
         return all;
     }
@@ -46,7 +46,7 @@ class TurnsTest {
     @Test
     void aCallerLeavesAFloodOfTasksToTheRelief() {
         final List<Integer> all = flood();
-        assertTrue(ran.size() <= Turns.MOST_STEPS && turns.isRunning());
+        assertTrue(ran.size() <= Turns.MAX_STEPS && turns.isRunning());
         relief.remove().run();
         assertEquals(all, ran);
         assertFalse(turns.isRunning());
@@ -54,9 +54,9 @@ class TurnsTest {
 
     @Test
     void aCallerLeavesAFloodOfWakesToTheRelief() {
-        wakesLeft = 3 * Turns.MOST_STEPS;
+        wakesLeft = 3 * Turns.MAX_STEPS;
         turns.wake();
-        assertEquals(2 * Turns.MOST_STEPS, wakesLeft);
+        assertEquals(2 * Turns.MAX_STEPS, wakesLeft);
         relief.remove().run();
         assertEquals(0, wakesLeft);
     }

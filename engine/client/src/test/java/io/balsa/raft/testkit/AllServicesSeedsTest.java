@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dseeds.first=N} on.
  */
 class AllServicesSeedsTest {
-    private static final int MOST_FAILURES = 20;
+    private static final int MAX_FAILURES = 20;
     private static final int REPORT_EVERY = 1_000;
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
@@ -239,7 +239,7 @@ class AllServicesSeedsTest {
     private synchronized void fail(long seed, Throwable broken) {
         System.out.println("seed " + seed + " broke: " + broken);
         failures.put(seed, broken.toString());
-        if (failures.size() >= MOST_FAILURES) {
+        if (failures.size() >= MAX_FAILURES) {
             throw new Violation("seeds that broke: " + failures, broken);
         }
     }

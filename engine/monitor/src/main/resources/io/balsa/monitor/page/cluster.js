@@ -2,8 +2,8 @@
 
 const TIMEOUT_MS = 4000;
 const WINDOW_S = 300;
-const MOST_TERMS = 20;
-const MOST_NOTES = 20;
+const MAX_TERMS = 20;
+const MAX_NOTES = 20;
 
 /** Keeps what one address has answered. */
 class Source {
@@ -54,7 +54,7 @@ class Source {
 
   /** Dates an event by the node's clock, so that it sorts among the node's own. */
   #note(kind, text) {
-    this.notes = [...this.notes, {atMs: Date.now() + this.#aheadMs, kind, text}].slice(-MOST_NOTES);
+    this.notes = [...this.notes, {atMs: Date.now() + this.#aheadMs, kind, text}].slice(-MAX_NOTES);
   }
 }
 
@@ -131,7 +131,7 @@ export class Cluster {
   terms() {
     const changes = this.#known().flatMap(source => source.state.leaders).sort((a, b) => a.atMs - b.atMs);
     const first = new Map(changes.filter(change => change.leader >= 0).reverse().map(change => [change.term, change]));
-    const terms = [...first.values()].sort((a, b) => a.term - b.term).slice(-MOST_TERMS);
+    const terms = [...first.values()].sort((a, b) => a.term - b.term).slice(-MAX_TERMS);
     const {leader, nowMs, leaders} = this.best().state;
     const endMs = leader == null && leaders.at(-1)?.leader < 0 ? leaders.at(-1).atMs : nowMs;
     return terms.map((term, i) => {

@@ -41,7 +41,7 @@ public final class Applier<R> implements Shrinkable {
     private static final int STUCK = 100;
     /** While the process runs, no call escapes the watcher for so many times what is slow. */
     private static final int UNSEEN = 4;
-    private static final long LONGEST_STRETCH_NS = 10_000_000;
+    private static final long MAX_STRETCH_NS = 10_000_000;
 
     private final RaftLog log;
     private final Snapshots snapshots;
@@ -125,7 +125,7 @@ public final class Applier<R> implements Shrinkable {
 
     /** Lets the budget grow with the rest of the cycle while entries are left over. For a loop of this member alone. */
     public void allowStretching() {
-        stopwatch.stretchUpTo(Math.min(LONGEST_STRETCH_NS, slowNs / 2));
+        stopwatch.stretchUpTo(Math.min(MAX_STRETCH_NS, slowNs / 2));
     }
 
     public void commitTo(long index) {

@@ -13,8 +13,8 @@ import io.balsa.raft.spi.StorageException;
 /** Decides when a state on disk is committed, and runs its forces beside the loop. Belongs to the loop. */
 public final class Checkpoints {
     /** Bounds the open transaction, and what a restart replays. */
-    private static final long MOST_BYTES = 16 << 20;
-    private static final long MOST_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MAX_BYTES = 16 << 20;
+    private static final long MAX_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final long everyBytes;
     private final OffLoop.Lane lane;
@@ -42,7 +42,7 @@ public final class Checkpoints {
      * @param onForced           is told the index of each mark that has become durable
      */
     public Checkpoints(long snapshotEveryBytes, OffLoop.Lane lane, LongConsumer onForced, long nowNs) {
-        everyBytes = snapshotEveryBytes == 0 ? MOST_BYTES : Math.min(snapshotEveryBytes, MOST_BYTES);
+        everyBytes = snapshotEveryBytes == 0 ? MAX_BYTES : Math.min(snapshotEveryBytes, MAX_BYTES);
         this.lane = lane;
         this.onForced = onForced;
         polledNs = nowNs;
@@ -69,7 +69,7 @@ public final class Checkpoints {
         if (!hasChanges()) {
             unchangedNs = nowNs;
         }
-        isOverdue = nowNs - unchangedNs >= MOST_NS;
+        isOverdue = nowNs - unchangedNs >= MAX_NS;
     }
 
     boolean hasChanges() {

@@ -11,20 +11,20 @@ import org.agrona.concurrent.UnsafeBuffer;
  * and then the loop, which reads and writes the log meanwhile, must not pull the bytes from under the call.
  */
 final class CommittedEntries {
-    private static final int MOST_ENTRIES = 256;
+    private static final int MAX_ENTRIES = 256;
     private static final int MANY_BYTES = 64 << 10;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[MANY_BYTES]);
-    private final long[] term = new long[MOST_ENTRIES];
-    private final byte[] kind = new byte[MOST_ENTRIES];
-    private final int[] offset = new int[MOST_ENTRIES];
-    private final int[] length = new int[MOST_ENTRIES];
+    private final long[] term = new long[MAX_ENTRIES];
+    private final byte[] kind = new byte[MAX_ENTRIES];
+    private final int[] offset = new int[MAX_ENTRIES];
+    private final int[] length = new int[MAX_ENTRIES];
     private final RaftLog.EntryConsumer copy = this::copy;
     private long firstIndex;
     private int count;
     private int at;
     private int bytes;
-    private int wanted = MOST_ENTRIES;
+    private int wanted = MAX_ENTRIES;
 
     /** Goes to this entry, if it was read. */
     boolean goTo(long index) {
@@ -43,7 +43,7 @@ final class CommittedEntries {
             throw new IllegalStateException("the log does not hand over entry " + first + ", which is committed");
         }
         // The log has checked what it hands over; asking for more long entries than fit would have it done twice.
-        wanted = bytes < MANY_BYTES / 2 ? Math.min(2 * wanted, MOST_ENTRIES) : Math.max(1, Math.min(count, wanted));
+        wanted = bytes < MANY_BYTES / 2 ? Math.min(2 * wanted, MAX_ENTRIES) : Math.max(1, Math.min(count, wanted));
     }
 
     private boolean copy(long index, long entryTerm, byte entryKind, DirectBuffer source, int from, int bytesOfEntry) {

@@ -22,7 +22,7 @@ public final class Feeds {
     private static final int BYTES_PER_CYCLE = 64 << 10;
     /** A slow call that keeps the loop makes cycles rare. Then a byte more is copied for each such span of its time. */
     private static final int NS_PER_BYTE = 2;
-    private static final int MOST_BYTES_PER_CYCLE = 16 << 20;
+    private static final int MAX_BYTES_PER_CYCLE = 16 << 20;
     /** How often a request that waits for the id of the founding is looked at. */
     private static final long RECHECK_NS = 20_000_000;
     private static final String STOPPED = "this member has stopped; ask another member";
@@ -69,7 +69,7 @@ public final class Feeds {
         if (waiting.isEmpty() || (nowNs < dueNs && (!mayRead || seenIndex == horizon.lastIndex()))) {
             return work;
         }
-        bytesLeft = mayRead ? Math.clamp(applier.overrunNs() / NS_PER_BYTE, BYTES_PER_CYCLE, MOST_BYTES_PER_CYCLE) : 0;
+        bytesLeft = mayRead ? Math.clamp(applier.overrunNs() / NS_PER_BYTE, BYTES_PER_CYCLE, MAX_BYTES_PER_CYCLE) : 0;
         dueNs = Long.MAX_VALUE;
         for (int left = waiting.size(); left > 0 && !asked.isClosed() && (bytesLeft > 0 || !mayRead); left--) {
             served = waiting.remove();

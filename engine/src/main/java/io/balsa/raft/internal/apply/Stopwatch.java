@@ -13,7 +13,7 @@ import io.balsa.raft.internal.thread.LoopOwner;
  * takes many budgets, and accepts more commands than one budget applies.
  */
 final class Stopwatch {
-    private static final int MOST_CALLS = 16;
+    private static final int MAX_CALLS = 16;
     /** A lap is quick while the budget holds so many of it. */
     private static final int LAPS_IN_BUDGET = 8;
     /** A stretched batch lasts so many times the rest of the cycle before it. */
@@ -77,7 +77,7 @@ final class Stopwatch {
             readNs = clock.getAsLong();
             callsLeft = 0;
             lapCalls = loopOwner.isWatched() && readNs - beganNs < budgetNs / LAPS_IN_BUDGET
-                ? Math.min(2 * lapCalls, MOST_CALLS) : 1;
+                ? Math.min(2 * lapCalls, MAX_CALLS) : 1;
         }
         return readNs;
     }

@@ -15,7 +15,7 @@ public final class Backlog {
     private static final int FIRST_WINDOW = 128;
     /** One command runs while the next is committed. */
     private static final int LEAST_WINDOW = 2;
-    private static final int MOST_WINDOW = 1 << 30;
+    private static final int MAX_WINDOW = 1 << 30;
     private static final int LAPS_IN_ELECTION_TIMEOUT = 4;
     private static final int GROWTH_FOR_ENTRY = 4;
 
@@ -72,13 +72,13 @@ public final class Backlog {
     private void widenAtPace(long nowNs, long applied) {
         final long paceNs = Math.max(1, Math.ceilDiv(nowNs - lapStartNs, applied - lapIndex));
         final long share = electionTimeoutNs / Math.max(1, voters.getAsInt()) / paceNs;
-        window = Math.clamp(Math.min(share, window + GROWTH_FOR_ENTRY * (applied - appliedIndex)), window, MOST_WINDOW);
+        window = Math.clamp(Math.min(share, window + GROWTH_FOR_ENTRY * (applied - appliedIndex)), window, MAX_WINDOW);
     }
 
     /** A full window that the machine has worked off was too small, so it doubles in a round trip. */
     private void onCaughtUp() {
         if (wasFull && appliedIndex > caughtUpIndex) {
-            window = (int) Math.min(MOST_WINDOW, window + Math.min(window, appliedIndex - caughtUpIndex));
+            window = (int) Math.min(MAX_WINDOW, window + Math.min(window, appliedIndex - caughtUpIndex));
             wasFull = false;
         }
         caughtUpIndex = appliedIndex;
@@ -97,7 +97,7 @@ public final class Backlog {
         lastLapEntryNs = lapEntryNs;
         if (entryNs > 0) {
             members = Math.max(1, voters.getAsInt());
-            window = Math.clamp(electionTimeoutNs / members / entryNs, LEAST_WINDOW, MOST_WINDOW);
+            window = Math.clamp(electionTimeoutNs / members / entryNs, LEAST_WINDOW, MAX_WINDOW);
         }
     }
 

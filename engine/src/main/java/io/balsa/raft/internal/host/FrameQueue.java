@@ -21,7 +21,7 @@ import org.agrona.ExpandableRingBuffer;
  */
 final class FrameQueue {
     /** Further frames are lost. Only a member that stands still gets so far behind. */
-    static final int MOST_BYTES = 4 << 20;
+    static final int MAX_BYTES = 4 << 20;
     static final int FIRST_BYTES = 1 << 10;
     /** A member stands still once a frame has waited for so long. */
     static final long STANDSTILL_NS = 1_000_000_000;
@@ -77,7 +77,7 @@ final class FrameQueue {
             filled.size() + length + 2 * ExpandableRingBuffer.HEADER_LENGTH + (isControl ? 0 : CONTROL_BYTES);
         final boolean isReserved =
             isControl ? controlBytes < CONTROL_BYTES : !standsStill && filled.size() - controlBytes < entryBytes;
-        if (end <= MOST_BYTES
+        if (end <= MAX_BYTES
             && (isReserved || end <= filled.capacity() || share.allows((long) filled.capacity() + length))) {
             filled.append(buffer, offset, length);
             controlBytes += isControl ? length : 0;

@@ -36,7 +36,7 @@ final class LeaderSpread {
     private static final int MOVES_PER_ROUND = 4;
     private static final int WAKING_SURPLUS = 4;
     private static final int EVEN_ROUNDS = 2;
-    private static final int LONGEST_WAIT_ROUNDS = 64;
+    private static final int MAX_WAIT_ROUNDS = 64;
     /** A group counts as new after ten minutes without a leader. */
     private static final int KNOWN_TICKS = 2_400;
 
@@ -142,7 +142,7 @@ final class LeaderSpread {
                 attempts.owed.add(successor.get());
                 others.merge(successor.get(), 1, Integer::sum);
                 moves++;
-                attempts.waitRounds = Math.min(2 * attempts.waitRounds, LONGEST_WAIT_ROUNDS);
+                attempts.waitRounds = Math.min(2 * attempts.waitRounds, MAX_WAIT_ROUNDS);
                 attempts.nextTick = tick + (long) attempts.waitRounds * TICKS_PER_ROUND;
             }
         }

@@ -17,7 +17,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  */
 final class Switchboard {
     /** Shorter than the transport allows: each member has two buffers of this size, and lanes change turns sooner. */
-    private static final int LONGEST_FRAME = 32 << 10;
+    private static final int MAX_FRAME_BYTES = 32 << 10;
     private static final int FRAMES_PER_TURN = 512;
     private static final int ENVELOPE_END = MessageHeaderDecoder.ENCODED_LENGTH + EnvelopeDecoder.ENCODED_LENGTH;
 
@@ -43,7 +43,7 @@ final class Switchboard {
     }
 
     private int longest(int stream) {
-        return Math.min(LONGEST_FRAME, transport.maxFrameLength(stream));
+        return Math.min(MAX_FRAME_BYTES, transport.maxFrameLength(stream));
     }
 
     /** Returns the transport of a group. Any thread. */

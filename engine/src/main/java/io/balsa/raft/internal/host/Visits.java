@@ -16,7 +16,7 @@ public final class Visits {
     /** A visit may take so long. What it takes beyond that is a debt, which quicker visits pay. */
     private static final long ALLOWED_NS = 1_000_000;
     private static final long SLOW_DEBT_NS = 10 * ALLOWED_NS;
-    private static final long MOST_DEBT_NS = 100 * ALLOWED_NS;
+    private static final long MAX_DEBT_NS = 100 * ALLOWED_NS;
     /** Timers are rounded up to a grid, so that idle groups share wake-ups and datagrams. About 17 ms. */
     private static final long WIDEST_GRID_NS = 1 << 24;
     private static final int GRIDS_PER_REST = 8;
@@ -77,7 +77,7 @@ public final class Visits {
 
     /** Counts the length of the visit, before its end. */
     public void took(long tookNs) {
-        debtNs = Math.clamp(debtNs + tookNs - ALLOWED_NS, 0, MOST_DEBT_NS);
+        debtNs = Math.clamp(debtNs + tookNs - ALLOWED_NS, 0, MAX_DEBT_NS);
     }
 
     /**

@@ -19,14 +19,14 @@ import io.balsa.raft.wire.Wish;
 public final class Credentials implements Rows.Table {
     /** Handshake flag, in the envelope's reserved field, which older programs ignore: the sender has sessions. */
     public static final long HAS_SESSIONS = 1;
-    /** Handshake flag: the sender buffers {@link #MOST_BUFFERED} bytes of a snapshot. */
+    /** Handshake flag: the sender buffers {@link #MAX_BUFFERED} bytes of a snapshot. */
     public static final long HAS_SNAPSHOT_ROOM = 2;
     /** Handshake flag: the directory {@link io.balsa.raft.spi.Storage#upgradesByItself} and has replaced none. */
     public static final long IS_FOUNDER = 4;
     /** The second byte of the flags is the level that the sender knows to be committed; 0 in older programs. */
     static final int LEVEL_SHIFT = 8;
     /** The most unwritten bytes. They gather only when the disk stalls while a long, fast path is full. */
-    public static final int MOST_BUFFERED = 16 << 20;
+    public static final int MAX_BUFFERED = 16 << 20;
     /** Receivers of all versions buffer this much. */
     static final int LEAST_BUFFERED = 2 << 20;
 
@@ -123,7 +123,7 @@ public final class Credentials implements Rows.Table {
 
     /** Returns how many unwritten bytes of a snapshot this peer buffers; it drops what exceeds them. */
     public int snapshotRoom(int row) {
-        return hasSnapshotRoom[row] ? MOST_BUFFERED : LEAST_BUFFERED;
+        return hasSnapshotRoom[row] ? MAX_BUFFERED : LEAST_BUFFERED;
     }
 
     /** Returns whether the last handshake of some member showed a state machine without sessions. */

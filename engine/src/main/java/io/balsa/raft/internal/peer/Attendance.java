@@ -13,14 +13,14 @@ import io.balsa.raft.spi.Transport;
 /** Notes for the log, once each, when a leader loses a follower, has it back, or loses its majority. */
 public final class Attendance implements Rows.Table {
     /** Further notices are dropped: a node without threads of its own has no reader for them. */
-    private static final int MOST_NOTICES = 2 * Rows.MAX;
+    private static final int MAX_NOTICES = 2 * Rows.MAX;
     private static final long NS_PER_MS = 1_000_000;
     private static final long NEVER = Long.MIN_VALUE;
 
     private final Links links;
     private final Transport transport;
     private final long electionTimeoutNs;
-    private final Queue<Notice> notices = new ArrayBlockingQueue<>(MOST_NOTICES);
+    private final Queue<Notice> notices = new ArrayBlockingQueue<>(MAX_NOTICES);
     /** Since when this node has led that member, and expects its answers. */
     private final long[] expectedNs = new long[Rows.MAX];
     /** Since when a follower has been silent that was reported as lost. */

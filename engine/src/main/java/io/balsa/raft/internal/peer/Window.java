@@ -9,7 +9,7 @@ import java.util.Arrays;
  */
 public final class Window {
     /** The most that a path adds to the limit: three times what 1 Gbit/s carries in 80 ms. */
-    static final int MOST_UNDELIVERED = 32 << 20;
+    static final int MAX_UNDELIVERED = 32 << 20;
     private static final int INITIAL_MESSAGES = 1024;
 
     private final int limitBytes;
@@ -56,7 +56,7 @@ public final class Window {
 
     /** Whether there is room while the transport still holds so many bytes. */
     public boolean hasRoom(long undeliveredBytes) {
-        return inFlight - Math.min(undeliveredBytes, MOST_UNDELIVERED) < limitBytes;
+        return inFlight - Math.min(undeliveredBytes, MAX_UNDELIVERED) < limitBytes;
     }
 
     public void sent(long lastIndexSent, int length) {

@@ -57,7 +57,7 @@ public final class SessionEntry {
     private static final int FIRST_UNANSWERED = 33;
     private static final int DIGIT_BITS = 7;
     private static final int MORE_DIGITS = 1 << DIGIT_BITS;
-    private static final int MOST_DIGITS = 9;
+    private static final int MAX_DIGITS = 9;
     private static final int MALFORMED = -1;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, LITTLE_ENDIAN);
 
@@ -133,7 +133,7 @@ public final class SessionEntry {
     private long readNumber() {
         long number = 0;
         final int start = headerLength;
-        final int most = start == MALFORMED ? 0 : Math.min(MOST_DIGITS, length - start);
+        final int most = start == MALFORMED ? 0 : Math.min(MAX_DIGITS, length - start);
         for (int place = 0; place < most; place++) {
             final byte digit = buffer.getByte(offset + start + place);
             number |= (long) (digit & (MORE_DIGITS - 1)) << (place * DIGIT_BITS);

@@ -27,7 +27,7 @@ import org.agrona.collections.LongArrayQueue;
 public final class Submissions {
     private static final long NO_SESSION = 0;
     private static final int PER_CYCLE = 1024;
-    private static final int MOST_DOUBLINGS = 3;
+    private static final int MAX_DOUBLINGS = 3;
     /** A session of this member keeps at most one in so many of the replies that the limits allow. */
     private static final int SHARES = 16;
     private static final long TELL_EVERY_NS = 10_000_000_000L;
@@ -395,7 +395,7 @@ public final class Submissions {
             if (submission.routeBytes > settledBytes) {
                 submission.sentNs = nowNs;
             } else if (submission.sentBytes == submission.entryLength()
-                && nowNs - submission.sentNs >= overdueNs << Math.min(submission.attempts, MOST_DOUBLINGS)) {
+                && nowNs - submission.sentNs >= overdueNs << Math.min(submission.attempts, MAX_DOUBLINGS)) {
                 // Its entry may be among those that the leader had by then, and only wait to arrive and be applied.
                 submission.backlogIndex = Math.min(submission.backlogIndex, route.leaderIndex());
                 if (appliedIndex >= submission.backlogIndex) {

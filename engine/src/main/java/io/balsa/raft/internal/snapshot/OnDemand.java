@@ -10,7 +10,7 @@ final class OnDemand {
     /** A caller, such as a backup, has this long to read its file, and ten times the write's duration on top. */
     private static final long CALLER_NS = TimeUnit.MINUTES.toNanos(10);
     /** The pause after a failed write stops doubling at 64 times the write's duration. */
-    private static final int MOST_DOUBLINGS = 6;
+    private static final int MAX_DOUBLINGS = 6;
     private static final long NONE = Long.MAX_VALUE;
 
     private final long electionTimeoutNs;
@@ -46,7 +46,7 @@ final class OnDemand {
     void onEnded(boolean hasFile) {
         final long tookNs = nowNs - frozenNs;
         heldUntilNs = hasFile ? nowNs + 2 * electionTimeoutNs : nowNs;
-        doublings = hasFile ? 0 : Math.min(doublings + 1, MOST_DOUBLINGS);
+        doublings = hasFile ? 0 : Math.min(doublings + 1, MAX_DOUBLINGS);
         if (!hasFile) {
             retryNs = nowNs + 2 * electionTimeoutNs + (tookNs << doublings);
         } else if (isRequested) {

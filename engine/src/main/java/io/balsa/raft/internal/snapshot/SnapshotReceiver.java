@@ -130,7 +130,7 @@ public final class SnapshotReceiver {
     }
 
     private void take(DirectBuffer bytes, int offset, int length) {
-        if (received - written + length > Credentials.MOST_BUFFERED || received + length > wanted.length()) {
+        if (received - written + length > Credentials.MAX_BUFFERED || received + length > wanted.length()) {
             return; // more than was asked for: as good as lost on the way
         }
         unwritten.add(bytes, offset, length);

@@ -23,7 +23,7 @@ import io.balsa.raft.internal.thread.Stop;
  * {@link ListenerThread}; the lock is never held while a listener runs, so the loop waits for none of them.
  */
 public final class Listeners {
-    public static final int MOST_QUEUED = 1_024;
+    public static final int MAX_QUEUED = 1_024;
 
     private final String nodeName;
     private final NodeLog log;
@@ -129,7 +129,7 @@ public final class Listeners {
         }
 
         void offer(Stamped stamped) {
-            if (queue.size() >= MOST_QUEUED) {
+            if (queue.size() >= MAX_QUEUED) {
                 final long missed = queue.stream()
                     .mapToLong(dropped -> dropped.event instanceof RaftEvent.Missed gap ? gap.count() : 1).sum();
                 queue.clear();

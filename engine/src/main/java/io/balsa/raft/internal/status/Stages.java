@@ -25,7 +25,7 @@ public final class Stages {
     public static final int DIGITS = 2;
 
     private static final long WINDOW_NS = 10_000_000_000L;
-    private static final long LONGEST_NS = 60_000_000_000L;
+    private static final long MAX_NS = 60_000_000_000L;
     private static final long NOT_YET = -1;
     private static final Stage[] STAGES = Stage.values();
 
@@ -91,7 +91,7 @@ public final class Stages {
     private static Histogram[] histograms(int count, int digits) {
         final Histogram[] each = new Histogram[count];
         for (int i = 0; i < each.length; i++) {
-            each[i] = new Histogram(LONGEST_NS, digits);
+            each[i] = new Histogram(MAX_NS, digits);
         }
         return each;
     }
@@ -191,7 +191,7 @@ public final class Stages {
     @SuppressWarnings("EnumOrdinal") // the arrays are made from the same enum
     private void record(Stage stage, long tookNs) {
         if (stage.ordinal() < filling.length) {
-            filling[stage.ordinal()].recordValue(Math.clamp(tookNs, 0, LONGEST_NS));
+            filling[stage.ordinal()].recordValue(Math.clamp(tookNs, 0, MAX_NS));
             totals[stage.ordinal()].record(tookNs);
         }
     }

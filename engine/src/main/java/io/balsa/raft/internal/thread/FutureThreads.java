@@ -31,7 +31,7 @@ public final class FutureThreads implements Executor {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** A thread that waits for a socket counts as runnable, too, so the wait for such threads has a limit. */
-    private static final int MOST_STALLS = 10;
+    private static final int MAX_STALLS = 10;
     private static final long GUARD_TICK_NS = 4 * STALL_NS;
 
     private final ThreadFactory factory;
@@ -211,7 +211,7 @@ public final class FutureThreads implements Executor {
     private long stallTimeoutNs() {
         int runnable = 0;
         for (final Thread thread : threads) {
-            if (thread.getState() == Thread.State.RUNNABLE && ++runnable == MOST_STALLS) {
+            if (thread.getState() == Thread.State.RUNNABLE && ++runnable == MAX_STALLS) {
                 break;
             }
         }

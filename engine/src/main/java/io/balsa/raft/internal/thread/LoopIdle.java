@@ -29,8 +29,8 @@ public final class LoopIdle {
     private static final int CALLED = 1;
     private static final int ASLEEP = 2;
     private static final long SHORTEST_NAP_NS = 20_000;
-    private static final long LONGEST_NAP_NS = 500_000;
-    private static final long LONGEST_THRIFTY_NAP_NS = 2_000_000;
+    private static final long MAX_NAP_NS = 500_000;
+    private static final long MAX_THRIFTY_NAP_NS = 2_000_000;
 
     private final AtomicInteger state = new AtomicInteger();
     private final Optional<Transport.Bell> bell;
@@ -53,7 +53,7 @@ public final class LoopIdle {
                     Optional<IdleStrategy> strategy) {
         this.strategy = strategy;
         this.bell = log.test(this::wake) ? bell : Optional.empty();
-        longestNapNs = thrifty ? LONGEST_THRIFTY_NAP_NS : LONGEST_NAP_NS;
+        longestNapNs = thrifty ? MAX_THRIFTY_NAP_NS : MAX_NAP_NS;
     }
 
     /** A cycle begins, which finds everything that was handed over before. */

@@ -15,7 +15,7 @@ import io.balsa.raft.spi.VoteStore;
  * lets the transport work.
  */
 public final class OffLoopVotes implements VoteStore, AutoCloseable {
-    private static final long LONGEST_SLEEP_NS = 10_000_000;
+    private static final long MAX_SLEEP_NS = 10_000_000;
     private static final long SHORT_PARK_NS = 50_000;
 
     private final VoteStore store;
@@ -77,7 +77,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         while (asked) {
             transport.doWork();
             if (bell.isPresent()) {
-                bell.get().await(LONGEST_SLEEP_NS);
+                bell.get().await(MAX_SLEEP_NS);
             } else {
                 LockSupport.parkNanos(this, SHORT_PARK_NS);
             }

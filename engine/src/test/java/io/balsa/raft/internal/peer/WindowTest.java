@@ -60,7 +60,7 @@ class WindowTest {
         window.sent(1, 1_000);
         assertFalse(window.hasRoom(900));
         assertTrue(window.hasRoom(901));
-        window.sent(2, Window.MOST_UNDELIVERED);
+        window.sent(2, Window.MAX_UNDELIVERED);
         assertFalse(window.hasRoom(Long.MAX_VALUE));
     }
 

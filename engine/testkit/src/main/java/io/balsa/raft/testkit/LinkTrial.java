@@ -31,7 +31,7 @@ import org.agrona.DirectBuffer;
  */
 public final class LinkTrial {
     private static final double LEAST_RATE = 0.9;
-    private static final double MOST_BYTES = 1.05;
+    private static final double MAX_BYTES = 1.05;
     /** What heartbeats, empty messages and the answers to them take for each follower. */
     private static final long CHATTER_BYTES_PER_SECOND = 16_000;
     private static final long SECOND_NS = 1_000_000_000;
@@ -229,7 +229,7 @@ public final class LinkTrial {
                 "the load has ended term " + term);
             final long sent = world.network().bytesOverLinks() - startBytes;
             final long chatter = CHATTER_BYTES_PER_SECOND * followers() * elapsedNs() / SECOND_NS;
-            require(sent <= MOST_BYTES * payload + chatter,
+            require(sent <= MAX_BYTES * payload + chatter,
                 "Bytes: " + sent + " were sent for a payload of " + payload);
             stalledNs = 0;
         }

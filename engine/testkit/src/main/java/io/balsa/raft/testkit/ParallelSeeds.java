@@ -15,7 +15,7 @@ import io.balsa.raft.testkit.checks.Violation;
 public final class ParallelSeeds<T> {
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
     /** A run that lasts for this many looks hangs. Looks are counted, since the process may have been suspended. */
-    private static final int MOST_LOOKS = 24;
+    private static final int MAX_LOOKS = 24;
 
     private final LongFunction<T> run;
     private final LongFunction<String> replay;
@@ -106,7 +106,7 @@ public final class ParallelSeeds<T> {
         }
 
         private void requireMoving() {
-            if (isAlive() && looks.incrementAndGet() > MOST_LOOKS) {
+            if (isAlive() && looks.incrementAndGet() > MAX_LOOKS) {
                 final Violation stuck = new Violation("seed " + seed + " hangs; replay: " + replay.apply(seed));
                 stuck.setStackTrace(getStackTrace());
                 throw stuck;

@@ -28,7 +28,7 @@ final class SimLeases<R> {
     /** The slowest clock beside one that is right. */
     private static final double SLOWEST = 0.9001;
     /** Three failed hand-overs fit into a run, so a wait lasts 80 timeouts at most; each voter may take a turn. */
-    private static final int MOST_TIMEOUTS = 400;
+    private static final int MAX_TIMEOUTS = 400;
     /** Longer than a leader waits for a ready voter. */
     private static final int REST_TIMEOUTS = 13;
 
@@ -165,8 +165,8 @@ final class SimLeases<R> {
         final long termBefore = newestTerm;
         long term = newestTerm;
         while (world.schedule().now() - restsSinceNs < REST_TIMEOUTS * timeoutNs) {
-            if (world.schedule().now() - startNs > MOST_TIMEOUTS * timeoutNs) {
-                throw new Violation("Priorities: after " + MOST_TIMEOUTS + " healthy election timeouts the best voter"
+            if (world.schedule().now() - startNs > MAX_TIMEOUTS * timeoutNs) {
+                throw new Violation("Priorities: after " + MAX_TIMEOUTS + " healthy election timeouts the best voter"
                     + " has not kept the lead; term " + newestTerm + " is led by "
                     + leader().flatMap(SimNode::process).map(process -> process.agent().status()));
             }

@@ -13,7 +13,7 @@ import io.balsa.raft.testkit.page.Recording.Note;
 /** One server of the group: its disk, its clock, and its present process if it runs. */
 final class SimNode<R> {
     /** Two clocks that are right are no further apart. */
-    static final long MOST_APART_MS = 40;
+    static final long MAX_APART_MS = 40;
 
     private final SimWorld<R> world;
     private final int id;
@@ -64,7 +64,7 @@ final class SimNode<R> {
 
     /** What its clock shows, in milliseconds since 1970. Clocks differ by some milliseconds. */
     long wallClock() {
-        return world.wallClock() + clockOrigin % MOST_APART_MS + wrongByMs;
+        return world.wallClock() + clockOrigin % MAX_APART_MS + wrongByMs;
     }
 
     /** Its clock is wrong by this much from now on; 0: it is right. */

@@ -301,7 +301,7 @@ final class SimWorld<R> {
         guarded(() -> {
             final LogEntry entry = log(node).get(index);
             timeAheadMs = Math.max(timeAheadMs, mostAheadMs(entry.configuration()));
-            final long latestMs = wallClock() + SimNode.MOST_APART_MS + timeAheadMs
+            final long latestMs = wallClock() + SimNode.MAX_APART_MS + timeAheadMs
                 + 3 * node.config().heartbeatInterval().toMillis()
                 + (TrueTime.isMonotonic(entry) ? trueTime.mostGainedMs() : 0);
             stateMachineSafety.afterApply(node.id(), index, entry.term(), entry.content(), stateHash, null);

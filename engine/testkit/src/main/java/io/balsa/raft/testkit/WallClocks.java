@@ -12,7 +12,7 @@ import io.balsa.raft.testkit.checks.Violation;
 /** Sets the wall clocks of a run wrong, steps them, corrects them, and checks that timers run on afterwards. */
 final class WallClocks<R> {
     /** In election timeouts: how long a timer is waited for, and how late it may be. */
-    private static final int LONGEST_TIMER = 20;
+    private static final int MAX_TIMER = 20;
     private static final int LATEST = 20;
     private static final int STEPS = 6;
     private static final long NS_PER_MS = 1_000_000;
@@ -68,7 +68,7 @@ final class WallClocks<R> {
     private void awaitTimer(SimNode<R> node, Timed machine) {
         final long dueMs = machine.wakeAt();
         final long leftMs = dueMs - machine.now();
-        if (!machine.countsLifetimes() || machine.now() == 0 || leftMs > LONGEST_TIMER * plan.timeoutNs() / NS_PER_MS
+        if (!machine.countsLifetimes() || machine.now() == 0 || leftMs > MAX_TIMER * plan.timeoutNs() / NS_PER_MS
             || !TrueTime.isMonotonic(world.committed().get(world.committed().lastIndex()))) {
             return;
         }

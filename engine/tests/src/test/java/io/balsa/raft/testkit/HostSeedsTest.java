@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 class HostSeedsTest {
     private static final int USUAL_SEEDS = 32;
-    private static final int MOST_FAILURES = 20;
+    private static final int MAX_FAILURES = 20;
     private static final int REPORT_EVERY = 1_000;
 
     private final Map<HostEvent, Long> totals = new EnumMap<>(HostEvent.class);
@@ -153,7 +153,7 @@ class HostSeedsTest {
     private synchronized void fail(long seed, Violation broken) {
         System.out.println(broken.getMessage());
         failures.put(seed, broken.toString());
-        if (failures.size() >= MOST_FAILURES) {
+        if (failures.size() >= MAX_FAILURES) {
             throw new Violation("seeds that broke: " + failures, broken);
         }
     }

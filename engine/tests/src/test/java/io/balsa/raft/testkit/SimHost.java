@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
  */
 final class SimHost {
     private static final long NEVER = Long.MAX_VALUE;
-    private static final long LONGEST_WAKE_NS = 100_000;
+    private static final long MAX_WAKE_NS = 100_000;
 
     final HostLoop<SimMember> loop;
     final HostMemory memory;
@@ -84,8 +84,8 @@ final class SimHost {
 
     void wake() {
         isWoken = true;
-        if (!isInTurn && turnNs > run.schedule.now() + LONGEST_WAKE_NS) {
-            turnAfter(1 + run.random.nextLong(LONGEST_WAKE_NS));
+        if (!isInTurn && turnNs > run.schedule.now() + MAX_WAKE_NS) {
+            turnAfter(1 + run.random.nextLong(MAX_WAKE_NS));
         }
     }
 

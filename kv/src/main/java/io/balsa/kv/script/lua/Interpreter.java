@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class Interpreter {
     /** The most values that a call takes or returns. */
     public static final int MAX_VALUES = 1 << 16;
-    private static final int LONGEST_CHAIN = 100;
+    private static final int MAX_CHAIN_LENGTH = 100;
     /** Longer lists count as memory; the depth bounds how many short ones exist. */
     private static final int SHORT_LIST = 32;
     private static final int VALUE_BYTES = 32;
@@ -130,7 +130,7 @@ public final class Interpreter {
 
     Object index(Object first, Object key, @Nullable Expression source) {
         Object target = first;
-        for (int i = 0; i < LONGEST_CHAIN; i++) {
+        for (int i = 0; i < MAX_CHAIN_LENGTH; i++) {
             final Object value = target instanceof LuaTable table ? table.get(key, budget) : NIL;
             if (value != NIL) {
                 return value;
@@ -152,7 +152,7 @@ public final class Interpreter {
 
     void store(Object first, Object key, Object value, Expression source) {
         Object target = first;
-        for (int i = 0; i < LONGEST_CHAIN; i++) {
+        for (int i = 0; i < MAX_CHAIN_LENGTH; i++) {
             final Object handler = indexHandler(target, "__newindex", source);
             if (target instanceof LuaTable table && (handler == NIL || table.get(key, budget) != NIL)) {
                 table.set(key, value, budget);

@@ -13,7 +13,7 @@ final class Lexer {
     static final String END = "<eof>";
     /** What the tree needs for one token. */
     private static final int NODE_BYTES = 80;
-    private static final int LONGEST_QUOTE = 80;
+    private static final int MAX_QUOTE_LENGTH = 80;
     private static final Set<String> KEYWORDS = Set.of("and", "break", "do", "else", "elseif", "end", "false", "for",
         "function", "if", "in", "local", "nil", "not", "or", "repeat", "return", "then", "true", "until", "while");
     private static final List<String> LONG_SYMBOLS = List.of("...", "..", "==", "~=", "<=", ">=");
@@ -99,7 +99,8 @@ final class Lexer {
     }
 
     private LuaException error(String message, String near) {
-        return new LuaException(message + " near '" + near.substring(0, Math.min(near.length(), LONGEST_QUOTE)) + "'")
+        return new LuaException(
+            message + " near '" + near.substring(0, Math.min(near.length(), MAX_QUOTE_LENGTH)) + "'")
             .at(line);
     }
 

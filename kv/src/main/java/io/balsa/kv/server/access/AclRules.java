@@ -14,8 +14,8 @@ import io.balsa.kv.store.User;
 
 /** Applies the rules of {@code ACL SETUSER} to a user, from left to right, and shows a user as such rules. */
 final class AclRules {
-    private static final int LONGEST_PASSWORD = 1_024;
-    private static final int LONGEST_SHOWN = 32;
+    private static final int MAX_PASSWORD_LENGTH = 1_024;
+    private static final int MAX_SHOWN_LENGTH = 32;
 
     private final PasswordChecks checks;
     private final long deadlineNs;
@@ -54,8 +54,8 @@ final class AclRules {
 
     private void applyPassword(String rule) throws TimeoutException {
         final String password = rule.substring(1);
-        if (password.isEmpty() || password.length() > LONGEST_PASSWORD) {
-            throw wrong(rule, "A password has 1 to " + LONGEST_PASSWORD + " bytes");
+        if (password.isEmpty() || password.length() > MAX_PASSWORD_LENGTH) {
+            throw wrong(rule, "A password has 1 to " + MAX_PASSWORD_LENGTH + " bytes");
         }
         passwords = checks.salted(passwords);
         final String hash = checks.hash(passwords, password, deadlineNs);
@@ -107,7 +107,7 @@ final class AclRules {
     private static IllegalArgumentException wrong(String rule, String why) {
         final boolean isSecret = !rule.isEmpty() && "><#!".indexOf(rule.charAt(0)) >= 0;
         return new IllegalArgumentException("Error in ACL SETUSER modifier '"
-            + (isSecret ? rule.charAt(0) + "..." : rule.substring(0, Math.min(rule.length(), LONGEST_SHOWN))) + "': "
+            + (isSecret ? rule.charAt(0) + "..." : rule.substring(0, Math.min(rule.length(), MAX_SHOWN_LENGTH))) + "': "
             + why);
     }
 

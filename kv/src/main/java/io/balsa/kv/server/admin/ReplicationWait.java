@@ -30,7 +30,7 @@ import io.balsa.raft.spi.Membership;
  */
 public final class ReplicationWait {
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long ANSWER_NS = TimeUnit.SECONDS.toNanos(1);
     private static final List<byte[]> STATUS = List.of("BALSA.STATUS".getBytes(UTF_8));
 
@@ -80,7 +80,7 @@ public final class ReplicationWait {
             && !socket.clientHasLeft()) {
             LockSupport.parkNanos(Math.min(pauseNs, leftNs));
             progress().ifPresent(this::count);
-            pauseNs = Math.clamp(2 * pauseNs, FIRST_PAUSE_NS, LONGEST_PAUSE_NS);
+            pauseNs = Math.clamp(2 * pauseNs, FIRST_PAUSE_NS, MAX_PAUSE_NS);
             leftNs = timeoutNs - (System.nanoTime() - startNs);
         }
         return request.onDisk() ? KvReply.Many.array(new KvReply.Int(leaders), new KvReply.Int(forced ? followers : 0))

@@ -5,7 +5,7 @@ import io.balsa.kv.resp.Request;
 /** Keeps what a client has said about itself. Its connection writes; any thread reads. */
 final class ClientProfile {
     /** Bounds the answer to {@code CLIENT LIST}. */
-    private static final int LONGEST_SHOWN = 256;
+    private static final int MAX_SHOWN_LENGTH = 256;
 
     volatile String name = "";
     volatile String library = "";
@@ -22,6 +22,6 @@ final class ClientProfile {
 
     /** Cuts a text that the client chose. */
     static String shown(String text) {
-        return text.substring(0, Math.min(text.length(), LONGEST_SHOWN));
+        return text.substring(0, Math.min(text.length(), MAX_SHOWN_LENGTH));
     }
 }

@@ -33,7 +33,7 @@ import io.balsa.kv.store.PackedReply;
  * for several threads.
  */
 final class RequestBatch {
-    private static final int MOST_REQUESTS = 1_024;
+    private static final int MAX_REQUESTS = 1_024;
     /** What a request takes beside its bytes until it is answered. */
     private static final int REQUEST_BYTES = 400;
 
@@ -134,7 +134,7 @@ final class RequestBatch {
         conversation.reads().beginBatch();
         final boolean isStranger = permissions.isStranger(shared.machine().users());
         requests.restrict(isStranger);
-        while (more && slots.size() < MOST_REQUESTS && bytes < batchBytes) {
+        while (more && slots.size() < MAX_REQUESTS && bytes < batchBytes) {
             final RequestReader.RawRequest raw = next();
             if (broken != null) {
                 more = false; // everything before it is answered first

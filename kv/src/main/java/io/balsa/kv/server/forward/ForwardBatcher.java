@@ -29,13 +29,13 @@ final class ForwardBatcher {
     /** Senders for one kind of round. More would shorten the wait, but send smaller batches at a higher cost. */
     private static final int USUAL_SENDERS = 2;
     /** The limit where the leader answers slowly. The additional senders start {@link #APART_NS} apart. */
-    private static final int MOST_SENDERS = 8;
+    private static final int MAX_SENDERS = 8;
     private static final long APART_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int PLATFORM_THREADS = 16;
     private static final long IDLE_THREAD_SECONDS = 2;
     private static final int BATCH_CALLS = 256;
     /** After so many bytes of dropped replies, the remaining reads are quicker on connections of their own. */
-    private static final int MOST_DROPPED_BYTES = 256 << 10;
+    private static final int MAX_DROPPED_BYTES = 256 << 10;
 
     /** Says which rounds may be sent together. */
     private record Kind(Caller caller, boolean onlyReads) {
@@ -49,7 +49,7 @@ final class ForwardBatcher {
 
         boolean needsSender(long nowNs) {
             return !rounds.isEmpty()
-                && (senders < USUAL_SENDERS || (senders < MOST_SENDERS && nowNs - sentNs > APART_NS));
+                && (senders < USUAL_SENDERS || (senders < MAX_SENDERS && nowNs - sentNs > APART_NS));
         }
     }
 
@@ -146,7 +146,7 @@ final class ForwardBatcher {
             way.flush();
             for (long dropped = 0; answered < batch.size(); answered++) {
                 final ForwardedCall forwarded = batch.get(answered);
-                if (dropped > MOST_DROPPED_BYTES && forwarded.call instanceof Call.Look) {
+                if (dropped > MAX_DROPPED_BYTES && forwarded.call instanceof Call.Look) {
                     return;
                 }
                 dropped += forwarded.deliver(attempts.get(answered).await(byNs));

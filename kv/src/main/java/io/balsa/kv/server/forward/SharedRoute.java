@@ -20,9 +20,9 @@ import io.balsa.kv.wire.OpCode;
  * Nothing here waits.
  */
 final class SharedRoute implements Route, ForwardedCall.Round {
-    private static final int MOST_CALLS = 64;
+    private static final int MAX_CALLS = 64;
     /** Bounds the requests of a round and their expected replies together. */
-    private static final int MOST_BYTES = ReadBudget.SMALL_BYTES;
+    private static final int MAX_BYTES = ReadBudget.SMALL_BYTES;
 
     private final ForwardBatcher batcher;
     private final ReadBudget budget;
@@ -42,7 +42,7 @@ final class SharedRoute implements Route, ForwardedCall.Round {
 
     /** Tells whether a batch is so short and quick that other clients can wait behind it, judged by a member's view. */
     static boolean takes(List<Slot> slots, KvView view) {
-        if (slots.size() > MOST_CALLS) {
+        if (slots.size() > MAX_CALLS) {
             return false;
         }
         long bytes = 0;
@@ -55,11 +55,11 @@ final class SharedRoute implements Route, ForwardedCall.Round {
                 }
                 for (final byte[] word : command.arguments()) {
                     bytes += Integer.BYTES + word.length;
-                    bytes += bytes > MOST_BYTES ? 0 : replyBytes(view, command, word, slot.call instanceof Call.Look);
+                    bytes += bytes > MAX_BYTES ? 0 : replyBytes(view, command, word, slot.call instanceof Call.Look);
                 }
             }
         }
-        return bytes <= MOST_BYTES;
+        return bytes <= MAX_BYTES;
     }
 
     /**
@@ -102,11 +102,11 @@ final class SharedRoute implements Route, ForwardedCall.Round {
         }
     }
 
-    /** Drops the reply of a read beyond {@link #MOST_BYTES}: its client repeats the read on its own connection. */
+    /** Drops the reply of a read beyond {@link #MAX_BYTES}: its client repeats the read on its own connection. */
     @Override
     public synchronized boolean keep(long bytes, boolean isLook) {
         final long due = uncounted + bytes;
-        if (due <= MOST_BYTES) {
+        if (due <= MAX_BYTES) {
             uncounted = due;
             return true;
         }

@@ -55,9 +55,9 @@ public final class Pipeline {
     }
 
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
+    private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
     /** A thread that must not wait has to copy what the socket does not take. */
-    private static final long LONGEST_COPIED_REPLY = 128 << 10;
+    private static final long MAX_COPIED_REPLY_BYTES = 128 << 10;
     private static final Result NO_LEADER = new Result.Refused(
         new KvReply.Failure(Code.UNAVAILABLE, "no leader is known here; not executed"), true);
 
@@ -187,7 +187,7 @@ public final class Pipeline {
                 slot.attempt = null;
                 follow(judge(slot, answered), slots, next);
             }
-            if (slot.reply.keptBytes() > LONGEST_COPIED_REPLY) {
+            if (slot.reply.keptBytes() > MAX_COPIED_REPLY_BYTES) {
                 return Progress.STUCK;
             }
             goesOn = handOut(slots, answers);
@@ -301,7 +301,7 @@ public final class Pipeline {
 
     private void pause() {
         clock.pause(Math.min(pauseNs, deadlineNs - clock.nowNs()));
-        pauseNs = Math.min(pauseNs + pauseNs / 8, LONGEST_PAUSE_NS); // slowly: a hand-over is soon over
+        pauseNs = Math.min(pauseNs + pauseNs / 8, MAX_PAUSE_NS); // slowly: a hand-over is soon over
         if (lastRound == LastRound.FINE) {
             lastRound = LastRound.REFUSED;
         }

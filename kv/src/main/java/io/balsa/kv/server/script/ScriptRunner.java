@@ -46,9 +46,9 @@ public final class ScriptRunner {
     private static final long BUSY_SLACK_MS = 100;
     /** Where commits are slow, the time is up to two of them old; the third allows for their spread. */
     private static final long SLACK_COMMITS = 3;
-    private static final long LONGEST_SLACK_MS = 1_000;
-    private static final long LONGEST_RUN_NS = TimeUnit.SECONDS.toNanos(3);
-    private static final long LONGEST_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_SLACK_MS = 1_000;
+    private static final long MAX_RUN_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
     /** For so long after a script, plain writes are listed for the next one. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final Attempt BROKEN = new Unsent(
@@ -152,7 +152,7 @@ public final class ScriptRunner {
 
     private long linger(long nowNs) {
         final long idleNs = nowNs - lastRunNs;
-        if (idleNs < LINGER_NS || (idleNs < LONGEST_WAIT_NS && inFlight.hasScripts())) {
+        if (idleNs < LINGER_NS || (idleNs < MAX_WAIT_NS && inFlight.hasScripts())) {
             return LINGER_NS;
         }
         return order.deactivate() ? ENDED : 0;
@@ -160,7 +160,7 @@ public final class ScriptRunner {
 
     private long drain() {
         order.hold();
-        drainedByNs = driver.nowNs() + LONGEST_WAIT_NS;
+        drainedByNs = driver.nowNs() + MAX_WAIT_NS;
         drains = true;
         return 0;
     }
@@ -214,7 +214,7 @@ public final class ScriptRunner {
         }
         try {
             while (state.view().knowsTime()) {
-                final long endNs = driver.nowNs() + LONGEST_RUN_NS;
+                final long endNs = driver.nowNs() + MAX_RUN_NS;
                 final ScriptRun run = new ScriptRun(state, scripts,
                     new ScriptRun.Bounds(gate.room(), level, () -> driver.nowNs() - endNs > 0), driver.seed());
                 final Command effects = run.effectsOf(script.command, latest(script, state));
@@ -274,6 +274,6 @@ public final class ScriptRunner {
 
     private long busySlackMs() {
         return Math.clamp(SLACK_COMMITS * TimeUnit.NANOSECONDS.toMillis(inFlight.commitNs()), BUSY_SLACK_MS,
-            LONGEST_SLACK_MS);
+            MAX_SLACK_MS);
     }
 }

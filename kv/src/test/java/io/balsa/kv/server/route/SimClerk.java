@@ -34,7 +34,7 @@ import io.balsa.raft.testkit.checks.Violation;
 public final class SimClerk {
     private static final long MILLISECOND = 1_000_000;
     private static final long FIRST_PAUSE_NS = 2 * MILLISECOND;
-    private static final long LONGEST_PAUSE_NS = 16 * MILLISECOND;
+    private static final long MAX_PAUSE_NS = 16 * MILLISECOND;
     private static final long FIRST_TIMEOUT_NS = 400 * MILLISECOND;
     private static final long NO_SESSION = 0;
     private static final int NOWHERE = -1;
@@ -209,7 +209,7 @@ public final class SimClerk {
                 return reply;
             }
             store.lab().scripts().sleepNs(pause);
-            pause = Math.min(2 * pause, LONGEST_PAUSE_NS);
+            pause = Math.min(2 * pause, MAX_PAUSE_NS);
         }
     }
 

@@ -27,7 +27,7 @@ import org.agrona.DirectBuffer;
 
 /** Gives one simulated process its routes and its {@link ScriptRunner}, whose steps are events in virtual time. */
 final class SimServer implements Replica, ScriptRunner.Driver {
-    private static final long LONGEST_STEP_NS = 300_000;
+    private static final long MAX_STEP_NS = 300_000;
 
     private final SimLab<KvReply> lab;
     private final int server;
@@ -83,7 +83,7 @@ final class SimServer implements Replica, ScriptRunner.Driver {
 
     private void schedule(long pauseNs) {
         final long scheduled = ++lastScheduled;
-        lab.after(pauseNs + lab.random().nextLong(LONGEST_STEP_NS), () -> {
+        lab.after(pauseNs + lab.random().nextLong(MAX_STEP_NS), () -> {
             if (scheduled == lastScheduled && step != null && lives.getAsBoolean()) {
                 final long nextNs = step.getAsLong();
                 if (nextNs == ScriptRunner.ENDED) {

@@ -33,7 +33,7 @@ import io.balsa.raft.spi.ThreadOptions;
 /** Recovers the log of a locked directory, connects its parts and starts its threads. */
 public final class LogWiring {
     /** Each time, the page cache has dropped something more that the disk never had. */
-    private static final int MOST_READS = 100;
+    private static final int MAX_READS = 100;
 
     private LogWiring() {
     }
@@ -70,7 +70,7 @@ public final class LogWiring {
     }
 
     private static Recovery.Findings readAndWriteAnew(Path dir, VoteFile votes, Disk disk) throws IOException {
-        for (int attempt = 0; attempt < MOST_READS; attempt++) {
+        for (int attempt = 0; attempt < MAX_READS; attempt++) {
             final Recovery.Findings findings = Recovery.scan(dir, votes.slot(), disk);
             if (Housekeeping.writeAnew(findings, disk)) {
                 return findings;

@@ -46,9 +46,9 @@ public final class SegmentView implements AutoCloseable {
 
     private static final int NOT_COMPLETE = 0x8000_0000;
     private static final int WINDOW = 64 << 10;
-    private static final int LONGEST_RECORD = Records.ENTRY_OVERHEAD + RaftLog.MAX_COMMAND_BYTES;
+    private static final int MAX_RECORD_BYTES = Records.ENTRY_OVERHEAD + RaftLog.MAX_COMMAND_BYTES;
     /** Far beyond the end of the largest segment; what lies behind is none of the log's. */
-    private static final int LONGEST_FILE = 3 << 29;
+    private static final int MAX_FILE_BYTES = 3 << 29;
 
     private final Path file;
     private final int segment;
@@ -79,7 +79,7 @@ public final class SegmentView implements AutoCloseable {
     public static SegmentView open(Path file, int segment, Disk disk) throws IOException {
         final FileChannel channel = disk.open(file, StandardOpenOption.READ);
         try {
-            return new SegmentView(file, segment, disk, channel, (int) Math.min(Files.size(file), LONGEST_FILE));
+            return new SegmentView(file, segment, disk, channel, (int) Math.min(Files.size(file), MAX_FILE_BYTES));
         } catch (IOException | RuntimeException | Error e) {
             channel.close();
             throw e;
@@ -247,7 +247,7 @@ public final class SegmentView implements AutoCloseable {
     /** Whether the length the record states is one that a record can have, and lies within the file. */
     public boolean fits(int payload) {
         return holds(payload, Records.HEADER)
-            && recordLength(payload) <= Math.min(length - payload, LONGEST_RECORD);
+            && recordLength(payload) <= Math.min(length - payload, MAX_RECORD_BYTES);
     }
 
     private long recordLength(int payload) {

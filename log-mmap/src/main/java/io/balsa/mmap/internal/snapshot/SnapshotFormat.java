@@ -59,7 +59,7 @@ public final class SnapshotFormat {
     private static final int MEMBER_COUNT_AT = 12;
     private static final int CONFIGURATION_LENGTH_AT = MEMBER_COUNT_AT;
     private static final int MOST_MEMBERS = 1 << 16;
-    private static final int LONGEST_CONFIGURATION = 1 << 16;
+    private static final int MAX_CONFIGURATION_BYTES = 1 << 16;
 
     private SnapshotFormat() {
     }
@@ -191,8 +191,8 @@ public final class SnapshotFormat {
     static int headerLength(ByteBuffer prefix) throws Damage {
         if (prefix.getInt(VERSION_AT) == CONFIGURATION_VERSION) {
             final int length = prefix.getInt(CONFIGURATION_LENGTH_AT);
-            if (length < 0 || length > LONGEST_CONFIGURATION) {
-                throw new Damage("has a configuration of " + length + " bytes, at most " + LONGEST_CONFIGURATION
+            if (length < 0 || length > MAX_CONFIGURATION_BYTES) {
+                throw new Damage("has a configuration of " + length + " bytes, at most " + MAX_CONFIGURATION_BYTES
                     + " can be");
             }
             return configurationHeaderLength(length);

@@ -11,10 +11,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Packs a run of short entries from the {@link Tail} into one record. Belongs to the log thread. */
 public final class EntryPacker {
     /** The longest record. A cold read of one entry reads and verifies that much at most. */
-    public static final int MOST_BYTES = 16 << 10;
+    public static final int MAX_BYTES = 16 << 10;
 
     private final Tail tail;
-    private final ByteBuffer bytes = ByteBuffer.allocateDirect(MOST_BYTES);
+    private final ByteBuffer bytes = ByteBuffer.allocateDirect(MAX_BYTES);
     private final UnsafeBuffer record = new UnsafeBuffer(bytes);
     private final RecordHeaderEncoder header = new RecordHeaderEncoder();
     private final EntriesEncoder entries = new EntriesEncoder();
@@ -62,7 +62,7 @@ public final class EntryPacker {
         }
         source.wrap(buffer, item);
         final int rest = item + tail.recordLength(position) - source.offset();
-        if (length + RecordEntries.ENTRY_OVERHEAD + rest > MOST_BYTES) {
+        if (length + RecordEntries.ENTRY_OVERHEAD + rest > MAX_BYTES) {
             return false;
         }
         RecordEntries.putEntryHeader(record, length, source.kind(), source.length());

@@ -15,7 +15,7 @@ public final class TailRun {
     public static final long NONE = -1;
 
     /** Bounds the walk to an entry within its run, and the space that a packed record leaves unused. */
-    private static final int MOST_BYTES = 4 << 10;
+    private static final int MAX_BYTES = 4 << 10;
     private static final int LEAST_BYTES = Tail.itemLength(Records.ENTRY_OVERHEAD);
 
     private final Tail tail;
@@ -35,7 +35,7 @@ public final class TailRun {
 
     /** Returns whether a command is short enough to begin a run. */
     public static boolean takes(int length) {
-        return length <= MOST_BYTES / 2;
+        return length <= MAX_BYTES / 2;
     }
 
     /** Returns the length of the record of a run with one command. */
@@ -51,7 +51,7 @@ public final class TailRun {
         term = ofTerm;
         record = tail.record(at);
         recordLength = RecordEntries.RUN_OVERHEAD;
-        room = Math.min(MOST_BYTES, buffer.capacity() - (record - Tail.ITEM_HEADER));
+        room = Math.min(MAX_BYTES, buffer.capacity() - (record - Tail.ITEM_HEADER));
     }
 
     /** Completes the item's headers, before the log thread gets it or another item follows it. */

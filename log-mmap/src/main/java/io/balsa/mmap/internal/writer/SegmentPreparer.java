@@ -38,7 +38,7 @@ public final class SegmentPreparer implements Runnable {
     private static final System.Logger LOGGER = GuardedLogger.of(SegmentPreparer.class);
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LAST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long MAX_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** How often the free space is looked at while files are kept for their reuse. */
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** How long an idle log leaves the pool alone. It acknowledges nothing meanwhile, and a force ends the rest. */
@@ -510,7 +510,7 @@ public final class SegmentPreparer implements Runnable {
 
     /** Returns how long to rest after a step: as long as it took, unless it met a stall of the disk. */
     static long restAfter(long stepNanos) {
-        return Math.min(stepNanos, LONGEST_REST_NANOS);
+        return Math.min(stepNanos, MAX_REST_NANOS);
     }
 
     /** See {@link FileWatch#look}. */

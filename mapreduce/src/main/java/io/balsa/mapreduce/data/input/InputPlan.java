@@ -19,13 +19,13 @@ import io.balsa.mapreduce.task.Split;
  */
 public record InputPlan(JobSpec spec, List<MapInput> maps, int files, long bytes) {
     /** Up to this many splits each have a map: a small file may stand for much work, or a long wait. */
-    private static final int MOST_UNPACKED = 1024;
+    private static final int MAX_UNPACKED = 1024;
     /** Small files are spread over about this many maps at least, so that all workers get some. */
     private static final int LEAST_MAPS = 64;
     /** Opening a file takes about as long as mapping this many bytes. */
     private static final long OPEN_BYTES = 4096;
     /** A task holds the names of all its files in memory. */
-    private static final int MOST_FILES = 8192;
+    private static final int MAX_FILES = 8192;
 
     public InputPlan {
         maps = List.copyOf(maps);
@@ -53,7 +53,7 @@ public record InputPlan(JobSpec spec, List<MapInput> maps, int files, long bytes
         final JobSpec spec =
             packed.isEmpty() ? given
                 : given.withHadoopRules("reads " + packed.getFirst() + ", which Hadoop has packed");
-        final boolean packs = !spec.lab() && splits.size() > MOST_UNPACKED;
+        final boolean packs = !spec.lab() && splits.size() > MAX_UNPACKED;
         return new InputPlan(Splits.withFolder(spec, splits).withMarksInWords(true),
             packs ? pack(splits, spec.splitBytes()) : splits.stream().map(MapInput::of).toList(),
             (int) splits.stream().filter(split -> split.from() == 0).count(),
@@ -73,7 +73,7 @@ public record InputPlan(JobSpec spec, List<MapInput> maps, int files, long bytes
         for (int next = 0; next < splits.size(); next++) {
             final Split split = splits.get(next);
             final boolean fits = isWholeFile(split) && isWholeFile(splits.get(first)) && used + weight(split) <= room
-                && next - first < MOST_FILES;
+                && next - first < MAX_FILES;
             if (next > first && !fits) {
                 maps.add(new MapInput(splits.subList(first, next)));
                 first = next;

@@ -27,7 +27,7 @@ final class LocalFiles implements InputFiles {
     private static final String BASIC = "size,lastModifiedTime,isDirectory,isRegularFile,isSymbolicLink";
     private static final String ATTRIBUTES = FileSystems.getDefault().supportedFileAttributeViews().contains("unix")
         ? "unix:ino,ctime," + BASIC : BASIC;
-    private static final int LONGEST_NAME = 255;
+    private static final int MAX_NAME_LENGTH = 255;
     private static final FileTime NEVER = FileTime.fromMillis(0);
 
     @Override
@@ -48,7 +48,7 @@ final class LocalFiles implements InputFiles {
     /** ENOTDIR and ENAMETOOLONG have no exceptions of their own, and a glob may well cause them. */
     private static boolean isImpossible(Path path) {
         for (Path part = path; part.getParent() != null; part = part.getParent()) {
-            if (part.getFileName().toString().getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME
+            if (part.getFileName().toString().getBytes(StandardCharsets.UTF_8).length > MAX_NAME_LENGTH
                 || Files.isRegularFile(part.getParent())) {
                 return true;
             }

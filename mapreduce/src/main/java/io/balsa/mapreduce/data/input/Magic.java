@@ -34,7 +34,7 @@ enum Magic {
     private static final Set<Magic> LIKE_TEXT = EnumSet.of(PARQUET, ORC, LZ4_JAVA);
     /** Hadoop knows these packings by a file's name alone. */
     private static final List<String> HADOOP_SUFFIXES = List.of(".deflate", ".snappy", ".lz4", ".lzo_deflate", ".br");
-    private static final int LONGEST_CHARACTER = 4;
+    private static final int MAX_CHARACTER_BYTES = 4;
     private static final int TAR_MAGIC = 257;
     private static final byte[] TAR = "ustar".getBytes(StandardCharsets.US_ASCII);
 
@@ -71,7 +71,7 @@ enum Magic {
     /** Tells whether the bytes are UTF-8 without a zero. A full head may end within a character. */
     static boolean isText(byte[] head) {
         final int malformed = Utf8.firstMalformed(head, 0, head.length);
-        return (malformed < 0 || malformed > InputFile.HEAD - LONGEST_CHARACTER) && !hasZero(head);
+        return (malformed < 0 || malformed > InputFile.HEAD - MAX_CHARACTER_BYTES) && !hasZero(head);
     }
 
     private static boolean hasZero(byte[] head) {

@@ -49,7 +49,7 @@ enum Packing {
     XZ("fd377a585a00") {
         @Override
         InputStream open(InputStream packed) throws IOException {
-            return new XZInputStream(new BufferedInputStream(packed, BUFFER), MOST_KIB);
+            return new XZInputStream(new BufferedInputStream(packed, BUFFER), MAX_KIB);
         }
     },
     /** This and the next two are Hadoop's. They have no magic number, so {@link #ofHadoop} tries them. */
@@ -74,7 +74,7 @@ enum Packing {
 
     private static final int BUFFER = 1 << 16;
     /** How much memory a file may ask for to be unpacked: 128 MiB, as zstd allows too. */
-    private static final int MOST_KIB = 1 << 17;
+    private static final int MAX_KIB = 1 << 17;
     private static final int SNAPPY_WINDOW = 1 << 16;
     /** So much text does not come of other bytes by chance. */
     private static final int TRIAL_BYTES = 1 << 10;

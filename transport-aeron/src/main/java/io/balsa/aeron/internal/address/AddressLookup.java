@@ -18,7 +18,7 @@ import io.balsa.aeron.internal.Endpoints;
  */
 public final class AddressLookup {
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long LONGEST_PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long MAX_PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final Endpoint endpoint;
     private final NameService names;
@@ -51,7 +51,7 @@ public final class AddressLookup {
     public void again(long nowNs) {
         if (!wanted && !Endpoints.isNumeric(endpoint)) {
             wanted = true;
-            if (nowNs - nextAtNs >= LONGEST_PAUSE_NS) { // all was well for long
+            if (nowNs - nextAtNs >= MAX_PAUSE_NS) { // all was well for long
                 pauseNs = FIRST_PAUSE_NS;
             }
         }
@@ -93,7 +93,7 @@ public final class AddressLookup {
     private Optional<InetSocketAddress> take(Answer given, long nowNs) {
         underWay = false;
         nextAtNs = nowNs + pauseNs;
-        pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+        pauseNs = Math.min(2 * pauseNs, MAX_PAUSE_NS);
         wanted = given.address().isEmpty();
         if (wanted || given.address().equals(known)) {
             return Optional.empty();

@@ -22,7 +22,7 @@ import io.balsa.raft.spi.Trees;
  */
 public final class LogAllocator implements LogFactory {
     /** No profile begins with longer terms. */
-    private static final int LONGEST_ON_LOOP = ProfileSizes.BULK.maxAppendTerm();
+    private static final int MAX_ON_LOOP = ProfileSizes.BULK.maxAppendTerm();
 
     private final LogFiles files;
     private final boolean hasSparseImages;
@@ -99,7 +99,7 @@ public final class LogAllocator implements LogFactory {
     }
 
     private static boolean isReservedAtOnce(int term, boolean isSparse) {
-        return !isSparse || term <= LONGEST_ON_LOOP;
+        return !isSparse || term <= MAX_ON_LOOP;
     }
 
     private static Path name(String folder, long registrationId) {

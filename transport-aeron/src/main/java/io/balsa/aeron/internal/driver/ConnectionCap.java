@@ -7,7 +7,7 @@ import io.balsa.aeron.internal.flow.Flows;
 /** Decides which senders of a client port get an image, and so memory. Driver's thread only. */
 public final class ConnectionCap {
     /** The sender chooses the length, and its image maps three terms. */
-    public static final int LONGEST_TERM = 1 << 20;
+    public static final int MAX_TERM_LENGTH = 1 << 20;
     /** A new client takes two of these at the port: one for its questions, and one for the answers. */
     public static final long SHORTEST_LOG = BufferPlan.log(BufferPlan.CONTROL_TERM);
 
@@ -29,7 +29,7 @@ public final class ConnectionCap {
 
     /** Returns the longest term that a sender is granted now. */
     int longestTerm() {
-        return Math.min(LONGEST_TERM, flows.longestTerm());
+        return Math.min(MAX_TERM_LENGTH, flows.longestTerm());
     }
 
     /** Returns whether Aeron may see a sender's request to connect, which a refused sender repeats. */

@@ -12,7 +12,7 @@ import org.agrona.collections.LongArrayQueue;
  */
 final class LossRepair {
     /** The pause between probes doubles up to this, or up to one timeout where that is longer. */
-    private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int MAX_DOUBLINGS = 8;
     private static final int RESENDS_PER_CALL = 64;
     /** A lost datagram is one long: its position in units of Aeron's frame alignment, and its length. */
@@ -139,7 +139,7 @@ final class LossRepair {
 
     /** Leaves out what measures a stopped process or the drift between two clocks. */
     private void sample(long ageNs, long heldNs, long nowNs) {
-        if (ageNs < Timeouts.CONNECTION_NS && heldNs < LONGEST_PAUSE_NS) {
+        if (ageNs < Timeouts.CONNECTION_NS && heldNs < MAX_PAUSE_NS) {
             roundTrip.onSample(ageNs - heldNs, nowNs);
         }
     }
@@ -180,6 +180,6 @@ final class LossRepair {
 
     private long probeNs() {
         final long timeoutNs = roundTrip.timeoutNs();
-        return waitingSinceNs + Math.max(timeoutNs, Math.min(timeoutNs << doublings, LONGEST_PAUSE_NS));
+        return waitingSinceNs + Math.max(timeoutNs, Math.min(timeoutNs << doublings, MAX_PAUSE_NS));
     }
 }

@@ -24,7 +24,7 @@ public final class Report {
     static final int DATAGRAMS = 32;
     private static final int HELD = 8;
     private static final int REBUILT = 16;
-    private static final int LONGEST_TERM = 24;
+    private static final int MAX_TERM_LENGTH = 24;
     private static final int BITS = 28;
     public static final int LENGTH = BITS + SPAN / Byte.SIZE;
 
@@ -57,7 +57,7 @@ public final class Report {
         buffer.putLong(offset, newest, LITTLE_ENDIAN);
         buffer.putLong(offset + HELD, heldNs, LITTLE_ENDIAN);
         buffer.putLong(offset + REBUILT, rebuilt, LITTLE_ENDIAN);
-        buffer.putInt(offset + LONGEST_TERM, longestTerm, LITTLE_ENDIAN);
+        buffer.putInt(offset + MAX_TERM_LENGTH, longestTerm, LITTLE_ENDIAN);
         for (int i = 0; i < bits.length; i++) {
             buffer.putLong(offset + BITS + i * Long.BYTES, bits[i], LITTLE_ENDIAN);
         }
@@ -67,7 +67,7 @@ public final class Report {
         newest = buffer.getLong(offset, LITTLE_ENDIAN);
         heldNs = buffer.getLong(offset + HELD, LITTLE_ENDIAN);
         rebuilt = buffer.getLong(offset + REBUILT, LITTLE_ENDIAN);
-        longestTerm = buffer.getInt(offset + LONGEST_TERM, LITTLE_ENDIAN);
+        longestTerm = buffer.getInt(offset + MAX_TERM_LENGTH, LITTLE_ENDIAN);
         for (int i = 0; i < bits.length; i++) {
             bits[i] = buffer.getLong(offset + BITS + i * Long.BYTES, LITTLE_ENDIAN);
         }

@@ -11,7 +11,7 @@ public final class TermLengths {
     static final int LONGEST = 32 << 20;
     /** Twice 1 Gbit/s, since a lost datagram holds the window for a second round trip. */
     private static final long BYTES_PER_SECOND = 250_000_000;
-    private static final int LONGEST_PADDING = 72 << 10;
+    private static final int MAX_PADDING_BYTES = 72 << 10;
 
     private TermLengths() {
     }
@@ -21,7 +21,7 @@ public final class TermLengths {
      * and the padding at the end of a term moves the sender on by up to one frame beyond its limit.
      */
     public static int window(int term) {
-        return term / 2 - Math.min(term / 7, LONGEST_PADDING);
+        return term / 2 - Math.min(term / 7, MAX_PADDING_BYTES);
     }
 
     /** Returns the longest term that a path with this round trip can use; 0 stands for an unknown one. */

@@ -31,7 +31,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 public final class LinkStream {
     private static final int POLL_LIMIT = 64;
     /** Aeron's limit with the shortest terms. */
-    private static final int LONGEST_FRAME = BufferPlan.CONTROL_TERM / 8;
+    private static final int MAX_FRAME_BYTES = BufferPlan.CONTROL_TERM / 8;
     private static final int REMEMBERED_SESSIONS = 1024;
 
     private final Aeron client;
@@ -211,7 +211,7 @@ public final class LinkStream {
             }
             readPosition = header.position();
             frameBytes = (header.flags() & FrameDescriptor.BEGIN_FRAG_FLAG) != 0 ? length : frameBytes + length;
-            if (frameBytes <= LONGEST_FRAME) { // Aeron's assembler would grow without limit
+            if (frameBytes <= MAX_FRAME_BYTES) { // Aeron's assembler would grow without limit
                 fragments.onFragment(buffer, offset, length, header);
             }
         }

@@ -25,7 +25,7 @@ import io.balsa.raft.spi.RaftException;
 final class RunningMember implements AdministeredMember {
     /** One for each backup that waits for the disk, and some for status and hand-over. */
     private static final int THREADS = Downloads.MOST + 4;
-    private static final int MOST_WAITING = 1024;
+    private static final int MAX_WAITING = 1024;
     /** The engine ends a hand-over by itself, within a few election timeouts. */
     private static final Duration HAND_OVER = Duration.ofMinutes(10);
 
@@ -36,9 +36,9 @@ final class RunningMember implements AdministeredMember {
 
     RunningMember(RaftNode<?> node) {
         this.node = node;
-        threads = new ThreadPoolExecutor(THREADS, THREADS, 2, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MOST_WAITING),
+        threads = new ThreadPoolExecutor(THREADS, THREADS, 2, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING),
             Thread.ofPlatform().daemon().name(node.name() + "-admin").factory(), (task, pool) -> {
-                throw new RaftException(MOST_WAITING + " requests of administration wait at " + node.name()
+                throw new RaftException(MAX_WAITING + " requests of administration wait at " + node.name()
                     + " already; ask again later");
             });
         threads.allowCoreThreadTimeOut(true);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 /** Shows a run as one HTML page that needs no other file and no network. */
 @NullMarked
 public final class RunPage {
-    private static final int LONGEST_NAME = 80;
+    private static final int MAX_NAME_LENGTH = 80;
 
     private final String title;
     private final String html;
@@ -63,7 +63,7 @@ public final class RunPage {
         final String folder = System.getProperty("balsa.pages", (isGradle ? "build" : "target") + "/raft-pages");
         final String words = title.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
         // Different simulations share seed numbers.
-        final String name = words.substring(0, Math.min(words.length(), LONGEST_NAME)) + "-"
+        final String name = words.substring(0, Math.min(words.length(), MAX_NAME_LENGTH)) + "-"
             + HexFormat.of().toHexDigits(html.hashCode()) + ".html";
         try {
             return "page: " + writeTo(Path.of(folder, name)).toUri();

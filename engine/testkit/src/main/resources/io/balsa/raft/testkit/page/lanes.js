@@ -1,7 +1,7 @@
 // Draws the run over time: the strip with all of it, and the lanes around the present.
 
 const GUTTER = 36;
-const MOST_ARROWS = 2500;
+const MAX_ARROWS = 2500;
 /** By kind of message: the width of its arrow, and its dashes. */
 const STROKES = {
   ASK_VOTE: [1.5, [5, 3]], GRANT: [1.5, [2, 2]], DENY: [1, [2, 2]], APPEND: [1.6], ACCEPT: [0.8], REJECT: [1],
@@ -111,7 +111,7 @@ class Lanes {
     const inSight = time => time >= this.from && time <= this.to;
     const visible = flights.filter(flight =>
       inSight(flight.time) || (flight.fate === 'ARRIVE' && inSight(flight.until)));
-    if (visible.length > MOST_ARROWS) {
+    if (visible.length > MAX_ARROWS) {
       this.#pen.text(`Zoom in to see ${visible.length} messages`, GUTTER + 10, 26, theme.soft);
     } else {
       visible.forEach(flight => this.#drawArrow(flight));

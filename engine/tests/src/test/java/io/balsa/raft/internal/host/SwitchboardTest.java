@@ -187,7 +187,7 @@ class SwitchboardTest {
 
     @Test
     void aMemberThatStandsStillLosesFrames() {
-        final int fitting = FrameQueue.MOST_BYTES / LONGEST;
+        final int fitting = FrameQueue.MAX_BYTES / LONGEST;
         for (int i = 0; i < 2 * fitting; i++) {
             receive(handshake(1));
         }
