@@ -16,7 +16,7 @@ final class MemberMemory {
     private static final long IDLE_NS = 2_000_000_000;
     /** A busy member keeps a recalled tail so long, in which it can send and apply its entries from memory. */
     private static final long RECALL_NS = 300_000_000;
-    /** An entry that travels in parts is given up once it has stood still for so long, or up to twice as long. */
+    /** An entry that travels in parts is given up once it has stood still for at least so long. */
     private static final long STALL_NS = 5_000_000_000L;
     /** The default of a hosted member. A program that raises it, or the log's sizes, wants that memory used. */
     private static final int MAX_SHARED_PROPOSAL_BYTES = 4 << 20;
@@ -90,6 +90,9 @@ final class MemberMemory {
             stallCheckNs = nowNs;
             parts.inbox.assembly().abandonIfStalled();
             parts.peers.outbox.abandonStalledEntries();
+            if (parts.sessions != null) {
+                parts.sessions.forwarded.abandonStalledEntries();
+            }
         }
         if (releasesAll || !isIdle) {
             pollUnsent(releasesAll);

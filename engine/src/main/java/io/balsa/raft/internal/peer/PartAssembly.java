@@ -13,6 +13,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * nothing, sends all of them again.
  */
 public final class PartAssembly implements Shrinkable {
+    private static final int MAX_PATIENCE = 64;
+
     /** Grows with the bytes that arrive, whatever length they announce. */
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[0]);
     private int from;
@@ -20,8 +22,11 @@ public final class PartAssembly implements Shrinkable {
     private long index;
     private int length;
     private int assembled;
-    /** Whether a part was added since the last {@link #abandonIfStalled}. */
-    private boolean hasAdvanced;
+    /** Counts the calls of {@link #abandonIfStalled} since a part was last added. */
+    private long checks;
+    /** An entry outlasts so many {@link #checks}. It grows when a part was merely late, so a slow link gets through. */
+    private int patience = 1;
+    private boolean isAbandoned;
 
     /** Returns true when this part made the entry whole: it lies in {@link #buffer()} from 0 on. */
     public boolean add(int sender, long leaderTerm, long entryIndex, int commandLength, int partOffset,
@@ -33,7 +38,11 @@ public final class PartAssembly implements Shrinkable {
             index = entryIndex;
             length = commandLength;
             assembled = 0;
+            isAbandoned = false;
         } else if (another || partOffset != assembled) {
+            return false;
+        } else if (isAbandoned) {
+            patience = Math.clamp(2 * checks, patience, MAX_PATIENCE);
             return false;
         }
         if (partLength > length - assembled) {
@@ -44,7 +53,7 @@ public final class PartAssembly implements Shrinkable {
         }
         buffer.putBytes(assembled, source, offset, partLength);
         assembled += partLength;
-        hasAdvanced = true;
+        checks = 0;
         return assembled == length;
     }
 
@@ -52,14 +61,10 @@ public final class PartAssembly implements Shrinkable {
         return buffer;
     }
 
-    /** Gives up an entry that got no part since the last call, as if a part were lost, so the buffer can shrink. */
+    /** Gives up an entry whose next part is overdue, as if a part were lost, so the buffer can shrink. */
     public void abandonIfStalled() {
-        if (!hasAdvanced) {
-            index = 0;
-            length = 0;
-            assembled = 0;
-        }
-        hasAdvanced = false;
+        checks++;
+        isAbandoned |= checks > patience;
     }
 
     @Override
@@ -69,10 +74,9 @@ public final class PartAssembly implements Shrinkable {
 
     @Override
     public void shrink() {
-        if (assembled == length && buffer.capacity() > 0) {
+        if ((isAbandoned || assembled == length) && buffer.capacity() > 0) {
             buffer.wrap(new byte[0]);
-            length = 0;
-            assembled = 0;
+            isAbandoned = true;
         }
     }
 }

@@ -109,6 +109,15 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         }
     }
 
+    /** Gives up the half-received entries whose senders have gone silent, so their buffers can shrink. */
+    public void abandonStalledEntries() {
+        for (int row = 0; row < rows.count(); row++) {
+            if (assemblies[row] != null) {
+                assemblies[row].abandonIfStalled();
+            }
+        }
+    }
+
     public void tellRefusalsTo(Refusals listener) {
         refusals = listener;
     }

@@ -47,6 +47,20 @@ class PartAssemblyTest {
     }
 
     @Test
+    void anEntryWhosePartsAreSlowGetsThroughAtTheSecondAttempt() {
+        for (int attempt = 1; attempt <= 2; attempt++) {
+            assertFalse(add(0, "abc"));
+            for (int check = 0; check < 3; check++) {
+                assembly.abandonIfStalled();
+                assembly.shrink();
+            }
+            assertEquals(attempt == 2, assembly.grownBytes() > 0);
+            assertEquals(attempt == 2, add(3, "def"));
+        }
+        assertEquals("abcdef", assembled(6));
+    }
+
+    @Test
     @DisplayName("the first part starts anew, at any time")
     void theFirstPartStartsAnew() {
         assertFalse(add(0, "ab"));
