@@ -1,6 +1,5 @@
 package io.balsa.mmap;
 
-import io.balsa.raft.spi.MemoryBudget;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -29,6 +28,7 @@ import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.mmap.internal.writer.ForcePause;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.AfterEach;

@@ -1,6 +1,5 @@
 package io.balsa.mmap.internal.log;
 
-import io.balsa.raft.spi.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -31,6 +30,7 @@ import io.balsa.mmap.record.TruncateEncoder;
 import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Durations;
+import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Threads;
 import org.agrona.DirectBuffer;

@@ -1,14 +1,14 @@
 package io.balsa.mmap.internal.log;
 
-import io.balsa.mmap.internal.tail.SpareBuffers;
-import org.agrona.BitUtil;
-import io.balsa.raft.spi.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 
 import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.internal.tail.SpareBuffers;
 import io.balsa.mmap.internal.tail.Tail;
 import io.balsa.raft.spi.BufferGrowth;
+import io.balsa.raft.spi.MemoryBudget;
+import org.agrona.BitUtil;
 
 /**
  * Enlarges the {@link Tail} step by step up to {@link MmapConfig#tailBytes}. On a host it borrows the memory, and gives

@@ -1,13 +1,13 @@
 package io.balsa.mmap.internal.writer;
 
-import io.balsa.mmap.internal.tail.SpareBuffers;
-import org.agrona.BitUtil;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.mmap.internal.segment.SegmentView;
+import io.balsa.mmap.internal.tail.SpareBuffers;
+import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

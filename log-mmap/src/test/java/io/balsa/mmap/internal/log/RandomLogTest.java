@@ -1,6 +1,5 @@
 package io.balsa.mmap.internal.log;
 
-import io.balsa.raft.spi.MemoryBudget;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +16,7 @@ import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.Seams;
 import io.balsa.mmap.StalledDisk;
+import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
