@@ -63,7 +63,7 @@ public final class DutyCycle {
     private int level;
     private boolean isSecondFoundingMarked;
     private boolean isNamingKept;
-    private long askedForRoomNs;
+    private long lastTickNs;
     private boolean closed;
     private Optional<String> failure = Optional.empty();
 
@@ -85,11 +85,11 @@ public final class DutyCycle {
             core.onPersisted(index, term);
         };
         firstIndex = log.firstIndex();
-        askedForRoomNs = parts.nowNs;
+        lastTickNs = parts.nowNs;
         isNamingKept = parts.storage.isNamingKept();
         core.belonging().onNamingKept(isNamingKept);
         log.expectBytes(expectedLogBytes());
-        tellLevel();
+        passLevelToLog();
     }
 
     /** Returns how long the log grows between two compactions: what is kept, and what calls for the next one. */
@@ -99,7 +99,7 @@ public final class DutyCycle {
         return everyBytes + Math.min(parts.config.keepLogBytes(), Long.MAX_VALUE - everyBytes);
     }
 
-    private void tellLevel() {
+    private void passLevelToLog() {
         final int committed = parts.leadership.get().level();
         if (committed != level) {
             level = committed;
@@ -115,8 +115,8 @@ public final class DutyCycle {
         parts.calls.backlog.poll(nowNs, core.commitIndex(), applier.appliedIndex());
         parts.looks.at(nowNs);
         parts.reads.at(nowNs, applier.appliedIndex());
-        peers.outbox.hasApplied(applier.appliedIndex());
-        peers.outbox.isReadyToLead(core.isReadyToLead(nowNs) && !parts.drain.hasBegun());
+        peers.outbox.setAppliedIndex(applier.appliedIndex());
+        peers.outbox.setReadyToLead(core.isReadyToLead(nowNs) && !parts.drain.hasBegun());
         int work = parts.transport.doWork();
         work += log.pollPersisted(onPersisted);
         work += parts.state.offLoop.deliver();
@@ -150,7 +150,7 @@ public final class DutyCycle {
         core.onTime(nowNs);
         parts.inbox.meters().publishContact(nowNs);
         parts.reads.tell();
-        if (askedForRoomNs == nowNs) { // once in a heartbeat interval
+        if (lastTickNs == nowNs) { // once in a heartbeat interval
             // A group that waits for a founder has a warning of its own.
             final boolean watchesFollowers = core.role() == Role.LEADER && peers.trouble.foundingTrouble().isEmpty();
             parts.attendance.poll(watchesFollowers, parts.newestMembers(), nowNs);
@@ -160,7 +160,7 @@ public final class DutyCycle {
             work += parts.transport.doWork(); // messages leave before the state machine takes its time
             parts.stages.sent();
         }
-        tellLevel();
+        passLevelToLog();
         forces.noteReads(parts.reads.count(), parts.inbox.heartbeats(), nowNs);
         // Each cycle plans anew: one that lost the loop in a slow call has left its plan behind.
         if (!forces.plan(isIdle() && !interval.isHolding(), nowNs) && !interval.isHolding()) {
@@ -239,14 +239,14 @@ public final class DutyCycle {
         followCompaction();
         parts.snapshots.poll(nowNs);
         parts.snapshots.compactLog(forcedIndex());
-        if (nowNs - askedForRoomNs >= heartbeatNs) {
-            askedForRoomNs = nowNs;
+        if (nowNs - lastTickNs >= heartbeatNs) {
+            lastTickNs = nowNs;
             parts.stages.roll(nowNs);
             final RaftLog.Room room = log.roomFor(0);
             final boolean full = room == RaftLog.Room.DISK_FULL;
             core.onDiskFull(full, nowNs);
             core.onDiskBehind(countsInMemory && room == RaftLog.Room.BUSY);
-            peers.outbox.diskIsFull(full);
+            peers.outbox.setDiskFull(full);
             parts.events.disk(full, log);
             if (full) {
                 parts.snapshots.writeNow(); // only a snapshot lets the log go
@@ -276,7 +276,7 @@ public final class DutyCycle {
 
     /** Has the next cycle do what is done once in a heartbeat interval: the heartbeats, and the periodic checks. */
     void hastenPeriodicWork() {
-        askedForRoomNs -= heartbeatNs;
+        lastTickNs -= heartbeatNs;
         core.administration().hastenHeartbeats();
     }
 
@@ -294,7 +294,7 @@ public final class DutyCycle {
             return BUSY_NS;
         }
         final long dueNs = Math.min(Math.min(core.dueNs(nowNs), peers.links.handshakeDueNs()),
-            Math.min(Math.min(parts.reads.dueNs(), parts.proposals.dueNs()), askedForRoomNs + heartbeatNs));
+            Math.min(Math.min(parts.reads.dueNs(), parts.proposals.dueNs()), lastTickNs + heartbeatNs));
         final long sendNs = Math.min(Math.min(parts.state.sender.dueNs(nowNs), parts.feeds.dueNs()),
             sessions == null ? dueNs : Math.min(sessions.submissions.dueNs(nowNs), sessions.streams.dueNs()));
         return Math.max(Math.min(Math.min(dueNs, sendNs), parts.looks.dueNs()) - nowNs, BUSY_NS);

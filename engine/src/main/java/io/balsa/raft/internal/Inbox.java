@@ -297,7 +297,7 @@ public final class Inbox implements Transport.FrameHandler {
             case AppendPartDecoder.TEMPLATE_ID -> onAppendPart(buffer, offset, end);
             case RequestVoteDecoder.TEMPLATE_ID -> {
                 if (requestVote.preVote() == BooleanType.NO) { // else the term is one that it is not in
-                    links.promises(row, requestVote.term(), 0);
+                    links.recordPromise(row, requestVote.term(), 0);
                 }
                 core.onRequestVote(envelope.from(), requestVote.term(), requestVote.lastLogIndex(),
                     requestVote.lastLogTerm(), requestVote.preVote() == BooleanType.YES, admitsUs(),
@@ -306,7 +306,7 @@ public final class Inbox implements Transport.FrameHandler {
             }
             case VoteDecoder.TEMPLATE_ID -> {
                 if (vote.preVote() == BooleanType.NO) {
-                    links.promises(row, vote.term(), 0);
+                    links.recordPromise(row, vote.term(), 0);
                 }
                 final boolean granted = vote.granted() == BooleanType.YES;
                 if (!granted || credentials.count(row)) { // as a refusal, a pre-vote would raise our term
@@ -437,7 +437,7 @@ public final class Inbox implements Transport.FrameHandler {
             }
             return;
         }
-        links.promises(row, appendEntries.term(), appendEntries.durableIndex());
+        links.recordPromise(row, appendEntries.term(), appendEntries.durableIndex());
         checks.agreed(appendEntries.agreedIndex(), appendEntries.agreedHash());
         append(appendEntries.term(), appendEntries.round(), appendEntries.prevLogIndex(), appendEntries.prevLogTerm(),
             appendEntries.leaderCommit());
@@ -489,7 +489,7 @@ public final class Inbox implements Transport.FrameHandler {
         }
         meters.onResult(row, appendResult.term(), appendResult.round(), appendResult.success() == BooleanType.YES,
             appendResult.diskFull() == BooleanType.YES, nowNs);
-        links.promises(row, appendResult.term(), appendResult.matchIndex());
+        links.recordPromise(row, appendResult.term(), appendResult.matchIndex());
         final boolean voter = appendResult.voter() == BooleanType.YES && credentials.count(row);
         core.onPeerDiskFull(envelope.from(), appendResult.diskFull() == BooleanType.YES);
         final long heldIndex = Math.max(appendResult.matchIndex(), appendResult.lastLogIndex());

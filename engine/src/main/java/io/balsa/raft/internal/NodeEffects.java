@@ -99,7 +99,7 @@ final class NodeEffects implements Effects, Rows.Table {
     public void promote(long currentTerm, int votedFor) {
         NodeThread.leaveSharedLoop();
         votes.promote(currentTerm, votedFor);
-        outbox.votes(true);
+        outbox.setVoting(true);
         links.repeatHandshake(); // withdraws the request to join or to be named
     }
 
@@ -273,7 +273,7 @@ final class NodeEffects implements Effects, Rows.Table {
         leader = leaderId;
         leadership.onLeader(term, leaderId);
         events.role(role, term, leaderId);
-        checks.leads(role == Role.LEADER);
+        checks.setLeading(role == Role.LEADER);
         sender.stop();
         if (role == Role.LEADER) {
             elections++;

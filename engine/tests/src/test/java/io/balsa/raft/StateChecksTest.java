@@ -231,7 +231,7 @@ class StateChecksTest {
     void whatCannotBeComparedIsPassedOver() {
         final StateChecks checks =
             new StateChecks(1, new Rows(2, 3), 10, () -> 0b11, rows -> Long.bitCount(rows) > 1, new NodeEvents());
-        checks.leads(true);
+        checks.setLeading(true);
         assertEquals(10, checks.nextAfter(0));
         assertEquals(20, checks.nextAfter(10));
         checks.computed(10, 7);

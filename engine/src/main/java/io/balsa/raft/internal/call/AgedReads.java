@@ -30,8 +30,8 @@ final class AgedReads {
 
     /** Makes room for so many reads, a power of two. */
     void widen(int capacity) {
-        final int[] widerSlot = Columns.widen(slot, capacity);
-        maxAgeNs = Columns.widen(maxAgeNs, capacity);
+        final int[] widerSlot = RingBuffers.widen(slot, capacity);
+        maxAgeNs = RingBuffers.widen(maxAgeNs, capacity);
         slot = widerSlot;
         mask = slot.length - 1;
     }

@@ -25,9 +25,9 @@ final class LeaderReads {
 
     /** Makes room for so many reads, a power of two. */
     void widen(int capacity) {
-        final long[] widerTicket = Columns.widen(ticket, capacity);
-        final long[] widerReadIndex = Columns.widen(readIndex, capacity);
-        slot = Columns.widen(slot, capacity);
+        final long[] widerTicket = RingBuffers.widen(ticket, capacity);
+        final long[] widerReadIndex = RingBuffers.widen(readIndex, capacity);
+        slot = RingBuffers.widen(slot, capacity);
         ticket = widerTicket;
         readIndex = widerReadIndex;
         mask = slot.length - 1;

@@ -318,8 +318,8 @@ public class Proposals<R> {
         final int capacity = BitUtil.findNextPositivePowerOfTwo(Math.max(slots.firstCount, slot + 1));
         try {
             reads.widen(capacity);
-            final long[] widerIndex = Columns.widen(pendingIndex, capacity);
-            pendingSlot = Columns.widen(pendingSlot, capacity);
+            final long[] widerIndex = RingBuffers.widen(pendingIndex, capacity);
+            pendingSlot = RingBuffers.widen(pendingSlot, capacity);
             pendingIndex = widerIndex;
         } catch (OutOfMemoryError e) {
             return false;

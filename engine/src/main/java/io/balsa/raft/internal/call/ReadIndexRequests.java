@@ -67,10 +67,10 @@ public final class ReadIndexRequests {
 
     /** Makes room for so many reads, a power of two. */
     void widen(int capacity) {
-        final int[] widerSlot = Columns.widen(slot, capacity);
-        final long[] widerQuestionOf = Columns.widen(questionOf, capacity);
-        final long[] widerAskedNs = Columns.widen(askedNs, capacity);
-        readIndex = Columns.widen(readIndex, capacity);
+        final int[] widerSlot = RingBuffers.widen(slot, capacity);
+        final long[] widerQuestionOf = RingBuffers.widen(questionOf, capacity);
+        final long[] widerAskedNs = RingBuffers.widen(askedNs, capacity);
+        readIndex = RingBuffers.widen(readIndex, capacity);
         slot = widerSlot;
         questionOf = widerQuestionOf;
         askedNs = widerAskedNs;

@@ -199,7 +199,7 @@ public final class HandshakeReceiver {
             core.onLoss(envelope.from(), hello.keptIndex(), nowNs);
             outbox.hello(row, true);
         } else {
-            links.promises(row, hello.term(), 0);
+            links.recordPromise(row, hello.term(), 0);
             onMember(header.version(), envelope, row, isNewRun, nowNs);
             if (!isAnswer) {
                 outbox.hello(row, true);
@@ -311,7 +311,7 @@ public final class HandshakeReceiver {
             links.heard(row, nowNs);
             core.onTermOf(envelope.from(), hello.term());
             core.onMember(envelope.from(), hello.lastLogIndex(), hello.lastLogTerm(), votes, recovers);
-            outbox.votes(core.isVoter());
+            outbox.setVoting(core.isVoter());
         }
     }
 

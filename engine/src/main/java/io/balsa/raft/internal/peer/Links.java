@@ -124,7 +124,7 @@ public final class Links implements Rows.Table {
     }
 
     /** Records that this peer is in {@code term}, and that its log is durable up to that index. */
-    public void promises(int row, long term, long durableIndex) {
+    public void recordPromise(int row, long term, long durableIndex) {
         if (term > promisedTerm[row]) {
             promisedTerm[row] = term;
             promisedIndex[row] = durableIndex;

@@ -197,8 +197,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     /** Whether this node votes and counts: said with every answer to a leader. */
-    public void votes(boolean does) {
-        voter = does;
+    public void setVoting(boolean isVoting) {
+        voter = isVoting;
     }
 
     /** Sets the source of the handshakes' content, and that of the durable index. */
@@ -380,17 +380,17 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     /** Said with every answer to a leader. */
-    public void diskIsFull(boolean full) {
+    public void setDiskFull(boolean full) {
         diskFull = full;
     }
 
     /** Said with every answer to a leader. */
-    public void hasApplied(long index) {
+    public void setAppliedIndex(long index) {
         appliedIndex = index;
     }
 
     /** Said with every answer to a leader. */
-    public void isReadyToLead(boolean ready) {
+    public void setReadyToLead(boolean ready) {
         readyToLead = ready;
     }
 

@@ -40,8 +40,8 @@ public final class SessionEntry {
     static final byte COMMAND = 2;
     static final byte ORDERED = 3;
     static final byte FEED = 4;
-    private static final byte SHORT_COMMAND = 5;
-    private static final byte SHORT_ORDERED = 6;
+    private static final byte COMPACT_COMMAND = 5;
+    private static final byte COMPACT_ORDERED = 6;
     private static final byte OWN_COMMAND = 7;
     static final byte CLOSE = 8;
 
@@ -55,9 +55,9 @@ public final class SessionEntry {
     private static final int SESSION = 17;
     private static final int SEQUENCE = 25;
     private static final int FIRST_UNANSWERED = 33;
-    private static final int DIGIT_BITS = 7;
-    private static final int MORE_DIGITS = 1 << DIGIT_BITS;
-    private static final int MAX_DIGITS = 9;
+    private static final int VARINT_BITS = 7;
+    private static final int CONTINUATION_BIT = 1 << VARINT_BITS;
+    private static final int MAX_VARINT_BYTES = 9;
     private static final int MALFORMED = -1;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, LITTLE_ENDIAN);
 
@@ -91,7 +91,7 @@ public final class SessionEntry {
             case FEED -> readRequest(FEED_LENGTH);
             case CLOSE -> readRequest(CLOSE_LENGTH);
             case COMMAND, ORDERED -> readLongHeader();
-            case SHORT_COMMAND, SHORT_ORDERED, OWN_COMMAND -> readShortHeader();
+            case COMPACT_COMMAND, COMPACT_ORDERED, OWN_COMMAND -> readCompactHeader();
             default -> headerLength = MALFORMED;
         }
         return this;
@@ -116,7 +116,7 @@ public final class SessionEntry {
         }
     }
 
-    private void readShortHeader() {
+    private void readCompactHeader() {
         final boolean isOwn = operation == OWN_COMMAND;
         headerLength = ORIGIN + (isOwn ? Long.BYTES : 2 * Long.BYTES);
         if (length < headerLength) {
@@ -125,20 +125,20 @@ public final class SessionEntry {
         }
         origin = longAt(ORIGIN);
         session = isOwn ? origin : longAt(ORIGIN + Long.BYTES);
-        ticket = readNumber();
-        sequence = isOwn ? ticket : readNumber();
-        firstUnanswered = sequence - readNumber();
+        ticket = readVarint();
+        sequence = isOwn ? ticket : readVarint();
+        firstUnanswered = sequence - readVarint();
     }
 
-    private long readNumber() {
+    private long readVarint() {
         long number = 0;
         final int start = headerLength;
-        final int most = start == MALFORMED ? 0 : Math.min(MAX_DIGITS, length - start);
-        for (int place = 0; place < most; place++) {
-            final byte digit = buffer.getByte(offset + start + place);
-            number |= (long) (digit & (MORE_DIGITS - 1)) << (place * DIGIT_BITS);
-            if (digit >= 0) {
-                headerLength = start + place + 1;
+        final int maxBytes = start == MALFORMED ? 0 : Math.min(MAX_VARINT_BYTES, length - start);
+        for (int i = 0; i < maxBytes; i++) {
+            final byte next = buffer.getByte(offset + start + i);
+            number |= (long) (next & (CONTINUATION_BIT - 1)) << (i * VARINT_BITS);
+            if (next >= 0) {
+                headerLength = start + i + 1;
                 return number;
             }
         }
@@ -160,15 +160,15 @@ public final class SessionEntry {
         return begin(CLOSE_LENGTH, CLOSE, origin, ticket).putLong(session).array();
     }
 
-    /** Returns a copy of a command behind room for the header, which {@link #name} fills in. */
-    public static byte[] unnamed(byte[] command) {
+    /** Returns a copy of a command behind room for the header, which {@link #writeHeader} fills in. */
+    public static byte[] withHeadroom(byte[] command) {
         final byte[] entry = new byte[COMMAND_HEADER + command.length];
         System.arraycopy(command, 0, entry, COMMAND_HEADER, command.length);
         return entry;
     }
 
     /** Writes the header of a command's entry in place, and returns the entry. */
-    static byte[] name(byte[] entry, byte operation, long origin, long ticket, CommandId id) {
+    static byte[] writeHeader(byte[] entry, byte operation, long origin, long ticket, CommandId id) {
         entry[0] = operation;
         LONGS.set(entry, ORIGIN, origin);
         LONGS.set(entry, TICKET, ticket);
@@ -183,54 +183,54 @@ public final class SessionEntry {
      *
      * @return where the entry begins
      */
-    static int nameShortly(byte[] entry, byte operation, long origin, long ticket, CommandId id) {
-        final long open = id.sequence() - id.firstUnanswered();
-        final int start = COMMAND_HEADER - ORIGIN - 2 * Long.BYTES - digits(ticket) - digits(id.sequence())
-            - digits(open);
+    static int writeCompactHeader(byte[] entry, byte operation, long origin, long ticket, CommandId id) {
+        final long unanswered = id.sequence() - id.firstUnanswered();
+        final int start = COMMAND_HEADER - ORIGIN - 2 * Long.BYTES - varintLength(ticket) - varintLength(id.sequence())
+            - varintLength(unanswered);
         if (start <= 0) {
-            name(entry, operation, origin, ticket, id);
+            writeHeader(entry, operation, origin, ticket, id);
             return 0;
         }
-        entry[start] = operation == ORDERED ? SHORT_ORDERED : SHORT_COMMAND;
+        entry[start] = operation == ORDERED ? COMPACT_ORDERED : COMPACT_COMMAND;
         LONGS.set(entry, start + ORIGIN, origin);
         LONGS.set(entry, start + ORIGIN + Long.BYTES, id.session());
-        final int behindTicket = putNumber(entry, start + ORIGIN + 2 * Long.BYTES, ticket);
-        putNumber(entry, putNumber(entry, behindTicket, id.sequence()), open);
+        final int behindTicket = putVarint(entry, start + ORIGIN + 2 * Long.BYTES, ticket);
+        putVarint(entry, putVarint(entry, behindTicket, id.sequence()), unanswered);
         return start;
     }
 
     /** Writes the header for a member's own session right before the command. Returns where the entry begins. */
-    static int nameAsOwn(byte[] entry, CommandId id) {
-        final long open = id.sequence() - id.firstUnanswered();
-        final int start = COMMAND_HEADER - ORIGIN - Long.BYTES - digits(id.sequence()) - digits(open);
+    static int writeOwnSessionHeader(byte[] entry, CommandId id) {
+        final long unanswered = id.sequence() - id.firstUnanswered();
+        final int start = COMMAND_HEADER - ORIGIN - Long.BYTES - varintLength(id.sequence()) - varintLength(unanswered);
         entry[start] = OWN_COMMAND;
         LONGS.set(entry, start + ORIGIN, id.session());
-        putNumber(entry, putNumber(entry, start + ORIGIN + Long.BYTES, id.sequence()), open);
+        putVarint(entry, putVarint(entry, start + ORIGIN + Long.BYTES, id.sequence()), unanswered);
         return start;
     }
 
-    private static int digits(long number) {
-        return Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(number | 1), DIGIT_BITS);
+    private static int varintLength(long number) {
+        return Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(number | 1), VARINT_BITS);
     }
 
     /** Returns where the number ends. */
-    private static int putNumber(byte[] entry, int start, long number) {
+    private static int putVarint(byte[] entry, int start, long number) {
         int at = start;
         long rest = number;
-        while (rest >= MORE_DIGITS) {
-            entry[at++] = (byte) (rest | MORE_DIGITS);
-            rest >>>= DIGIT_BITS;
+        while (rest >= CONTINUATION_BIT) {
+            entry[at++] = (byte) (rest | CONTINUATION_BIT);
+            rest >>>= VARINT_BITS;
         }
         entry[at] = (byte) rest;
         return at + 1;
     }
 
     public static byte[] command(long origin, long ticket, CommandId id, byte[] command) {
-        return name(unnamed(command), COMMAND, origin, ticket, id);
+        return writeHeader(withHeadroom(command), COMMAND, origin, ticket, id);
     }
 
     public static byte[] ordered(long origin, long ticket, CommandId id, byte[] command) {
-        return name(unnamed(command), ORDERED, origin, ticket, id);
+        return writeHeader(withHeadroom(command), ORDERED, origin, ticket, id);
     }
 
     private static ByteBuffer begin(int length, byte operation, long origin, long ticket) {
@@ -241,7 +241,7 @@ public final class SessionEntry {
     static int levelOf(DirectBuffer buffer, int offset) {
         return switch (buffer.getByte(offset)) {
             case CLOSE -> Levels.CLOSED_SESSIONS;
-            case SHORT_COMMAND, SHORT_ORDERED, OWN_COMMAND -> Levels.SHORT_HEADERS;
+            case COMPACT_COMMAND, COMPACT_ORDERED, OWN_COMMAND -> Levels.SHORT_HEADERS;
             default -> Levels.SESSIONS; // the senders of the others wait for their level
         };
     }
@@ -260,7 +260,7 @@ public final class SessionEntry {
     }
 
     boolean isOrdered() {
-        return operation == ORDERED || operation == SHORT_ORDERED;
+        return operation == ORDERED || operation == COMPACT_ORDERED;
     }
 
     boolean opens() {

@@ -47,7 +47,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
     private volatile Thread waiter;
 
     /** Whether a stream of this member has made it, whose window bounds it instead of the queue. */
-    boolean isOfStream;
+    boolean bypassesQueue;
     long takenNs;
     long ticket;
     /** The member's own session when {@link #entry} was made. */
@@ -108,17 +108,17 @@ public final class Submission<T> implements StreamAgent.Attempt {
     }
 
     public static <R> Submission<R> of(byte[] command, Duration timeout) {
-        return new Submission<>(SessionEntry.COMMAND, null, SessionEntry.unnamed(command), timeout);
+        return new Submission<>(SessionEntry.COMMAND, null, SessionEntry.withHeadroom(command), timeout);
     }
 
     public static <R> Submission<R> of(CommandId id, byte[] command, Duration timeout) {
-        return new Submission<>(SessionEntry.COMMAND, Objects.requireNonNull(id, "id"), SessionEntry.unnamed(command),
-            timeout);
+        return new Submission<>(SessionEntry.COMMAND, Objects.requireNonNull(id, "id"),
+            SessionEntry.withHeadroom(command), timeout);
     }
 
     public static <R> Submission<R> inOrder(CommandId id, byte[] command, Duration timeout) {
-        return new Submission<>(SessionEntry.ORDERED, Objects.requireNonNull(id, "id"), SessionEntry.unnamed(command),
-            timeout);
+        return new Submission<>(SessionEntry.ORDERED, Objects.requireNonNull(id, "id"),
+            SessionEntry.withHeadroom(command), timeout);
     }
 
     /** Returns a blank attempt for this member's streams, which {@link #carry} fills in. Loop only. */

@@ -55,7 +55,7 @@ final class SubmissionQueue {
     void count(Submission<?> submission) {
         // A caller of the agent may have cancelled it. A stream repeats the attempts that fail.
         final SubmitOutcome<?> result = submission.result();
-        if (result != null && (!submission.isOfStream
+        if (result != null && (!submission.bypassesQueue
             || (submission.command != null && result instanceof SubmitOutcome.Applied))) {
             meters.submitted(result);
         }
@@ -72,7 +72,7 @@ final class SubmissionQueue {
     }
 
     void release(Submission<?> submission) {
-        if (!submission.isOfStream) {
+        if (!submission.bypassesQueue) {
             count.decrementAndGet();
             bytes.addAndGet(-submission.bytes());
         }

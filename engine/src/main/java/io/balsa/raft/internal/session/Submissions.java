@@ -106,7 +106,7 @@ public final class Submissions {
 
     /** Begins an attempt of one of this member's streams, also during an orderly stop, and returns it. */
     <T> Submission<T> attempt(Submission<T> submission) {
-        submission.isOfStream = true;
+        submission.bypassesQueue = true;
         admit(submission, cycleNs);
         return submission;
     }
@@ -138,7 +138,7 @@ public final class Submissions {
         if (ownSession != NO_SESSION && known.level() >= Levels.CLOSED_SESSIONS && known.hasLeader()
             && !known.leads()) {
             final Submission<Long> close = Submission.ofClose(ownSession, ChronoUnit.FOREVER.getDuration());
-            close.isOfStream = true; // it has not passed the queue
+            close.bypassesQueue = true; // it has not passed the queue
             admit(close, cycleNs);
             ownSession = NO_SESSION;
             doWork(cycleNs); // this may be the last cycle
@@ -170,7 +170,7 @@ public final class Submissions {
         if (pending.isEmpty()) {
             unsent.clear();
             route.dropGathered();
-            noteHoldingBack(false);
+            setHoldingBack(false);
             return taken;
         }
         if (route.update()) {
@@ -187,7 +187,7 @@ public final class Submissions {
             unsent.remove();
             sent++;
         }
-        noteHoldingBack(route.isOpen() && !unsent.isEmpty() && !hasRoomFor(unsent.peek()));
+        setHoldingBack(route.isOpen() && !unsent.isEmpty() && !hasRoomFor(unsent.peek()));
         return taken + sent + (route.hasGathered() && route.flush() ? 1 : 0);
     }
 
@@ -200,7 +200,7 @@ public final class Submissions {
         return pending.sent() + abandoned;
     }
 
-    private void noteHoldingBack(boolean holdsBack) {
+    private void setHoldingBack(boolean holdsBack) {
         if (isHoldingBack != holdsBack) {
             isHoldingBack = holdsBack;
         }
@@ -272,12 +272,12 @@ public final class Submissions {
         } else if (submission.operation == SessionEntry.CLOSE) {
             submission.entry = SessionEntry.close(origin, ticket, submission.id.session());
         } else {
-            name(submission, ticket);
+            writeHeader(submission, ticket);
         }
         schedule(submission);
     }
 
-    private void name(Submission<?> submission, long ticket) {
+    private void writeHeader(Submission<?> submission, long ticket) {
         if (submission.usesOwnSession()) {
             ownTickets.addLong(ticket);
         }
@@ -286,13 +286,13 @@ public final class Submissions {
         final byte[] entry = submission.command;
         submission.entry = entry;
         if (leadership.get().level() < Levels.SHORT_HEADERS) {
-            SessionEntry.name(entry, submission.operation, origin, ticket, id);
+            SessionEntry.writeHeader(entry, submission.operation, origin, ticket, id);
             submission.entryStart = 0;
         } else if (submission.usesOwnSession()) {
             submission.origin = ownSession;
-            submission.entryStart = SessionEntry.nameAsOwn(entry, id);
+            submission.entryStart = SessionEntry.writeOwnSessionHeader(entry, id);
         } else {
-            submission.entryStart = SessionEntry.nameShortly(entry, submission.operation, origin, ticket, id);
+            submission.entryStart = SessionEntry.writeCompactHeader(entry, submission.operation, origin, ticket, id);
         }
     }
 
@@ -380,14 +380,14 @@ public final class Submissions {
         if (pending.isEmpty() && held.isEmpty() && early.isEmpty()) {
             return;
         }
-        early.removeIf(submission -> isOver(submission, nowNs));
-        held.removeIf(submission -> isOver(submission, nowNs));
+        early.removeIf(submission -> endIfOver(submission, nowNs));
+        held.removeIf(submission -> endIfOver(submission, nowNs));
         if (opening != null && held.isEmpty()) {
             pending.remove(opening);
             unsent.remove(opening);
             opening = null;
         }
-        pending.removeIf(submission -> isOver(submission, nowNs));
+        pending.removeIf(submission -> endIfOver(submission, nowNs));
         unsent.removeIf(submission -> submission.isDone());
         final long settledBytes = route.settledBytes();
         final long overdueNs = resendNs + route.roundTripNs();
@@ -406,7 +406,7 @@ public final class Submissions {
         });
     }
 
-    private boolean isOver(Submission<?> submission, long nowNs) {
+    private boolean endIfOver(Submission<?> submission, long nowNs) {
         if (!submission.isDone() && nowNs - submission.takenNs < submission.timeoutNs) {
             return false;
         }

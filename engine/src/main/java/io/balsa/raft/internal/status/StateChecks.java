@@ -103,7 +103,7 @@ public final class StateChecks implements Rows.Table {
     }
 
     /** Only a leader judges what the voters report: nobody reports to the others any more. */
-    public void leads(boolean leader) {
+    public void setLeading(boolean leader) {
         leading = leader;
     }
 

@@ -168,7 +168,7 @@ class ProposalRingTest {
         for (int row = 7; row < 11; row++) {
             column[row & 3] = row;
         }
-        final long[] wider = Columns.widen(column, 16);
+        final long[] wider = RingBuffers.widen(column, 16);
         for (int row = 7; row < 11; row++) {
             assertEquals(row, wider[row & 15]);
         }

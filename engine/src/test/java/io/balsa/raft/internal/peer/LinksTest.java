@@ -139,10 +139,10 @@ class LinksTest {
     /** Run 7 has said that it is in term 5 and holds the log durably up to 200. */
     private void runSevenPromises() {
         hello(run(7), OURS, STORE, 1, 0);
-        links.promises(0, 4, 300);
-        links.promises(0, 5, 200);
-        links.promises(0, 5, 150); // late
-        links.promises(0, 4, 900);
+        links.recordPromise(0, 4, 300);
+        links.recordPromise(0, 5, 200);
+        links.recordPromise(0, 5, 150); // late
+        links.recordPromise(0, 4, 900);
     }
 
     @ParameterizedTest(name = "term {0}, up to {1}: {2}")
@@ -174,7 +174,7 @@ class LinksTest {
         hello(run(8), OURS, STORE, 4, 100);
         assertTrue(hello(run(9), Links.UNKNOWN, STORE, Links.NO_CLAIM, Links.NO_CLAIM));
         assertTrue(links.fits(0, run(9), OURS));
-        links.promises(0, 3, 50);
+        links.recordPromise(0, 3, 50);
         hello(run(10), Links.UNKNOWN, STORE, 3, 50);
         assertFalse(links.isOlderCopy(0));
     }
@@ -201,7 +201,7 @@ class LinksTest {
     @DisplayName("an older copy gets handshakes until it knows")
     void anOlderCopyGetsHandshakesUntilItKnows() {
         hello(run(7), Links.UNKNOWN, STORE, 1, 0);
-        links.promises(0, 5, 200);
+        links.recordPromise(0, 5, 200);
         hello(run(8), OURS, STORE, 4, 0);
         assertTrue(links.handshakeIsDue(0, 10_000));
     }

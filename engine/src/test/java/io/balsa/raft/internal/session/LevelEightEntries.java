@@ -23,16 +23,16 @@ final class LevelEightEntries {
     /** Returns the bytes of one run, and then what {@link #read} finds in them. */
     static List<String> written() {
         final EntryRun run = new EntryRun(new byte[256], 0);
-        addCommand(run, entry -> SessionEntry.nameShortly(entry, SessionEntry.COMMAND, ORIGIN, TICKET, ID));
-        addCommand(run, entry -> SessionEntry.nameShortly(entry, SessionEntry.ORDERED, ORIGIN, TICKET, ID));
-        addCommand(run, entry -> SessionEntry.nameAsOwn(entry, ID));
+        addCommand(run, entry -> SessionEntry.writeCompactHeader(entry, SessionEntry.COMMAND, ORIGIN, TICKET, ID));
+        addCommand(run, entry -> SessionEntry.writeCompactHeader(entry, SessionEntry.ORDERED, ORIGIN, TICKET, ID));
+        addCommand(run, entry -> SessionEntry.writeOwnSessionHeader(entry, ID));
         final byte[] close = SessionEntry.close(ORIGIN, TICKET, ID.session());
         run.add(close, 0, close.length);
         return read(HexFormat.of().formatHex(run.bytes().byteArray(), 0, run.end()));
     }
 
     private static void addCommand(EntryRun run, ToIntFunction<byte[]> header) {
-        final byte[] entry = SessionEntry.unnamed(new byte[] {0x11, 0x22, 0x33});
+        final byte[] entry = SessionEntry.withHeadroom(new byte[] {0x11, 0x22, 0x33});
         final int start = header.applyAsInt(entry);
         run.add(entry, start, entry.length - start);
     }

@@ -21,13 +21,13 @@ class SessionEntryTest {
     private static final long[] NUMBERS = {1, 127, 128, 16_383, 16_384, 1L << 42, (1L << 56) - 1, Long.MAX_VALUE};
 
     private static String named(byte operation, long ticket, CommandId id) {
-        final byte[] entry = SessionEntry.unnamed(COMMAND);
-        return HEX.formatHex(entry, SessionEntry.nameShortly(entry, operation, 7, ticket, id), entry.length);
+        final byte[] entry = SessionEntry.withHeadroom(COMMAND);
+        return HEX.formatHex(entry, SessionEntry.writeCompactHeader(entry, operation, 7, ticket, id), entry.length);
     }
 
     private static String own(CommandId id) {
-        final byte[] entry = SessionEntry.unnamed(COMMAND);
-        return HEX.formatHex(entry, SessionEntry.nameAsOwn(entry, id), entry.length);
+        final byte[] entry = SessionEntry.withHeadroom(COMMAND);
+        return HEX.formatHex(entry, SessionEntry.writeOwnSessionHeader(entry, id), entry.length);
     }
 
     private static SessionEntry read(String entry) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class StreamAttemptTest {
     private static final SubmitOutcome<Long> APPLIED = new SubmitOutcome.Applied<>(1, 1L);
 
-    private final byte[] bytes = SessionEntry.unnamed(new byte[1]);
+    private final byte[] bytes = SessionEntry.withHeadroom(new byte[1]);
     private final List<SubmitOutcome<Long>> received = new ArrayList<>();
 
     private Submission<Long> carry(Submission<Long> attempt, boolean isFirst) {

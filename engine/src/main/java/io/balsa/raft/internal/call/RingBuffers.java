@@ -4,8 +4,8 @@ package io.balsa.raft.internal.call;
  * Widens the arrays of a queue whose rows are found by the low bits of a counter. The old content is repeated, so each
  * row is found under the new mask. A queue keeps its arrays until it has all the new ones, and so survives a failure.
  */
-final class Columns {
-    private Columns() {
+final class RingBuffers {
+    private RingBuffers() {
     }
 
     static long[] widen(long[] column, int capacity) {
