@@ -60,7 +60,7 @@
                   <replacefilter token="JDK 21 or newer, and Maven 3.6.3 or newer" value="and a JRE 21 or newer"/>
                   <replacefilter token="   # any node" value="# any node"/>
                   <replacefilter token="builds on first use, " value=""/>
-                  <replacefilter token="## Test and benchmark it" value="## Test and benchmark it in a checkout"/>
+                  <replacefilter token="## Test it" value="## Test it in a checkout"/>
                   <replacefilter token="this checkout" value="a checkout"/>
                 </replace>
               </target>
