@@ -8,8 +8,6 @@ import java.util.stream.DoubleStream;
 
 /** Repeats a start that the machine has disturbed. The choice among attempts looks at no rate, latency or name. */
 final class Attempts {
-    /** A start is distrusted when other processes and the hypervisor together took more during any of its figures. */
-    static final double MAX_FOREIGN_CORES = 0.3;
     /** Names the number of attempts that were left out for a start. */
     static final String RETRIES = "retries";
     /** Names the figure that is 1 where the kept attempt is distrusted too, and else 0. */
@@ -27,7 +25,7 @@ final class Attempts {
     static List<Cell> leastDisturbed(String job, int maxRetries, Start start) throws IOException, InterruptedException {
         List<Cell> kept = start.run();
         int retries = 0;
-        while (retries < maxRetries && disturbance(kept) > MAX_FOREIGN_CORES) {
+        while (retries < maxRetries && disturbance(kept) > Plan.MAX_FOREIGN_CORES) {
             retries++;
             System.err.printf(Locale.ROOT, "rig: others took %.2f of a core from %s; retry %d of %d%n",
                 disturbance(kept), job, retries, maxRetries);
@@ -39,7 +37,7 @@ final class Attempts {
             }
         }
         final Map<String, Double> marks =
-            Map.of(RETRIES, (double) retries, DISTRUSTED, disturbance(kept) > MAX_FOREIGN_CORES ? 1.0 : 0.0);
+            Map.of(RETRIES, (double) retries, DISTRUSTED, disturbance(kept) > Plan.MAX_FOREIGN_CORES ? 1.0 : 0.0);
         return kept.stream().map(cell -> isWatched(cell) ? cell.with(marks) : cell).toList();
     }
 

@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.harness.report.SystemColour;
 import io.balsa.mmap.MmapConfig;
 
@@ -169,17 +168,6 @@ enum Contender {
             case TYPED, STREAM, JGROUPS, JGROUPSTYPED, JGROUPSSTREAM, AERON, RATIS ->
                 layout == Layout.JVM || layout == Layout.PROCESSES;
         };
-    }
-
-    /** Whether a trial between hosts applies to it. */
-    boolean has(Trial trial) {
-        return this != TCP || (trial != Trial.LARGE && trial != Trial.DOWN);
-    }
-
-    /** Its trials on these hosts, with nothing started yet. */
-    Trials trials(Plan plan, Hosts hosts, Setting setting) {
-        return this == TCP ? new TcpTrials(plan, hosts) : new GroupTrials(plan, hosts,
-            this == ETCD ? new HostedEtcd(hosts, setting) : new HostedJvms(hosts, this, setting), setting);
     }
 
     /** All of it in this JVM, or the caller's side of node processes. */

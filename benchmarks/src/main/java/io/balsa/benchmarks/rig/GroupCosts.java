@@ -206,7 +206,7 @@ final class GroupCosts implements AutoCloseable {
     /** Returns after the given time, or later if the disturbance lasts longer. */
     private void cause(Disturbance disturbance, double seconds) throws InterruptedException {
         final int leader = Await.first(List.of(0, 1, 2),
-            id -> spread(ask(List.of(id), Request.COUNT), ManyGroups.name(disturbance.group())).median() == id,
+            id -> spread(ask(List.of(id), Request.COUNT), GroupHost.name(disturbance.group())).median() == id,
             "a leader of the group that " + disturbance.words());
         final long untilNs = System.nanoTime() + GroupsPlan.ns(seconds);
         ask(List.of(leader), Request.DISTURB, disturbance, (int) (seconds * 1000), plan.snapshotMib);

@@ -11,9 +11,6 @@ import org.HdrHistogram.Histogram;
 
 /** Puts a replicated group through the trials. */
 final class GroupTrials implements Trials {
-    /** A stopped member misses so many small writes before it is sent a snapshot. */
-    static final int MISSED_WRITES = 32;
-
     private static final int LARGE_KEYS = 16;
     private static final int WIDTH = 16;
     private static final Link WARM_LINK = Link.parse("regions20+0.1%");
@@ -116,7 +113,7 @@ final class GroupTrials implements Trials {
 
     private int leaveBehind() throws Exception {
         final int absent = group.stopFollower();
-        group.writeOnce(Collections.nCopies(MISSED_WRITES, small[0]).toArray(Command[]::new), WIDTH);
+        group.writeOnce(Collections.nCopies(HostedMembers.MISSED_WRITES, small[0]).toArray(Command[]::new), WIDTH);
         group.compact(absent);
         return absent;
     }

@@ -104,7 +104,7 @@ final class HostProcess {
             return group -> BalsaMember.described(id, setting, true, MmapConfig.defaults(), raft -> {});
         }
         final BalsaHost host = BalsaMember.host(id, setting, true);
-        return group -> host.group(ManyGroups.name(group));
+        return group -> host.group(GroupHost.name(group));
     }
 
     private Map<String, Double> answer(String[] words) throws IOException, InterruptedException, ExecutionException {
@@ -162,7 +162,7 @@ final class HostProcess {
             figures.merge("leaders", leadership.leads() ? 1.0 : 0.0, Double::sum);
             figures.merge("terms", (double) leadership.term(), Double::sum);
             if (group < FIRST_QUIET) {
-                figures.put(ManyGroups.name(group), (double) leadership.leaderId());
+                figures.put(GroupHost.name(group), (double) leadership.leaderId());
             } else {
                 figures.merge("quietTerms", (double) leadership.term(), Double::sum);
             }

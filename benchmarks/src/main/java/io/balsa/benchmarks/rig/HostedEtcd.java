@@ -24,7 +24,7 @@ final class HostedEtcd implements HostedMembers {
             final List<String> command = new ArrayList<>(EtcdProgram.command(id, setting));
             command.addAll(List.of("--pre-vote", "--listen-metrics-urls", metricsUrl(id)));
             if (snapshots) {
-                command.add("--snapshot-count=" + GroupTrials.MISSED_WRITES / 2);
+                command.add("--snapshot-count=" + HostedMembers.MISSED_WRITES / 2);
             }
             return hosts.on(id, command);
         });

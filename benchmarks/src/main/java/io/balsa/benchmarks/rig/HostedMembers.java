@@ -5,6 +5,9 @@ import java.util.Optional;
 
 /** Starts, stops and watches the members of one system, each on its host. */
 interface HostedMembers extends AutoCloseable {
+    /** A stopped member misses so many small writes before it is sent a snapshot. */
+    int MISSED_WRITES = 32;
+
     /** Starts a member on what its directory holds. Only with {@code snapshots} may {@link #compact} follow. */
     void start(int id, boolean snapshots) throws Exception;
 

@@ -14,9 +14,6 @@ import io.balsa.benchmarks.hosts.Link;
 
 /** Measures one system on every link, and prints a cell for each repeat of each trial, also if it fails. */
 final class HostsMeasure {
-    /** Stands for the bypassed link, which gives the loopback figure. */
-    static final Link LOOPBACK = new Link("loopback", Long.MAX_VALUE, 0, 0, 0);
-
     /** Failures take long, so a trial is given up after so many. */
     private static final int MAX_FAILURES = 2;
 
@@ -33,7 +30,7 @@ final class HostsMeasure {
     /** Makes the hosts and measures the plan's first system. This process must be {@link Hosts#isolated}. */
     static void run(Plan plan, Setting setting, Consumer<Cell> cells) throws IOException {
         try (Hosts hosts = Hosts.create(Subject.NODES, setting.dir());
-             Trials trials = plan.systems().getFirst().trials(plan, hosts, setting)) {
+             Trials trials = trials(plan, hosts, setting)) {
             hosts.connectCaller();
             if (!plan.hosts().rmemMax().getFirst().equals(HostsPlan.MACHINE)) {
                 hosts.limitSocketBuffers(Integer.parseInt(plan.hosts().rmemMax().getFirst()));
@@ -43,6 +40,17 @@ final class HostsMeasure {
             }
             new HostsMeasure(plan, trials, cells).measureLinks(hosts);
         }
+    }
+
+    /** Returns the trials of the plan's first system, with nothing started yet. */
+    private static Trials trials(Plan plan, Hosts hosts, Setting setting) {
+        final Contender system = plan.systems().getFirst();
+        if (system == Contender.TCP) {
+            return new TcpTrials(plan, hosts);
+        }
+        final HostedMembers members =
+            system == Contender.ETCD ? new HostedEtcd(hosts, setting) : new HostedJvms(hosts, system, setting);
+        return new GroupTrials(plan, hosts, members, setting);
     }
 
     private void measureLinks(Hosts hosts) throws IOException {
@@ -58,7 +66,7 @@ final class HostsMeasure {
         if (plan.hosts().has(Trial.SMALL)) {
             hosts.bypassLink();
             trials.reset();
-            measure(Trial.SMALL, LOOPBACK);
+            measure(Trial.SMALL, HostsPlan.LOOPBACK);
         }
     }
 
@@ -76,7 +84,7 @@ final class HostsMeasure {
 
     /** Measures all repeats of a trial. After a failure the system begins anew. */
     void measure(Trial trial, Link link) {
-        if (!plan.systems().getFirst().has(trial)) {
+        if (!trial.appliesTo(plan.systems().getFirst())) {
             return;
         }
         final long startNs = System.nanoTime();

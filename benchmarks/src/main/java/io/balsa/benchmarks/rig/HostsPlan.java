@@ -19,6 +19,8 @@ import io.balsa.benchmarks.hosts.Link;
  */
 record HostsPlan(List<Link> links, List<Trial> asked, List<String> rmemMax, String tcp, int largeBytes,
                  int stateBytes) {
+    /** Stands for the bypassed link, which gives the loopback figure. */
+    static final Link LOOPBACK = new Link("loopback", Long.MAX_VALUE, 0, 0, 0);
     /** Stands for the machine's own limit of socket buffers. */
     static final String MACHINE = "machine";
     /** The length of the values that are pipelined, and that make up a snapshot. */
@@ -38,7 +40,7 @@ record HostsPlan(List<Link> links, List<Trial> asked, List<String> rmemMax, Stri
 
     /** Further limits of socket buffers repeat only Balsa's rates: the kernel sizes TCP's buffers regardless. */
     boolean includes(Contender system, String limit, Trial trial) {
-        return has(trial) && system.has(trial) && (limit.equals(rmemMax.getFirst())
+        return has(trial) && trial.appliesTo(system) && (limit.equals(rmemMax.getFirst())
             || (system.isBalsa() && (trial == Trial.PIPELINED || trial == Trial.SNAPSHOT)));
     }
 

@@ -44,7 +44,7 @@ final class HostsReport {
     }
 
     private List<Row> rows(Trial trial) {
-        final List<Link> links = new ArrayList<>(trial == Trial.SMALL ? List.of(HostsMeasure.LOOPBACK) : List.of());
+        final List<Link> links = new ArrayList<>(trial == Trial.SMALL ? List.of(HostsPlan.LOOPBACK) : List.of());
         plan.hosts().links().stream().filter(link -> plan.hosts().trials(link).contains(trial)).forEach(links::add);
         final List<Row> rows = new ArrayList<>();
         for (Link link : links) {
@@ -108,8 +108,8 @@ final class HostsReport {
     private String toFloor(Row row) {
         final OptionalDouble roundTrip = median(beside(row, Contender.TCP), "p50us");
         final OptionalDouble loopback =
-            median(new Row(row.trial(), HostsMeasure.LOOPBACK, row.system(), row.rmemMax()), "p50us");
-        if (row.system().isFloor() || row.link().equals(HostsMeasure.LOOPBACK) || roundTrip.isEmpty()
+            median(new Row(row.trial(), HostsPlan.LOOPBACK, row.system(), row.rmemMax()), "p50us");
+        if (row.system().isFloor() || row.link().equals(HostsPlan.LOOPBACK) || roundTrip.isEmpty()
             || loopback.isEmpty()) {
             return "";
         }

@@ -19,8 +19,6 @@ import org.HdrHistogram.Histogram;
 final class ManyGroups implements Subject {
     static final List<Contender> SYSTEMS =
         List.of(Contender.BALSA, Contender.SEALED, Contender.TYPED, Contender.SOFAJRAFT, Contender.RATIS);
-    /** The peers' election timeout. It spares them heartbeats, and elections while their code is cold. */
-    static final int PEER_TIMEOUT_MS = 4000;
 
     private static final long SETTLE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -30,26 +28,12 @@ final class ManyGroups implements Subject {
     private final Member[][] members;
     private final Member[] leaders;
 
-    /** Starts its member of a group. */
-    interface Host {
-        Member start(int group) throws IOException;
-    }
-
     ManyGroups(Contender system, GroupsPlan.Rates plan, Setting setting) {
         this.system = system;
         this.plan = plan;
         this.setting = setting;
         members = new Member[plan.groups][NODES];
         leaders = new Member[plan.groups];
-    }
-
-    static String name(int group) {
-        return "group-" + group;
-    }
-
-    /** Returns the host that should lead a group of a peer. Balsa's hosts choose by themselves. */
-    static int leaderOf(int group) {
-        return group % NODES;
     }
 
     void measure(Consumer<Cell> cells) throws Exception {
@@ -81,20 +65,20 @@ final class ManyGroups implements Subject {
 
     @Override
     public void start(Answers answers) throws IOException, InterruptedException {
-        final Host[] hosts = new Host[NODES];
+        final GroupHost[] hosts = new GroupHost[NODES];
         for (int id = 0; id < NODES; id++) {
             hosts[id] = host(id, answers);
         }
         for (int group = 0; group < members.length; group++) {
             for (int turn = 1; turn <= NODES; turn++) { // the intended leader last, so that it finds its voters
-                final int id = (leaderOf(group) + turn) % NODES;
+                final int id = (GroupHost.leaderOf(group) + turn) % NODES;
                 members[group][id] = hosts[id].start(group);
             }
         }
         EvenLeaders.await(members.length, this::findLeaders);
     }
 
-    private Host host(int id, Answers answers) throws IOException {
+    private GroupHost host(int id, Answers answers) throws IOException {
         if (system == Contender.SOFAJRAFT) {
             return SofaJraftMember.host(id, setting, answers);
         }
@@ -103,7 +87,7 @@ final class ManyGroups implements Subject {
         }
         final BalsaHost host = BalsaMember.host(id, setting, system == Contender.SEALED);
         return group -> {
-            final BalsaNode member = host.group(name(group)).bootstrap(true);
+            final BalsaNode member = host.group(GroupHost.name(group)).bootstrap(true);
             return system == Contender.TYPED ? new TypedMember(member, answers, false)
                 : new BalsaMember(member.start(new BalsaMember.Replica(new SmallMap())), answers,
                     plan.groups * Collections.max(plan.outstanding));

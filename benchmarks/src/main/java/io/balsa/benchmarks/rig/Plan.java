@@ -41,6 +41,9 @@ record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> si
             List<Contender> killed, int repeats, int rounds, long warmNs, long warmCapNs, long measureNs, long rateNs,
             long snapshotNs, long trimNs, List<Path> from, Path dir, Path out, List<String> jvmOptions,
             HostsPlan hosts, int mtu, int retries, long batchNs) {
+    /** A start is distrusted when other processes and the hypervisor together took more during any of its figures. */
+    static final double MAX_FOREIGN_CORES = 0.3;
+
     /** Parses the options of a comparison, or throws an {@link IllegalArgumentException} of one line. */
     static Plan parse(List<String> args) {
         final PlanOptions options = new PlanOptions();

@@ -65,7 +65,7 @@ final class PlanOptions {
         "hosts: how often each figure is taken, in one group (default: 3)"})
     int repeats = 5;
     @Option(names = "--retries", paramLabel = "N", description = "how often a start is repeated when others took more "
-        + "than " + Attempts.MAX_FOREIGN_CORES + " of a core" + DEFAULT)
+        + "than " + Plan.MAX_FOREIGN_CORES + " of a core" + DEFAULT)
     int retries = 2;
     @Option(names = "--rounds", paramLabel = "N", description = "of each closed loop in one start" + DEFAULT)
     int rounds = 1;

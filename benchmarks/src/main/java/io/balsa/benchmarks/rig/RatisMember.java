@@ -69,19 +69,19 @@ final class RatisMember implements Member {
     }
 
     /** Starts one server for the members of many groups. Priorities spread their leaders. */
-    static ManyGroups.Host host(int id, Setting setting, Answers answers) throws IOException {
+    static GroupHost host(int id, Setting setting, Answers answers) throws IOException {
         final RaftProperties properties = properties(id, setting, SupportedRpcType.NETTY);
         // Each member has a direct buffer for its log, of 8 MB by default, which must exceed an append.
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("256KB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("512KB"));
-        Rpc.setTimeoutMin(properties, TimeDuration.valueOf(ManyGroups.PEER_TIMEOUT_MS, TimeUnit.MILLISECONDS));
+        Rpc.setTimeoutMin(properties, TimeDuration.valueOf(GroupHost.PEER_TIMEOUT_MS, TimeUnit.MILLISECONDS));
         Rpc.setTimeoutMax(properties, Rpc.timeoutMin(properties).multiply(1.5));
         final RaftServer server = described(id, properties).build();
         server.start();
         return number -> {
             final RaftGroup group = RaftGroup.valueOf(RaftGroupId.valueOf(new UUID(1, number)),
                 group().getPeers().stream().map(peer -> RaftPeer.newBuilder(peer)
-                    .setPriority(idOf(peer.getId()) == ManyGroups.leaderOf(number) ? 1 : 0).build()).toList());
+                    .setPriority(idOf(peer.getId()) == GroupHost.leaderOf(number) ? 1 : 0).build()).toList());
             final RaftClientReply reply = server.groupManagement(
                 GroupManagementRequest.newAdd(ClientId.randomId(), server.getId(), 0, group, true));
             if (!reply.isSuccess()) {

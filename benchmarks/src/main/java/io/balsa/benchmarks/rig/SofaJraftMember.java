@@ -72,7 +72,7 @@ final class SofaJraftMember implements Member {
 
     private SofaJraftMember(int id, int group, RpcServer server, Setting setting, Answers answers) {
         this.answers = answers;
-        final Path home = setting.home(id).resolve(ManyGroups.name(group));
+        final Path home = setting.home(id).resolve(GroupHost.name(group));
         home.toFile().mkdirs();
         final NodeOptions options = options(home, setting);
         options.setSharedTimerPool(true);
@@ -81,17 +81,17 @@ final class SofaJraftMember implements Member {
         options.setSharedStepDownTimer(true);
         options.setSharedSnapshotTimer(true);
         // The member with the shorter timeout wins the first election.
-        options.setElectionTimeoutMs(ManyGroups.PEER_TIMEOUT_MS * (id == ManyGroups.leaderOf(group) ? 1 : 4));
+        options.setElectionTimeoutMs(GroupHost.PEER_TIMEOUT_MS * (id == GroupHost.leaderOf(group) ? 1 : 4));
         options.getRaftOptions().setDisruptorBufferSize(HOSTED_RING_SLOTS);
-        if (POOLED_GROUPS.add(ManyGroups.name(group))) {
-            ThreadPoolsFactory.registerThreadPool(ManyGroups.name(group), HOSTED_POOL);
+        if (POOLED_GROUPS.add(GroupHost.name(group))) {
+            ThreadPoolsFactory.registerThreadPool(GroupHost.name(group), HOSTED_POOL);
         }
-        service = new RaftGroupService(ManyGroups.name(group), peer(id), options, server, true);
+        service = new RaftGroupService(GroupHost.name(group), peer(id), options, server, true);
         node = service.start(false);
     }
 
     /** Starts one RPC server for the members of many groups, which also share their timers. */
-    static ManyGroups.Host host(int id, Setting setting, Answers answers) {
+    static GroupHost host(int id, Setting setting, Answers answers) {
         final RpcServer server = RaftRpcServerFactory.createAndStartRaftRpcServer(peer(id).getEndpoint());
         return group -> new SofaJraftMember(id, group, server, setting, answers);
     }

@@ -20,6 +20,11 @@ enum Trial {
         return title;
     }
 
+    /** Tells whether {@code system} is put through this trial. */
+    boolean appliesTo(Contender system) {
+        return system != Contender.TCP || (this != LARGE && this != DOWN);
+    }
+
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

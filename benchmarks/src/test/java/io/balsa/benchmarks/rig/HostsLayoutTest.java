@@ -70,7 +70,7 @@ final class HostsLayoutTest {
     void figuresStandBesideTheirLimits() {
         final String report = report(plan("--link zones --rmem-max machine,212992"), List.of(
             cell("tcp", Trial.SMALL, ZONES, "p50us", 2000),
-            cell("sealed", Trial.SMALL, HostsMeasure.LOOPBACK, "p50us", 500),
+            cell("sealed", Trial.SMALL, HostsPlan.LOOPBACK, "p50us", 500),
             cell("sealed", Trial.SMALL, ZONES, "p50us", 2750),
             cell("tcp", Trial.PIPELINED, ZONES, "megabytesPerSecond", 100),
             cell("etcd", Trial.PIPELINED, ZONES, "megabytesPerSecond", 40),
