@@ -3,6 +3,24 @@ package io.balsa.benchmarks.rig;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.balsa.benchmarks.rig.peers.Contender;
+import io.balsa.benchmarks.rig.plan.OptionParser;
+import io.balsa.benchmarks.rig.plan.Plan;
+import io.balsa.benchmarks.rig.plan.PlanOptions;
+import io.balsa.benchmarks.rig.scenarios.Growth;
+import io.balsa.benchmarks.rig.scenarios.LeaseReads;
+import io.balsa.benchmarks.rig.scenarios.ReadPlaces;
+import io.balsa.benchmarks.rig.scenarios.Rig;
+import io.balsa.benchmarks.rig.scenarios.SnapshotPause;
+import io.balsa.benchmarks.rig.scenarios.Young;
+import io.balsa.benchmarks.rig.scenarios.groups.GroupsJob;
+import io.balsa.benchmarks.rig.scenarios.groups.GroupsPlan;
+import io.balsa.benchmarks.rig.scenarios.groups.GroupsReport;
+import io.balsa.benchmarks.rig.scenarios.overload.CallerProcess;
+import io.balsa.benchmarks.rig.scenarios.overload.ManyStreams;
+import io.balsa.benchmarks.rig.scenarios.overload.Overload;
+import io.balsa.benchmarks.rig.scenarios.overload.OverloadPlan;
+import io.balsa.benchmarks.rig.scenarios.overload.SlowGroup;
 import io.balsa.node.ExitStatus;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,7 +42,7 @@ public final class RigCommands {
     private List<String> words = List.of();
 
     /** Prints its progress on standard error, and its result on standard output. */
-    interface Benchmark {
+    public interface Benchmark {
         void run() throws Exception;
     }
 
@@ -42,7 +60,7 @@ public final class RigCommands {
     }
 
     /** Returns what the words ask for, or throws an {@link IllegalArgumentException} of one line. */
-    static Benchmark parse(List<String> words) {
+    public static Benchmark parse(List<String> words) {
         final RigCommands rig = new RigCommands();
         rig.words = words;
         final ParseResult given = OptionParser.parse(rig, words);

@@ -2,6 +2,18 @@
  * Measures Balsa beside other engines in one run. {@code benchmarks/bin/rig} starts it from the modules' compiled
  * classes, and {@code rig --help} lists its options and commands. docs/performance.md has the results.
  *
+ * <h2>Packages</h2>
+ * Each package uses only those before it in this list.
+ * <ul>
+ * <li>{@link io.balsa.benchmarks.rig.load} puts closed and open loops on a system, and times each operation.
+ * <li>{@link io.balsa.benchmarks.rig.peers} starts and calls Balsa and each engine that it is compared with.
+ * <li>{@link io.balsa.benchmarks.rig.watch} observes the computer during a measurement.
+ * <li>{@link io.balsa.benchmarks.rig.plan} turns options into the plan of a comparison.
+ * <li>{@link io.balsa.benchmarks.rig.reports} holds the figures, and writes tables, JSON and charts.
+ * <li>{@link io.balsa.benchmarks.rig.jobs} runs each measurement in a fresh process.
+ * <li>{@link io.balsa.benchmarks.rig.scenarios} has the comparison and the other benchmarks.
+ * </ul>
+ *
  * <h2>Method</h2>
  * <ul>
  * <li>Each start warms up in rounds of a second, which run all closed loops of a size. It is steady when the median

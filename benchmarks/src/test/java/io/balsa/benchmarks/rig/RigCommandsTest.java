@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 
+import io.balsa.benchmarks.rig.plan.OptionParser;
+import io.balsa.benchmarks.rig.plan.Plan;
+import io.balsa.benchmarks.rig.scenarios.overload.OverloadPlan;
+import io.balsa.benchmarks.rig.scenarios.overload.Way;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

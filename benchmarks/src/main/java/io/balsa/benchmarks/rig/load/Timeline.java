@@ -1,0 +1,143 @@
+package io.balsa.benchmarks.rig.load;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+import org.HdrHistogram.Histogram;
+
+/** Holds the latency of each operation of an open loop. Times are on the monotonic clock, which processes share. */
+public final class Timeline {
+    public static final long MAX_OPERATIONS = 20_000_000;
+    /** A timeline begins so long after it is planned, since its allocation must delay no operation. */
+    public static final long LEAD_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final long MAX_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private final long startNs;
+    private final int perSecond;
+    private final long[] latencies;
+
+    /** Plans {@code perSecond} operations a second for {@code ns}, and at least one. */
+    public Timeline(long startNs, int perSecond, long ns) {
+        this(startNs, perSecond, new long[Math.max(1, (int) Math.ceil(perSecond * (ns / 1e9)))]);
+    }
+
+    private Timeline(long startNs, int perSecond, long[] latencies) {
+        this.startNs = startNs;
+        this.perSecond = perSecond;
+        this.latencies = latencies;
+    }
+
+    /** Returns when each operation was done by a majority of these. */
+    public static Timeline ofMajority(List<Timeline> members) {
+        final Timeline first = members.getFirst();
+        final long[] majority = new long[first.count()];
+        final long[] each = new long[members.size()];
+        for (int operation = 0; operation < majority.length; operation++) {
+            for (int member = 0; member < each.length; member++) {
+                each[member] = members.get(member).latencies[operation];
+            }
+            Arrays.sort(each);
+            majority[operation] = each[each.length / 2];
+        }
+        return new Timeline(first.startNs, first.perSecond, majority);
+    }
+
+    public int count() {
+        return latencies.length;
+    }
+
+    public long dueNs(int operation) {
+        return startNs + (long) (operation * 1e9 / perSecond);
+    }
+
+    /** Returns the time for which operations were planned. */
+    public Span span() {
+        return new Span(startNs, dueNs(count()));
+    }
+
+    public void answered(int operation, long atNs) {
+        latencies[operation] = atNs - dueNs(operation);
+    }
+
+    private Span waitOf(int operation) {
+        return new Span(dueNs(operation), dueNs(operation) + latencies[operation]);
+    }
+
+    /** Returns the longest latency of the operations that were due in a span. */
+    public long longestNs(Span due) {
+        return IntStream.range(0, count())
+            .filter(operation -> dueNs(operation) >= due.fromNs() && dueNs(operation) <= due.toNs())
+            .mapToLong(operation -> latencies[operation]).max().orElse(0);
+    }
+
+    public Histogram histogram() {
+        return without(List.of());
+    }
+
+    /**
+     * Returns the latencies, each less the time that it spent in these pauses. Leaving such operations out instead
+     * would hide a long stall for the sake of a short pause within it.
+     */
+    public Histogram without(List<Span> pauses) {
+        final List<Span> apart = Span.union(pauses);
+        final Histogram histogram = new Histogram(MAX_NS, 3);
+        int first = 0;
+        for (int operation = 0; operation < count(); operation++) {
+            final Span wait = waitOf(operation);
+            while (first < apart.size() && apart.get(first).toNs() <= wait.fromNs()) {
+                first++;
+            }
+            long ns = wait.ns();
+            for (int pause = first; pause < apart.size() && apart.get(pause).meets(wait); pause++) {
+                ns -= apart.get(pause).commonNs(wait);
+            }
+            histogram.recordValue(Math.clamp(ns, 0, MAX_NS));
+        }
+        return histogram;
+    }
+
+    /** Returns the longest waits that do not overlap, the longest first. */
+    public List<Span> longestStalls(int most) {
+        final List<Span> stalls = new ArrayList<>();
+        while (stalls.size() < most) {
+            Span longest = new Span(0, 0);
+            for (int operation = 0; operation < count(); operation++) {
+                if (latencies[operation] > longest.ns() && stalls.stream().noneMatch(waitOf(operation)::meets)) {
+                    longest = waitOf(operation);
+                }
+            }
+            if (longest.ns() == 0) {
+                break;
+            }
+            stalls.add(longest);
+        }
+        return stalls;
+    }
+
+    /** Returns where the measuring process leaves the timeline of this rate. */
+    private static Path file(Path memory, int perSecond) {
+        return memory.resolve("timeline-" + perSecond);
+    }
+
+    public void writeTo(Path memory) throws IOException {
+        final ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (1 + count()));
+        bytes.asLongBuffer().put(startNs).put(latencies);
+        Files.write(file(memory, perSecond), bytes.array());
+    }
+
+    public static Timeline read(Path memory, int perSecond) throws IOException {
+        final ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file(memory, perSecond)));
+        final long startNs = bytes.getLong();
+        final long[] latencies = new long[bytes.remaining() / Long.BYTES];
+        bytes.asLongBuffer().get(latencies);
+        return new Timeline(startNs, perSecond, latencies);
+    }
+}

@@ -1,0 +1,49 @@
+package io.balsa.benchmarks.rig.peers;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * How the nodes of one group are set up; goes to node processes as their arguments.
+ *
+ * @param dir           on the disk to be measured
+ * @param memory        on a file system in memory
+ * @param forced        every commit forced to disk on a majority before its answer
+ * @param shortTimeouts elections after 150 to 300 ms, or as near to that as the system allows; else its defaults
+ * @param snapshots     whether a member can take snapshots, and keeps no log behind them; chosen at each of its starts
+ * @param trimNs        the time between the snapshots of a node in a run that trims the logs; else 0
+ * @param batchNs       the least time between the batches of Balsa's leader; 0 for none
+ */
+public record Setting(Path dir, Path memory, boolean forced, boolean shortTimeouts, boolean snapshots, long trimNs,
+                      long batchNs) {
+    /** How many arguments it is. */
+    static final int ARGUMENTS = 6;
+
+    public static Setting parse(List<String> arguments) {
+        return new Setting(Path.of(arguments.get(0)), Path.of(arguments.get(1)),
+            Boolean.parseBoolean(arguments.get(2)), Boolean.parseBoolean(arguments.get(3)), false,
+            Long.parseLong(arguments.get(4)), Long.parseLong(arguments.get(5)));
+    }
+
+    public List<String> arguments() {
+        return List.of(dir.toString(), memory.toString(), String.valueOf(forced), String.valueOf(shortTimeouts),
+            String.valueOf(trimNs), String.valueOf(batchNs));
+    }
+
+    Setting withSnapshots() {
+        return new Setting(dir, memory, forced, shortTimeouts, true, trimNs, batchNs);
+    }
+
+    public boolean trims() {
+        return trimNs > 0;
+    }
+
+    public Path home(int id) {
+        return dir.resolve("node" + id);
+    }
+
+    /** Where the media driver of node {@code id} has its buffers. */
+    Path memory(int id) {
+        return memory.resolve("node" + id);
+    }
+}

@@ -1,0 +1,85 @@
+package io.balsa.benchmarks.rig.peers;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.concurrent.TimeUnit;
+
+import io.balsa.benchmarks.rig.load.Subject;
+
+/**
+ * Makes the nodes of every system take snapshots at the same pace, during an open loop or a run that trims the logs.
+ * The request is a file, which reaches nodes in this process and in others alike.
+ */
+public final class SnapshotRequests {
+    private static final long POLL_MS = 200;
+
+    private SnapshotRequests() {
+    }
+
+    /** Begins a snapshot of one node. */
+    interface Node {
+        void snapshot() throws Exception;
+    }
+
+    /** Asks each node for a snapshot every {@code ns}, until the request is withdrawn. */
+    public static void make(Setting setting, long ns) throws IOException {
+        Files.move(Files.writeString(setting.memory().resolve("request"), String.valueOf(ns)), file(setting),
+            StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    public static void withdraw(Setting setting) throws IOException {
+        Files.deleteIfExists(file(setting));
+    }
+
+    /** Fails the run where a node has given up its snapshots, since a log that grows would pass for a trimmed one. */
+    public static void requireServed(Setting setting) {
+        if (Files.exists(failure(setting))) {
+            throw new IllegalStateException("a node takes no more snapshots, see above");
+        }
+    }
+
+    private static Path failure(Setting setting) {
+        return setting.memory().resolve("snapshots-failed");
+    }
+
+    private static Path file(Setting setting) {
+        return setting.memory().resolve("snapshot-every-ns");
+    }
+
+    /** Follows the requests for node {@code id} as long as this process lives. */
+    static void follow(int id, Setting setting, Node node) {
+        Thread.ofPlatform().daemon().name("snapshot-requests").start(() -> {
+            try {
+                while (true) {
+                    TimeUnit.MILLISECONDS.sleep(POLL_MS);
+                    if (Files.exists(file(setting))) {
+                        serve(id, file(setting), node);
+                    }
+                }
+            } catch (Exception e) {
+                System.err.println("rig: node " + id + " takes no more snapshots: " + e);
+                failure(setting).toFile().mkdir();
+            }
+        });
+    }
+
+    /**
+     * Takes two snapshots at once, while the load settles: they warm the code and drop the log of the closed loops,
+     * which SOFAJRaft keeps until the second. Then the nodes take turns.
+     */
+    private static void serve(int id, Path request, Node node) throws Exception {
+        final long everyNs = Long.parseLong(Files.readString(request));
+        node.snapshot();
+        TimeUnit.NANOSECONDS.sleep(everyNs / 20);
+        node.snapshot();
+        for (long dueNs = System.nanoTime() + everyNs * (id + 1) / Subject.NODES; Files.exists(request);) {
+            if (System.nanoTime() - dueNs >= 0) {
+                node.snapshot();
+                dueNs += everyNs;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MS);
+        }
+    }
+}

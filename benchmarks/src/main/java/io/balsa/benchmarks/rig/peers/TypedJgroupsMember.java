@@ -1,0 +1,90 @@
+package io.balsa.benchmarks.rig.peers;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+import io.balsa.benchmarks.rig.load.Answers;
+import io.balsa.benchmarks.rig.load.BlockingCallers;
+import io.balsa.benchmarks.rig.load.Command;
+import io.balsa.raft.spi.Codec;
+import io.balsa.typed.RecordCodec;
+import org.jgroups.raft.StateMachine;
+
+/** Gives a node of jgroups-raft the codec, the state machine and the two ways of waiting of {@link TypedMember}. */
+final class TypedJgroupsMember implements Member {
+    private static final Codec<TypedMap.Change> COMMANDS = RecordCodec.of(TypedMap.Change.class).exact();
+    private static final Codec<TypedMap.State> STATES = RecordCodec.of(TypedMap.State.class).exact();
+
+    private final Answers answers;
+    private final JgroupsMember node;
+    private final boolean streams;
+
+    TypedJgroupsMember(int id, Setting setting, Answers answers, boolean streams) throws Exception {
+        this.answers = answers;
+        this.streams = streams;
+        node = new JgroupsMember(id, setting, answers, new Replica(new TypedMap()));
+    }
+
+    static byte[] encode(Command command) {
+        return COMMANDS.encode(TypedMap.put(command));
+    }
+
+    @Override
+    public boolean leads() {
+        return node.leads();
+    }
+
+    @Override
+    public boolean propose(int slot, Command command) {
+        if (streams) {
+            return node.answer(slot, node.set(encode(command)));
+        }
+        BlockingCallers.onOwnThread(() -> submit(command), answers, slot);
+        return true;
+    }
+
+    @Override
+    public Optional<Consumer<Command>> blockingWrite() {
+        return streams ? Optional.empty() : Optional.of(this::submit);
+    }
+
+    /** Blocks in {@link CompletableFuture#join}, which sets no timer and is thus the peer's cheapest way to wait. */
+    private void submit(Command command) {
+        node.set(encode(command)).join();
+    }
+
+    @Override
+    public void snapshot() throws Exception {
+        node.snapshot();
+    }
+
+    @Override
+    public void close() {
+        node.close();
+    }
+
+    /** Copies a command and encodes a reply only where it must. */
+    record Replica(TypedMap map) implements StateMachine {
+        @Override
+        public byte[] apply(byte[] data, int offset, int length, boolean serializeResponse) {
+            final byte[] command = length == data.length ? data : Arrays.copyOfRange(data, offset, offset + length);
+            final Long reply = map.apply(COMMANDS.decode(command));
+            return serializeResponse ? Codec.LONG.encode(reply) : null;
+        }
+
+        @Override
+        public void readContentFrom(DataInput in) throws IOException {
+            map.restore(STATES.decode(JgroupsMember.readState(in)));
+        }
+
+        @Override
+        public void writeContentTo(DataOutput out) throws IOException {
+            JgroupsMember.writeState(STATES.encode(map.snapshot()), out);
+        }
+    }
+}

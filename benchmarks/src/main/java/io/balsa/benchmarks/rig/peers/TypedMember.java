@@ -1,0 +1,80 @@
+package io.balsa.benchmarks.rig.peers;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+import io.balsa.benchmarks.rig.load.Answers;
+import io.balsa.benchmarks.rig.load.BlockingCallers;
+import io.balsa.benchmarks.rig.load.Command;
+import io.balsa.benchmarks.rig.peers.TypedMap.Change;
+import io.balsa.mmap.MmapConfig;
+import io.balsa.node.BalsaNode;
+import io.balsa.raft.CommandStream;
+import io.balsa.typed.TypedNode;
+
+/**
+ * Runs a node of Balsa as the README does, with records as commands. They go through a blocking {@code submit} on
+ * virtual threads, or through one ordered stream.
+ */
+public final class TypedMember implements Member {
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    private final Answers answers;
+    private final TypedNode<Change, Long> node;
+    private final boolean streams;
+    /** Opened by the first command, so that only the leader has one. */
+    private Optional<CommandStream<Change, Long>> stream = Optional.empty();
+
+    TypedMember(int id, Setting setting, Answers answers, boolean streams) {
+        this(BalsaMember.described(id, setting, false, MmapConfig.defaults(), raft -> {}), answers, streams);
+    }
+
+    public TypedMember(BalsaNode member, Answers answers, boolean streams) {
+        this.answers = answers;
+        this.streams = streams;
+        node = TypedNode.start(member, new TypedMap());
+    }
+
+    @Override
+    public boolean leads() {
+        return BalsaMember.leadsAtNewestLevel(node.raft());
+    }
+
+    @Override
+    public boolean propose(int slot, Command command) {
+        if (streams) {
+            ClientSubject.tell(answers, slot, stream().submitAsync(TypedMap.put(command), TIMEOUT));
+        } else {
+            BlockingCallers.onOwnThread(() -> submit(command), answers, slot);
+        }
+        return true;
+    }
+
+    private CommandStream<Change, Long> stream() {
+        if (stream.isEmpty()) {
+            stream = Optional.of(node.stream());
+        }
+        return stream.get();
+    }
+
+    @Override
+    public Optional<Consumer<Command>> blockingWrite() {
+        return streams ? Optional.empty() : Optional.of(this::submit);
+    }
+
+    private void submit(Command command) {
+        node.submit(TypedMap.put(command), TIMEOUT).orElseThrow();
+    }
+
+    @Override
+    public void snapshot() {
+        node.raft().takeSnapshot().join();
+    }
+
+    @Override
+    public void close() {
+        stream.ifPresent(CommandStream::close);
+        node.close();
+    }
+}

@@ -1,0 +1,101 @@
+package io.balsa.benchmarks.rig.plan;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.balsa.benchmarks.hosts.Link;
+import io.balsa.benchmarks.rig.peers.Contender;
+import io.balsa.benchmarks.rig.peers.Layout;
+
+/**
+ * What to measure, as the command line says it.
+ *
+ * @param systems     which systems and floors
+ * @param outstanding how many operations are kept under way, one after the other
+ * @param sizes       command lengths in bytes
+ * @param layouts     where the nodes run
+ * @param durable     true: every commit forced to disk on a majority; false: in the memory of a majority
+ * @param rates       open loop, operations a second
+ * @param reads       whether linearizable reads are measured as well
+ * @param writesOnly  whether reads, PING and idle time are left out, also at the sockets
+ * @param kills       how often the leader is killed; 0: never
+ * @param killed      the systems whose leaders are killed, of those that are measured
+ * @param repeats     how often each system is started anew; between hosts, how often each figure is taken
+ * @param rounds      how often each closed loop is measured in one start
+ * @param warmNs      the shortest warm-up; three times that where the nodes are processes, which warm up apart
+ * @param warmCapNs   the time after which a warm-up ends although the system is not steady; likewise
+ * @param measureNs   how long each figure is measured
+ * @param rateNs      how long each open loop is measured
+ * @param snapshotNs  the time between the snapshots of a node in an open loop; 0: none are asked for
+ * @param trimNs      the same for all writes, with the log dropped behind each snapshot; 0: the logs may grow
+ * @param from        the files of earlier runs, which are reported together instead of measuring
+ * @param dir         where the nodes' data goes
+ * @param out         where the results go: this with an ending
+ * @param jvmOptions  more options for the measured JVMs
+ * @param hosts       the options of the layout hosts
+ * @param mtu         the MTU of each start's {@code OwnNetwork}; 0: the nodes use the machine's loopback
+ * @param retries     how often a distrusted start is repeated at most
+ * @param batchNs     the batch interval of {@link Contender#BATCHED}
+ */
+public record Plan(List<Contender> systems, List<Integer> outstanding, List<Integer> sizes, List<Layout> layouts,
+                   List<Boolean> durable, List<Integer> rates, boolean reads, boolean writesOnly, int kills,
+                   List<Contender> killed, int repeats, int rounds, long warmNs, long warmCapNs, long measureNs,
+                   long rateNs, long snapshotNs, long trimNs, List<Path> from, Path dir, Path out,
+                   List<String> jvmOptions, HostsPlan hosts, int mtu, int retries, long batchNs) {
+    /** A start is distrusted when other processes and the hypervisor together took more during any of its figures. */
+    public static final double MAX_FOREIGN_CORES = 0.3;
+
+    /** Parses the options of a comparison, or throws an {@link IllegalArgumentException} of one line. */
+    public static Plan parse(List<String> args) {
+        final PlanOptions options = new PlanOptions();
+        return options.plan(OptionParser.parse(options, args));
+    }
+
+    /** Of one process: this system alone, in this layout and durability. */
+    public static List<String> narrowed(List<String> args, Contender system, Layout layout, boolean forced) {
+        final List<String> all = new ArrayList<>(args);
+        all.addAll(List.of("--systems", system.toString(), "--layout", layout.toString(), "--durability",
+            durability(forced)));
+        return all;
+    }
+
+    public static String durability(boolean forced) {
+        return forced ? "forced" : "memory";
+    }
+
+    public Layout layout() {
+        return layouts.getFirst();
+    }
+
+    public boolean forced() {
+        return durable.getFirst();
+    }
+
+    public long warmNs(Layout layout) {
+        return layout == Layout.JVM ? warmNs : 3 * warmNs;
+    }
+
+    public long warmCapNs(Layout layout) {
+        return layout == Layout.JVM ? warmCapNs : 3 * warmCapNs;
+    }
+
+    /** Returns how long an open loop runs before it is measured. */
+    public long rateSettleNs() {
+        return rateNs / 12;
+    }
+
+    /** A median needs fewer writes than a rate does, and a 99th percentile needs more. */
+    public long measureNs(Trial trial) {
+        return switch (trial) {
+            case SMALL, LARGE -> measureNs / 3;
+            case PIPELINED, SNAPSHOT -> measureNs;
+            case DOWN -> 2 * measureNs;
+        };
+    }
+
+    /** How long a load runs before it is measured; windows grow with each round trip. */
+    public long settleNs(Trial trial, Link link) {
+        return measureNs / 4 + (trial == Trial.PIPELINED ? 20 * link.roundTripNs() : 0);
+    }
+}
