@@ -282,13 +282,16 @@ public final class DutyCycle {
 
     /** Returns how long the loop may sleep after an idle cycle. */
     public long restNs() {
-        return parts.proposals.isWaitedFor() || (sessions != null && sessions.forwarded.areWaiting()) ? BUSY_NS
-            : restWithoutCommandsNs();
+        return parts.proposals.isWaitedFor() || (sessions != null && sessions.forwarded.areWaiting())
+            ? Math.min(interval.restNs(parts.nowNs), BUSY_NS) : restWithoutCommandsNs();
     }
 
     /** Returns {@link #restNs} for a member that is woken when it may append the commands that wait. */
     long restWithoutCommandsNs() {
-        final long nowNs = parts.nowNs;
+        return Math.min(interval.restNs(parts.nowNs), restOfPartsNs(parts.nowNs));
+    }
+
+    private long restOfPartsNs(long nowNs) {
         if (parts.changes.areWaitedFor() || parts.handOvers.areWaitedFor() || parts.levels.areWaitedFor()
             || peers.deferred.areWaiting()) {
             return BUSY_NS;
