@@ -22,6 +22,8 @@ public final class HostedCycle {
     /** A follower prolongs a long rest by at most this, so that the next heartbeat comes before its own timer. */
     private static final long MAX_SLACK_NS = 16_000_000;
     private static final int SLACKS_PER_REST = 8;
+    /** A leader's majority counts as silent when the answers to a heartbeat are overdue by this time. */
+    private static final long MAX_SILENCE_NS = 1_000_000_000;
 
     private final DutyCycle cycle;
     private final RaftCore core;
@@ -33,6 +35,8 @@ public final class HostedCycle {
     private long nextBeatNs;
     private long begunNs;
     private long restNs;
+    /** Is true while the member leads and its majority is silent, so that a place would only hold up other groups. */
+    private boolean lacksMajority;
 
     public HostedCycle(Wiring<?> parts, DutyCycle cycle, HostLoop<?> loop, Visits visits) {
         this.cycle = cycle;
@@ -40,7 +44,7 @@ public final class HostedCycle {
         core = parts.core;
         window = loop.commandWindow();
         place = window.newPlace(visits::wake);
-        parts.proposals.admitBy(place::take);
+        parts.proposals.admitBy(() -> lacksMajority ? place.takeIfUncontended() : place.take());
         heartbeatNs = parts.config.heartbeatInterval().toNanos();
         electionTimeoutNs = parts.config.electionTimeout().toNanos();
         // Reversed bits give the phases 0, 1/2, 1/4, 3/4 and so on.
@@ -71,7 +75,10 @@ public final class HostedCycle {
         if (isBeat && core.administration().isHeardSince(memberNs - 2 * electionTimeoutNs)) {
             window.onHeartbeat(core.administration().isHeardSince(memberNs - heartbeatNs - heartbeatNs / 2));
         }
-        final boolean areCommandsHeld = place.endCycle(leads, core.lastIndex(), core.commitIndex());
+        if (isBeat || lacksMajority) {
+            lacksMajority = leads && !core.administration().isHeardSince(memberNs - heartbeatNs - MAX_SILENCE_NS);
+        }
+        final boolean areCommandsHeld = place.endCycle(leads && !lacksMajority, core.lastIndex(), core.commitIndex());
         restNs = work > 0 ? 0 : areCommandsHeld ? cycle.restWithoutCommandsNs() : cycle.restNs();
         return true;
     }

@@ -34,6 +34,7 @@ class HostLoadTest {
 
     private final Loopback network = new Loopback(3, 2 << 10);
     private final List<Host> hosts = new ArrayList<>();
+    private Duration batchInterval = Duration.ZERO;
     private long endNs;
 
     private final class Host {
@@ -67,7 +68,7 @@ class HostLoadTest {
         }
     }
 
-    private static final class Member implements HostedMember, Completion<Long> {
+    private final class Member implements HostedMember, Completion<Long> {
         final Host host;
         final Visits visits;
         final GroupTransport transport;
@@ -83,7 +84,8 @@ class HostLoadTest {
             transport = host.loop.newTransport("g" + group, group, visits);
             final MemoryStorage storage = new MemoryStorage(host.id, log).inCluster(group);
             final RaftConfig config = RaftConfig.builder(host.id, IDS).maxCommandBytes(64).maxPending(16)
-                .electionTimeout(electionTimeout).heartbeatInterval(Duration.ofMillis(250)).build();
+                .electionTimeout(electionTimeout).heartbeatInterval(Duration.ofMillis(250))
+                .batchInterval(batchInterval).build();
             parts = new Wiring<>(config, storage, storage.votes(), transport, (index, term, bytes, at, length) -> index,
                 Runnable::run, new SplittableRandom(3L * group + host.id), 0, null,
                 new Resources(1 << 20, 1 << 10, 16, 1, Optional.empty()));
@@ -154,13 +156,18 @@ class HostLoadTest {
 
     /** Elects the leaders. Host 1 leads all groups if the others have a long timeout. */
     private void start(int groups, int timeoutSecondsOfOthers) {
+        start(groups, 1, timeoutSecondsOfOthers);
+    }
+
+    private void start(int groups, int timeoutSecondsOfFirst, int timeoutSecondsOfOthers) {
         IDS.forEach(id -> hosts.add(new Host(id)));
         for (final Host host : hosts) {
             for (int group = 1; group <= groups; group++) {
-                host.loop.add(new Member(host, group, Duration.ofSeconds(host.id == 1 ? 1 : timeoutSecondsOfOthers)));
+                host.loop.add(new Member(host, group,
+                    Duration.ofSeconds(host.id == 1 ? timeoutSecondsOfFirst : timeoutSecondsOfOthers)));
             }
         }
-        run(5);
+        run(3 + 2 * timeoutSecondsOfFirst);
         assertEquals(groups, leaders().count());
     }
 
@@ -210,6 +217,31 @@ class HostLoadTest {
         network.cut(2, 3);
         run(8);
         assertEquals(300, leaders().count());
+    }
+
+    @Test
+    void aLeaderWakesWhenItsBatchIntervalEnds() {
+        batchInterval = Duration.ofMillis(10);
+        start(1, 1);
+        final Member leader = leaders().findFirst().orElseThrow();
+        leader.offer();
+        run(1);
+        assertTrue(leader.commits >= 80, leader.commits + " commands in 100 intervals");
+    }
+
+    @Test
+    void leadersWithoutAMajorityLeaveTheWindowToAHealthyGroup() {
+        start(150, 8, 30);
+        for (final Host host : hosts.subList(1, 3)) {
+            host.loop.members().stream().skip(1).forEach(host.loop::remove);
+        }
+        final Member healthy = hosts.getFirst().loop.members().getFirst();
+        leaders().forEach(Member::offer);
+        run(2);
+        healthy.commits = 0;
+        run(1);
+        assertEquals(150, leaders().count());
+        assertTrue(healthy.commits >= 100, healthy.commits + " commands in a second");
     }
 
     @Test

@@ -71,15 +71,28 @@ public final class CommandWindow {
             return isHeld;
         }
 
+        /**
+         * Replaces {@link #take} for a leader that cannot commit: frees its place, and returns true only while no other
+         * leader has had to wait in this period. A refusal brings no wake-up, so the next visit asks again.
+         */
+        public boolean takeIfUncontended() {
+            if (state != State.FREE) {
+                release();
+            }
+            final boolean isContended = wasFull;
+            wasRefused |= isContended;
+            return !isContended;
+        }
+
         /** Ends a cycle, and frees the place if its batch is committed. Returns whether commands were held back. */
-        public boolean endCycle(boolean leads, long lastIndex, long commitIndex) {
+        public boolean endCycle(boolean canCommit, long lastIndex, long commitIndex) {
             if (wasRefused) { // a place that has come since then is for the next cycle
                 wasRefused = false;
                 return true;
             }
             if (state == State.HELD) {
                 batchEnd = batchEnd == NO_BATCH ? lastIndex : batchEnd;
-                if (!leads || commitIndex >= batchEnd) {
+                if (!canCommit || commitIndex >= batchEnd) {
                     release();
                 }
             }
