@@ -52,8 +52,8 @@ public final class HostRunner {
     private final Transport transport;
     private final HostPools pools;
     private final LoopIdle idle;
-    private final HostLoop<HostedRunner<?>> loop;
-    private final HostedRunner.Host shared;
+    private final HostLoop<PooledNodeRunner<?>> loop;
+    private final PooledNodeRunner.Host shared;
     private final WriteSlots snapshotWrites = new WriteSlots(this::nowNs);
     private final SilentHosts silentHosts;
     private final Thread watcher;
@@ -63,10 +63,10 @@ public final class HostRunner {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Runnable drive = this::drive;
     /** The members whose visits have left the loop. The watcher removes them when those have ended. */
-    private final Map<HostedRunner<?>, Boolean> besideLoop = new ConcurrentHashMap<>();
+    private final Map<PooledNodeRunner<?>, Boolean> besideLoop = new ConcurrentHashMap<>();
     private long visitCount;
     /** The member of {@code visitOnLoop}, or of the last such visit; null while the loop rests. */
-    private volatile @Nullable HostedRunner<?> memberOnLoop;
+    private volatile @Nullable PooledNodeRunner<?> memberOnLoop;
     private volatile boolean watcherRests;
     private volatile boolean visitsAllBesideLoop;
     private volatile boolean closing;
@@ -82,7 +82,7 @@ public final class HostRunner {
         pools = new HostPools(name);
         idle = new LoopIdle(wake -> true, transport.bell(), false);
         loop = new HostLoop<>(id, peers, transport, addressCheck, this::nowNs, idle::wake);
-        shared = new HostedRunner.Host(loop, pools, this::nowNs, logger);
+        shared = new PooledNodeRunner.Host(loop, pools, this::nowNs, logger);
         silentHosts = new SilentHosts(loop.hosts()::isHeard, this::nowNs, new NodeLog(logger, name));
         watcher = Thread.ofPlatform().name(name + "-watch").unstarted(this::watch);
     }
@@ -115,7 +115,7 @@ public final class HostRunner {
             throw new RaftException(refusal + name + " has stopped (" + Stop.because(thrown).reason()
                 + "); close the host, and open it again");
         }
-        for (final HostedRunner<?> member : loop.members()) {
+        for (final PooledNodeRunner<?> member : loop.members()) {
             final Storage other = member.parts.storage;
             if (other.groupName().equals(group)) {
                 throw new IllegalStateException(refusal + "it runs on " + name + " already; "
@@ -139,7 +139,8 @@ public final class HostRunner {
                     share.locate(id, address);
                 }
             });
-            final HostedRunner<R> member = new HostedRunner<>(shared, config, storage, visits, share, stateMachine);
+            final PooledNodeRunner<R> member =
+                new PooledNodeRunner<>(shared, config, storage, visits, share, stateMachine);
             member.parts.snapshots.shareDisk(snapshotWrites.new Slot(visits::wake), followsSnapshotLength);
             member.parts.attendance.deferTo(silentHosts);
             synchronized (this) {
@@ -161,7 +162,7 @@ public final class HostRunner {
         if (closing) {
             throw new IllegalStateException(refusal + name + " is closed; open another host");
         }
-        for (final HostedRunner<?> member : loop.members()) {
+        for (final PooledNodeRunner<?> member : loop.members()) {
             if (member.id.name().equals(id.name()) && member.id.generation() <= id.generation()) {
                 if (!member.mayWait() && !member.isCalledByOtherGroup()) {
                     throw new IllegalStateException(refusal + "the call comes from its state machine or a completion,"
@@ -212,11 +213,11 @@ public final class HostRunner {
     }
 
     /** Runs the visits of one thread, for as long as it is the loop. */
-    private final class Visitor implements Predicate<HostedRunner<?>> {
+    private final class Visitor implements Predicate<PooledNodeRunner<?>> {
         private long visit = NO_VISIT;
 
         @Override
-        public boolean test(HostedRunner<?> member) {
+        public boolean test(PooledNodeRunner<?> member) {
             if (member.needsOwnThread() || visitsAllBesideLoop) {
                 visitBesideLoop(member);
                 return true;
@@ -230,7 +231,7 @@ public final class HostRunner {
         }
     }
 
-    private void visitBesideLoop(HostedRunner<?> member) {
+    private void visitBesideLoop(PooledNodeRunner<?> member) {
         besideLoop.put(member, true);
         wakeWatcher();
         pools.loops.execute(() -> {
@@ -241,7 +242,7 @@ public final class HostRunner {
 
     /** Gives the loop to another thread, if it is still in this visit. */
     private void passLoopOn(long visit) {
-        final HostedRunner<?> member = memberOnLoop;
+        final PooledNodeRunner<?> member = memberOnLoop;
         if (visit != NO_VISIT && member != null && visit == visitOnLoop.get()) {
             besideLoop.put(member, true); // first, since it may find no memory
             if (visitOnLoop.compareAndSet(visit, NO_VISIT)) {
@@ -280,7 +281,7 @@ public final class HostRunner {
                 watchVisits();
                 if (nowNs() >= loggingNs) {
                     loggingNs = nowNs() + LOGGING_NS;
-                    loop.members().forEach(HostedRunner::logNews);
+                    loop.members().forEach(PooledNodeRunner::logNews);
                 }
                 if (!closing) {
                     silentHosts.logNews(Warnings.NOTICES_HELD_NS);
@@ -295,7 +296,7 @@ public final class HostRunner {
     }
 
     private boolean groupsBlockTogether(long passesInRow) {
-        final HostedRunner<?> member = memberOnLoop;
+        final PooledNodeRunner<?> member = memberOnLoop;
         return passesInRow >= (member != null && member.isInUserCode() ? 2 : PASSES_IN_ENGINE);
     }
 
@@ -314,7 +315,7 @@ public final class HostRunner {
 
     /** Polls each member whose visit is under way. */
     private void watchVisits() {
-        final HostedRunner<?> onLoop = memberOnLoop;
+        final PooledNodeRunner<?> onLoop = memberOnLoop;
         if (onLoop != null && !besideLoop.containsKey(onLoop)) {
             watchCallOf(onLoop);
         }
@@ -323,13 +324,13 @@ public final class HostRunner {
         }
     }
 
-    private void watchBesideLoop(HostedRunner<?> member) {
+    private void watchBesideLoop(PooledNodeRunner<?> member) {
         watchCallOf(member);
         // The check is atomic with the removal, so it cannot undo the entry of a visit that begins meanwhile.
         besideLoop.computeIfPresent(member, (key, same) -> key.visits().isUnderWay() && !key.ended ? same : null);
     }
 
-    private void watchCallOf(HostedRunner<?> member) {
+    private void watchCallOf(PooledNodeRunner<?> member) {
         if (member.takeFromSlowCall(nowNs())) {
             idle.wake();
         }
@@ -338,7 +339,7 @@ public final class HostRunner {
     private void endMembersAfterFailure() {
         final Throwable thrown = failure;
         if (thrown != null) { // there is no loop any more
-            for (final HostedRunner<?> member : loop.members()) {
+            for (final PooledNodeRunner<?> member : loop.members()) {
                 member.fail(thrown);
                 if (member.visits().begin(nowNs())) {
                     visitBesideLoop(member);

@@ -181,7 +181,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     final void end(@Nullable Throwable thrown) {
         attempt(() -> {
             if (thrown != null) {
-                stopsBecauseOf(thrown);
+                recordFailure(thrown);
             }
             warnings.logHeldNotices();
             if (parts.state.applier.heldUpAt() != 0) {
@@ -231,14 +231,14 @@ public abstract class NodeRunner<R extends @Nullable Object> {
             step.run();
         } catch (Throwable e) {
             try {
-                stopsBecauseOf(e);
+                recordFailure(e);
             } catch (Throwable noMemory) {
                 // the next step may free some
             }
         }
     }
 
-    final void stopsBecauseOf(Throwable thrown) {
+    final void recordFailure(Throwable thrown) {
         final Stop stop = Stop.because(thrown);
         cycle.keepReason(stop.reason());
         if (stop.reason().equals(loggedReason)) { // a broken port throws again when it is closed

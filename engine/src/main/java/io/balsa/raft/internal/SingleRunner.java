@@ -192,7 +192,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
             next.start();
         } catch (OutOfMemoryError e) {
             running = false;
-            attempt(() -> stopsBecauseOf(e));
+            attempt(() -> recordFailure(e));
         }
     }
 

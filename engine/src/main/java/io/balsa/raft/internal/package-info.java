@@ -2,8 +2,8 @@
  * Assembles and runs a member. This package and those below it are no API: their types are public only for each other.
  *
  * <p>{@code Wiring} builds the parts in steps: {@code Startup} recovers the storage, and each {@code *Parts} class
- * builds one subject. {@code SingleRunner} gives them threads, or {@code HostedRunner} those of a {@code HostRunner}.
- * Begin with {@code DutyCycle}, which is one cycle of the loop.
+ * builds one subject. {@code SingleRunner} gives them threads, or {@code PooledNodeRunner} those of a
+ * {@code HostRunner}. Begin with {@code DutyCycle}, which is one cycle of the loop.
  * {@link io.balsa.raft.core.RaftCore} decides at every step and does no IO. {@code Inbox} hands it the peers'
  * messages, and {@code NodeEffects} carries out each decision at once.
  *

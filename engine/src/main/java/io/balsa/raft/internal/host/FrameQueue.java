@@ -83,7 +83,7 @@ final class FrameQueue {
             controlBytes += isControl ? length : 0;
             isFilled = true;
         }
-        count();
+        reportCapacity();
     }
 
     private boolean isControl(DirectBuffer buffer, int offset, int length) {
@@ -95,7 +95,7 @@ final class FrameQueue {
         };
     }
 
-    private void count() {
+    private void reportCapacity() {
         share.hold(filled.capacity() + read.capacity() - 2L * FIRST_BYTES);
     }
 
@@ -120,6 +120,6 @@ final class FrameQueue {
     synchronized void shrink() {
         shrinkIfEmpty(read);
         shrinkIfEmpty(filled);
-        count();
+        reportCapacity();
     }
 }

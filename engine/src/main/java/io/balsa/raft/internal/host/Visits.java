@@ -18,7 +18,7 @@ public final class Visits {
     private static final long SLOW_DEBT_NS = 10 * ALLOWED_NS;
     private static final long MAX_DEBT_NS = 100 * ALLOWED_NS;
     /** Timers are rounded up to a grid, so that idle groups share wake-ups and datagrams. About 17 ms. */
-    private static final long WIDEST_GRID_NS = 1 << 24;
+    private static final long MAX_GRID_NS = 1 << 24;
     private static final int GRIDS_PER_REST = 8;
 
     // These four belong to the queue.
@@ -91,7 +91,7 @@ public final class Visits {
 
     /** Ends the visit as {@link #end(long, long)} does, and asks for the next one by {@code latestNs}. */
     public void end(long begunNs, long restNs, long latestNs) {
-        final long gridNs = Math.clamp(Long.highestOneBit(restNs / GRIDS_PER_REST), 1, WIDEST_GRID_NS);
+        final long gridNs = Math.clamp(Long.highestOneBit(restNs / GRIDS_PER_REST), 1, MAX_GRID_NS);
         dueNs = Math.min(latestNs, (begunNs + restNs + gridNs - 1) & -gridNs);
         isUnderWay = false;
         post.accept(this);

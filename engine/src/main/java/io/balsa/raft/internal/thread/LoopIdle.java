@@ -28,14 +28,14 @@ public final class LoopIdle {
     private static final int AWAKE = 0;
     private static final int CALLED = 1;
     private static final int ASLEEP = 2;
-    private static final long SHORTEST_NAP_NS = 20_000;
+    private static final long MIN_NAP_NS = 20_000;
     private static final long MAX_NAP_NS = 500_000;
     private static final long MAX_THRIFTY_NAP_NS = 2_000_000;
 
     private final AtomicInteger state = new AtomicInteger();
     private final Optional<Transport.Bell> bell;
     private final Optional<IdleStrategy> strategy;
-    private final long longestNapNs;
+    private final long maxNapNs;
     private volatile Thread sleeper;
     private long workedNs;
 
@@ -53,7 +53,7 @@ public final class LoopIdle {
                     Optional<IdleStrategy> strategy) {
         this.strategy = strategy;
         this.bell = log.test(this::wake) ? bell : Optional.empty();
-        longestNapNs = thrifty ? MAX_THRIFTY_NAP_NS : MAX_NAP_NS;
+        maxNapNs = thrifty ? MAX_THRIFTY_NAP_NS : MAX_NAP_NS;
     }
 
     /** A cycle begins, which finds everything that was handed over before. */
@@ -86,7 +86,7 @@ public final class LoopIdle {
             } else {
                 sleeper = Thread.currentThread();
                 LockSupport.parkNanos(this, Math.min(restNs,
-                    Math.clamp(nowNs - workedNs, SHORTEST_NAP_NS, longestNapNs)));
+                    Math.clamp(nowNs - workedNs, MIN_NAP_NS, maxNapNs)));
             }
         }
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * program's factory has that protection only against the node's own interrupts.
  */
 public final class NodeThread {
-    private static final long LOOK_NS = 20_000_000;
+    private static final long POLL_NS = 20_000_000;
     /** Is set on the threads of a factory; the others are found faster, by their class. */
     private static final ThreadLocal<NodeThread> OF_FACTORY = new ThreadLocal<>();
 
@@ -201,7 +201,7 @@ public final class NodeThread {
             interrupting = true;
             if (isInUserCode()) {
                 if (thread instanceof Own own) {
-                    own.mark();
+                    own.setInterruptFlag();
                 } else {
                     thread.interrupt();
                 }
@@ -224,7 +224,7 @@ public final class NodeThread {
      * the shutdown hooks, and so for the hook that closes the node.
      */
     public boolean awaitEnd() {
-        return Threads.join(thread, LOOK_NS) || isExiting();
+        return Threads.join(thread, POLL_NS) || isExiting();
     }
 
     /** Whether this thread called {@link System#exit}. */
@@ -263,7 +263,7 @@ public final class NodeThread {
             NodeThread.this.interrupt();
         }
 
-        void mark() {
+        void setInterruptFlag() {
             super.interrupt();
         }
     }

@@ -10,7 +10,7 @@ import io.balsa.raft.spi.RaftException;
  * @param trace  where it came from, null where the reason says all
  */
 public record Stop(String reason, Throwable trace) {
-    private static final int LONGEST = 1_000;
+    private static final int MAX_CHARS = 1_000;
 
     /** Describes what a cycle of the loop has thrown. */
     public static Stop because(Throwable thrown) {
@@ -37,6 +37,6 @@ public record Stop(String reason, Throwable trace) {
     /** Returns the first line of a text, cut to the length that suits a message. */
     public static String oneLine(String text) {
         final String line = text.lines().findFirst().orElse("");
-        return line.length() <= LONGEST ? line : line.substring(0, LONGEST) + "...";
+        return line.length() <= MAX_CHARS ? line : line.substring(0, MAX_CHARS) + "...";
     }
 }

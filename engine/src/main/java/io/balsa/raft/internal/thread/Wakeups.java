@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * Belongs to the loop, so a thread that takes the loop over wakes those whom its predecessor has answered.
  */
 public final class Wakeups {
-    private static final int MOST = 256;
+    private static final int MAX_THREADS = 256;
 
-    private final Thread[] threads = new Thread[MOST];
+    private final Thread[] threads = new Thread[MAX_THREADS];
     private int count;
     private @Nullable Runnable poolCall;
 
     void add(Thread thread) {
-        if (count == MOST) {
+        if (count == MAX_THREADS) {
             flush();
         }
         threads[count++] = thread;

@@ -13,8 +13,8 @@ import io.balsa.raft.testkit.checks.Violation;
 import org.agrona.DirectBuffer;
 
 /**
- * Runs the visits of one simulated process, as {@code HostedRunner} does with threads. The cycle runs at the start of
- * its visit, which then stays under way for the time of a vote's force, a slow call or a hung completion.
+ * Runs the visits of one simulated process, as {@code PooledNodeRunner} does with threads. The cycle runs at the start
+ * of its visit, which then stays under way for the time of a vote's force, a slow call or a hung completion.
  */
 final class SimMember implements HostedMember {
     /** The interval of the host's watcher, which acts on what it finds twice. */

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a member's duty cycle on the threads of a host, one visit at a time. */
 @NullMarked
-final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> implements HostedMember {
+final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> implements HostedMember {
     private static final long POLL_NS = 5_000_000;
     /** An end that found no memory is tried again after this. */
     private static final long END_AGAIN_NS = 1_000_000_000;
@@ -63,11 +63,11 @@ final class HostedRunner<R extends @Nullable Object> extends NodeRunner<R> imple
     private int watchedPolls;
 
     /** What a member has of its host. */
-    record Host(HostLoop<HostedRunner<?>> loop, HostPools pools, LongSupplier clock, System.Logger logger) {
+    record Host(HostLoop<PooledNodeRunner<?>> loop, HostPools pools, LongSupplier clock, System.Logger logger) {
     }
 
-    HostedRunner(Host host, RaftConfig config, Storage storage, Visits visits, GroupTransport transport,
-                 StateMachine<R> stateMachine) {
+    PooledNodeRunner(Host host, RaftConfig config, Storage storage, Visits visits, GroupTransport transport,
+                     StateMachine<R> stateMachine) {
         super(config, storage, storage.votes(), transport, stateMachine,
             Resources.onHost(Runtime.getRuntime().maxMemory(), host.pools.alarm), Optional.of(host.pools.futures),
             host.logger, System::nanoTime);
