@@ -33,16 +33,20 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a host's loop on a pooled thread, and watches it. A visit that waits or lasts keeps its thread, and the loop
- * goes on with another. A failure in a visit stops that member; one of the transport stops all.
+ * Runs a {@link HostLoop} on a pooled thread, and monitors it from a watcher thread. A <i>visit</i> is one duty cycle
+ * of one member. A visit that blocks or runs long keeps its thread, and the loop is <i>passed on</i> to another thread.
+ * A failure in a visit stops that member; a failure of the transport stops all members.
  */
 @NullMarked
 public final class HostRunner {
-    /** A visit that the watcher finds twice loses the loop, so it holds up the others for twice this at most. */
+    /** The watcher polls at this interval. A visit that it finds in two polls loses the loop. */
     private static final long WATCH_NS = 8_000_000;
-    /** Groups often block together, on one lock. After two passes in a row, all visits run beside the loop so long. */
+    /** When groups block together, as on one lock, all visits run on other threads for this many polls. */
     private static final int POLLS_BESIDE_LOOP = 12;
-    /** Outside the program's code it takes so many passes, since the thread has mostly just waited for a core. */
+    /**
+     * Groups count as blocked together once the loop was passed on this often in a row outside user code. There a slow
+     * thread has mostly just waited for a core.
+     */
     private static final int PASSES_IN_ENGINE = 5;
     private static final long LOGGING_NS = 250_000_000;
     private static final long POOL_END_NS = 1_000_000_000;
@@ -58,7 +62,9 @@ public final class HostRunner {
     private final SilentHosts silentHosts;
     private final Thread watcher;
     private final long startedNs = System.nanoTime();
-    /** The number of the visit that the loop is in. Who resets it has the loop. */
+    /**
+     * Holds the number of the loop's visit. The thread that resets it to {@code NO_VISIT} decides who runs the loop.
+     */
     private final AtomicLong visitOnLoop = new AtomicLong(NO_VISIT);
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Runnable drive = this::drive;
@@ -74,7 +80,7 @@ public final class HostRunner {
     private volatile boolean loopHasEnded;
     private volatile @Nullable Throwable failure;
 
-    /** Takes the arguments that {@link HostLoop} describes. */
+    /** Builds a host without starting it. The constructor of {@link HostLoop} describes the arguments. */
     public HostRunner(int id, Collection<Integer> peers, Transport transport, UnaryOperator<String> addressCheck,
                       System.Logger logger) {
         name = "host-" + id;
@@ -104,7 +110,7 @@ public final class HostRunner {
         return System.nanoTime() - startedNs;
     }
 
-    /** Refuses a group that cannot start here now. */
+    /** Throws if the host is closed or has failed, or already runs a group with this name or cluster id. */
     public void requirePlaceFor(String group, long clusterId) {
         final String refusal = "group " + group + " cannot start: ";
         final Throwable thrown = failure;
@@ -177,7 +183,7 @@ public final class HostRunner {
         }
     }
 
-    /** Notes a tombstone, for other hosts and for clients. */
+    /** Records in memory that a generation is deleted, so that other hosts and clients are told. */
     public void addDeleted(GroupId id) {
         loop.groupIds().addDeleted(id);
     }
@@ -193,7 +199,7 @@ public final class HostRunner {
                 isLast = !running; // one more turn sends the members' last frames
                 final int work = loop.turn(visitor);
                 if (work == HostLoop.LOOP_IS_GONE) {
-                    idle.wake(); // its new thread: the visit has ended
+                    idle.wake(); // The loop's new thread must learn that the visit has ended.
                     return;
                 }
                 if (work > 0) {
@@ -204,7 +210,7 @@ public final class HostRunner {
                 }
             } while (!isLast);
         } catch (Throwable e) {
-            synchronized (this) { // no member is added behind it
+            synchronized (this) { // The monitor ensures that no member is added after the failure.
                 failure = e;
             }
         }
@@ -216,6 +222,7 @@ public final class HostRunner {
     private final class Visitor implements Predicate<PooledNodeRunner<?>> {
         private long visit = NO_VISIT;
 
+        /** Runs or dispatches the member's visit, and returns whether the calling thread still runs the loop. */
         @Override
         public boolean test(PooledNodeRunner<?> member) {
             if (member.needsOwnThread() || visitsAllBesideLoop) {
@@ -231,6 +238,7 @@ public final class HostRunner {
         }
     }
 
+    /** Runs the member's visit on another pooled thread, without waiting for it. */
     private void visitBesideLoop(PooledNodeRunner<?> member) {
         besideLoop.put(member, true);
         wakeWatcher();
@@ -240,11 +248,11 @@ public final class HostRunner {
         });
     }
 
-    /** Gives the loop to another thread, if it is still in this visit. */
+    /** Continues the loop on another thread, if the loop is still in the visit with this number. */
     private void passLoopOn(long visit) {
         final PooledNodeRunner<?> member = memberOnLoop;
         if (visit != NO_VISIT && member != null && visit == visitOnLoop.get()) {
-            besideLoop.put(member, true); // first, since it may find no memory
+            besideLoop.put(member, true); // This comes first, since it may run out of memory.
             if (visitOnLoop.compareAndSet(visit, NO_VISIT)) {
                 pools.loops.execute(drive);
             }
@@ -258,6 +266,10 @@ public final class HostRunner {
         }
     }
 
+    /**
+     * Runs the watcher thread: starts the loop, relieves it of slow visits, logs warnings, and closes the transport at
+     * the end.
+     */
     private void watch() {
         pools.loops.execute(drive);
         long lastVisit = NO_VISIT;
@@ -266,7 +278,7 @@ public final class HostRunner {
         long besideUntil = 0;
         long loggingNs = LOGGING_NS;
         for (long polls = 1; !loopHasEnded || (running && !loop.members().isEmpty()); polls++) {
-            Thread.interrupted(); // with the mark no park lasts
+            Thread.interrupted(); // A set interrupt flag would end each park at once.
             awaitPoll(loggingNs);
             try {
                 if (lastVisit != NO_VISIT && lastVisit == visitOnLoop.get()) {
@@ -288,13 +300,14 @@ public final class HostRunner {
                 }
                 endMembersAfterFailure();
             } catch (OutOfMemoryError e) {
-                // the loop finds it out as well, and says so
+                // The loop runs out of memory as well, and reports it.
             }
         }
         Thread.interrupted();
         transport.close();
     }
 
+    /** Returns whether the loop was passed on so often in a row that all visits should run on other threads. */
     private boolean groupsBlockTogether(long passesInRow) {
         final PooledNodeRunner<?> member = memberOnLoop;
         return passesInRow >= (member != null && member.isInUserCode() ? 2 : PASSES_IN_ENGINE);
@@ -302,7 +315,7 @@ public final class HostRunner {
 
     /** Sleeps until a visit begins or {@code latestNs} has come, and then for the interval between two polls. */
     private void awaitPoll(long latestNs) {
-        watcherRests = true; // before the reads: a visit that they miss sees this
+        watcherRests = true; // A visit that the reads below miss sees this flag, and unparks the watcher.
         if (memberOnLoop == null && besideLoop.isEmpty() && !visitsAllBesideLoop && !loopHasEnded) {
             LockSupport.parkNanos(this, latestNs - nowNs());
         }
@@ -313,7 +326,7 @@ public final class HostRunner {
         }
     }
 
-    /** Polls each member whose visit is under way. */
+    /** Checks each member whose visit is under way for a slow call of its state machine. */
     private void watchVisits() {
         final PooledNodeRunner<?> onLoop = memberOnLoop;
         if (onLoop != null && !besideLoop.containsKey(onLoop)) {
@@ -324,6 +337,7 @@ public final class HostRunner {
         }
     }
 
+    /** Checks the member for a slow call, and removes it from {@code besideLoop} once its visit has ended. */
     private void watchBesideLoop(PooledNodeRunner<?> member) {
         watchCallOf(member);
         // The check is atomic with the removal, so it cannot undo the entry of a visit that begins meanwhile.
@@ -349,8 +363,8 @@ public final class HostRunner {
     }
 
     /**
-     * Stops all members side by side, each with its hand-over, and then the host. A thread of the host only begins
-     * that, since it would wait for itself.
+     * Stops all members, each after its leadership transfer, and then the host. Blocks until that is done, except on a
+     * thread that runs this host's members, which would wait for itself.
      */
     public void stop(Duration timeout) {
         final boolean isFirst;

@@ -83,7 +83,7 @@ public final class HostedCycle {
         return true;
     }
 
-    /** Ends the visit after a {@link #run} that returned true. */
+    /** Ends the visit and schedules the next one, after a {@link #run} that returned true. */
     public void endVisit() {
         if (core.role() != Role.FOLLOWER || core.leaderId() < 0) {
             visits.end(begunNs, restNs, nextBeatNs);

@@ -48,9 +48,9 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public abstract class NodeRunner<R extends @Nullable Object> {
-    /** {@link #close} waits for so long, and as long again once it has interrupted the program's code. */
+    /** Is the usual timeout of {@link #close}, which may wait twice: before and after it interrupts user code. */
     public static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
-    /** What is under way at the end is answered in less, unless a completion blocks. */
+    /** A shutdown waits this long for pending calls to be answered, which suffices unless a completion blocks. */
     static final long ANSWERS_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long STATUS_TIMEOUT_MS = 1_000;
@@ -110,7 +110,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         listeners.logTo(events, warnings::isClosing);
     }
 
-    /** Tells the loop that a caller has handed it something. */
+    /** Wakes the member's loop, after a caller has queued a request. Any thread may call it. */
     public abstract void wake();
 
     /** Returns the threads that complete the callers' futures. */
@@ -119,7 +119,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** Returns the group's name if the member runs on a host. */
     public abstract Optional<String> hostedGroup();
 
-    /** Returns what the member's host knows of its group. */
+    /** Returns a view that tells whether the group was deleted, or has another cluster id on another host. */
     public GroupFate fate() {
         return GroupFate.UNKNOWN;
     }
@@ -133,16 +133,16 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** Returns whether the loop may be waiting for the calling thread. */
     abstract boolean holdsUpLoop();
 
-    /** Ends what writes to the storage beside the loop. */
+    /** Stops the runner's own threads that write to the storage. */
     abstract void beforeStorageCloses();
 
-    /** Gives up the threads, once the member has {@link #ended}. */
+    /** Releases the member's threads or its place on the host, once it has {@link #ended}. */
     abstract void afterEnd();
 
-    /** Waits a little, and returns whether all threads have left this member. */
+    /** Waits for some milliseconds at most, and returns whether no thread runs this member any more. */
     abstract boolean awaitThreads();
 
-    /** Returns the threads that are in this member now, the loop's first. */
+    /** Returns the threads that run this member now, beginning with the one that runs its duty cycle. */
     abstract List<NodeThread> threads();
 
     /** Interrupts the program's code that runs for this member. */
@@ -158,7 +158,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         });
     }
 
-    /** Answers those who wait for a status. The loop calls it after each cycle. */
+    /** Publishes a fresh status, and metrics, if a caller has asked for them. The loop calls it after each cycle. */
     final void answerStatus() {
         final long asked = statusAsked.get();
         if (asked > statusAnswered) {
@@ -172,12 +172,15 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         }
     }
 
-    /** System.nanoTime() may be negative; the core's clock may not. */
+    /** Returns the nanoseconds since this runner was built. The core needs a clock that is never negative. */
     public final long nowNs() {
         return clock.getAsLong() - startedNs;
     }
 
-    /** Comes to its end whatever is thrown on the way: memory may be short, and ports may be the program's. */
+    /**
+     * Shuts the member down: resigns, answers all pending calls, closes transport and storage, and tells the listeners.
+     * Each step runs even if an earlier one throws. {@code thrown} is the failure that stops the member, or null.
+     */
     final void end(@Nullable Throwable thrown) {
         attempt(() -> {
             if (thrown != null) {
@@ -191,7 +194,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         });
         attempt(cycle::resign);
         attempt(parts.events::resign);
-        // Beside each other: a disk may hang and must not keep callers waiting, nor a completion the files open.
+        // Answers run in parallel: a hung disk must not delay callers, nor a hung completion keep the files open.
         final Runnable awaitAnswers = answerBeside(() -> attempt(cycle::answerAll));
         attempt(parts.transport::close);
         attempt(this::beforeStorageCloses);
@@ -210,7 +213,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         GuardedLogger.flush();
     }
 
-    /** Starts {@code answers} on another thread. Returns the step that waits for them, and interrupts them at last. */
+    /**
+     * Starts {@code answers} on another thread. Returns a step that waits for that thread, and interrupts it after
+     * {@code ANSWERS_NS}.
+     */
     Runnable answerBeside(Runnable answers) {
         final NodeThread beside = new NodeThread(threadOwner(), name + "-answers", answers);
         beside.thread().setDaemon(true);
@@ -225,7 +231,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         };
     }
 
-    /** Goes on with the next step whatever this one throws; the first failure is the node's. */
+    /** Runs {@code step}, and passes whatever it throws to {@link #recordFailure}. Throws nothing. */
     final void attempt(Runnable step) {
         try {
             step.run();
@@ -238,6 +244,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         }
     }
 
+    /** Logs {@code thrown} as a reason why the member stops. The status keeps the first such reason. */
     final void recordFailure(Throwable thrown) {
         final Stop stop = Stop.because(thrown);
         cycle.keepReason(stop.reason());
@@ -271,6 +278,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         return leaderListeners;
     }
 
+    /** Returns a future that completes after the shutdown, with the reason of a failure or else empty. */
     public CompletableFuture<Optional<String>> ended() {
         return Promise.of(end, futures());
     }
@@ -282,7 +290,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         return promised;
     }
 
-    /** As {@link #promise}, for a request that is cancelled when its caller cancels the future or completes it. */
+    /** Acts as {@link #promise}, and cancels {@code outcome} when the returned future is cancelled or completed. */
     public <T extends @Nullable Object> CompletableFuture<T> cancellable(CompletableFuture<T> outcome) {
         final CompletableFuture<T> promised = promise(outcome);
         final CompletableFuture<T> unused = promised.whenComplete((value, failure) -> outcome.cancel(false));
@@ -294,7 +302,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         return Math.max(0, nowNs() - parts().inbox.meters().contactNs());
     }
 
-    /** Wakes the loop for a request and waits for its outcome. A timeout or an interrupt cancels the request. */
+    /**
+     * Wakes the loop and waits for {@code outcome}. After a timeout or an interrupt, cancels it and returns the value
+     * of {@code otherwise}.
+     */
     public <T extends @Nullable Object> T await(CompletableFuture<T> outcome, Duration timeout, Supplier<T> otherwise) {
         wake();
         try {
@@ -310,7 +321,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         return otherwise.get();
     }
 
-    /** A thread of this node goes on with the state machine and the completions: it cannot wait for what comes next. */
+    /**
+     * Throws {@link IllegalStateException} unless {@link #mayWait}, since a blocking call would deadlock. The message
+     * names the blocking {@code call}, and the method to use {@code instead}.
+     */
     public void refuseToWaitForItself(String call, String instead) {
         if (!mayWait()) {
             throw new IllegalStateException(call + " was called by the state machine or a completion of "
@@ -319,12 +333,12 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         }
     }
 
-    /** Whether the calling thread may wait for the loop. */
+    /** Returns whether the calling thread may block on the loop: false if it runs this member or its host. */
     public boolean mayWait() {
         return !NodeThread.isOf(threadOwner());
     }
 
-    /** Asks the loop for its status, and waits for that a second at most. */
+    /** Asks the loop for a fresh status. Returns the last known one after a second, or if the caller cannot wait. */
     public RaftStatus status() {
         final long asked = statusAsked.incrementAndGet();
         wake();
@@ -354,7 +368,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         warnings.ageNoticesBy(() -> shift.applyAsLong(nowNs()));
     }
 
-    /** Lets the commands under way finish, and hands leadership over. A thread of this node waits for neither. */
+    /**
+     * Refuses new commands, lets the pending ones finish, and transfers the leadership, all within {@code timeout}. A
+     * thread that may not wait for the loop only begins the first step.
+     */
     public void withdraw(Duration timeout) {
         expectClose();
         final long deadlineNs = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
@@ -365,7 +382,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         }
     }
 
-    /** Hands leadership over, again and again while another member may still take it in time. */
+    /** Transfers the leadership, and retries until {@code deadlineNs} while another member may still take it. */
     private void stopLeading(long deadlineNs) {
         boolean again = true;
         while (again && parts.leadership.get().leads()) {
@@ -391,7 +408,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         wake();
     }
 
-    /** Ends the node. Interrupts the program's code after {@code timeoutNs}, and returns after twice that. */
+    /**
+     * Shuts the member down, and waits for that if {@link #mayWait}. Interrupts user code after {@code timeoutNs}, and
+     * gives up with a warning after twice that time.
+     */
     public void close(long timeoutNs) {
         beginClose(); // before anything that needs memory
         closeAll(List.of(this), timeoutNs);
@@ -422,6 +442,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         }
     }
 
+    /** Waits up to {@code timeoutNs} in all, and returns the nodes that it waited for in vain. */
     private static List<NodeRunner<?>> stillRunningAfter(long timeoutNs, List<? extends NodeRunner<?>> nodes) {
         final long deadlineNs = System.nanoTime() + timeoutNs;
         final List<NodeRunner<?>> late = new ArrayList<>();
@@ -439,6 +460,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
             + ", which has not come back from " + stays.place() + "; the rest follows when that returns"));
     }
 
+    /** Waits until the member has ended and its threads have left it. Returns false at {@code deadlineNs}. */
     private boolean haveEnded(long deadlineNs) {
         boolean over;
         do {
@@ -450,7 +472,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         return over;
     }
 
-    /** The loop called {@link System#exit} in a completion and never comes back: the thread that closes does it. */
+    /** Shuts the member down on the closing thread, since a completion has called {@link System#exit} on the loop. */
     private synchronized void endInPlaceOfLoop() {
         if (!ended) {
             end(null);

@@ -31,13 +31,13 @@ import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a member's duty cycle on the threads of a host, one visit at a time. */
+/** Runs one member on the pooled threads of a {@link HostRunner}, one duty cycle in each <i>visit</i>. */
 @NullMarked
 final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> implements HostedMember {
     private static final long POLL_NS = 5_000_000;
-    /** An end that found no memory is tried again after this. */
+    /** A shutdown that ran out of memory is retried after this time. */
     private static final long END_AGAIN_NS = 1_000_000_000;
-    /** A visit that is long outside the program's code has mostly waited for a core, so it counts this at most. */
+    /** Caps the time charged for a visit outside user code, since such a visit has mostly waited for a core. */
     private static final long MAX_ENGINE_VISIT_NS = 5_000_000;
 
     final GroupId id;
@@ -48,21 +48,21 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
     private final HostedCycle hostedCycle;
     private final PoolShare futures;
     private final long takeOverNs;
-    /** Keeps an interrupt from a thread that has gone on to another member. */
+    /** This lock prevents an interrupt from reaching a thread that has moved on to another member. */
     private final Object interrupts = new Object();
     private volatile @Nullable NodeThread visitor;
-    /** The thread in a call of the state machine from which the member was taken. */
+    /** Is the thread that is still in a slow call of the state machine after {@link #takeFromSlowCall}, or null. */
     private volatile @Nullable NodeThread caller;
     private volatile Members members;
     private volatile @Nullable Throwable failure;
-    /** Whether the watcher has found this visit in the program's code. */
+    /** Is true once the watcher has found the current visit in user code. */
     private volatile boolean wasInUserCode;
     // These three belong to the watcher.
     private long watchedCall;
     private long watchedSinceNs;
     private int watchedPolls;
 
-    /** What a member has of its host. */
+    /** Holds the parts that all members of a host share. */
     record Host(HostLoop<PooledNodeRunner<?>> loop, HostPools pools, LongSupplier clock, System.Logger logger) {
     }
 
@@ -84,22 +84,25 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
     }
 
     /**
-     * Returns whether the visit that has begun needs its own thread. While a call is away, the member makes no other.
-     * The force of a vote would pass the loop on, and all groups would wait until its next thread is scheduled. With
-     * busy cores, those waits would add up to further elections.
+     * Returns whether the visit that has begun should run on another thread than the host's loop: the member may force
+     * a vote, is closing, or is slow and can call its state machine. Clears the transport's note of election frames.
+     * Only the loop calls it.
+     *
+     * <p>Forcing a vote on the loop would pass the loop on, and all groups would wait until its next thread is
+     * scheduled. With busy cores, those waits would add up to further elections.
      */
     boolean needsOwnThread() {
         return transport.takeElectionNews() || !running
             || (visits.isSlow() && (!parts.loopOwner.isAway() || parts.loopOwner.isBack()));
     }
 
-    /** Returns whether the visit under way is in the state machine or a completion. Any thread. */
+    /** Returns whether the visit under way is in the state machine or a completion. Any thread may call it. */
     boolean isInUserCode() {
         final NodeThread thread = visitor;
         return thread != null && thread.isInUserCode();
     }
 
-    /** Runs the visit that has begun, or ends the member. Throws nothing. */
+    /** Runs one duty cycle, or shuts the member down if it was closed or has failed. Throws nothing. */
     void visit() {
         final NodeThread self = NodeThread.current();
         visitor = self;
@@ -123,7 +126,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         }
     }
 
-    /** Returns false if the member was closed meanwhile, and the calling thread is to end it. */
+    /** Runs one duty cycle. Returns false if the member was closed meanwhile, and the caller must shut it down. */
     private boolean runCycle(@Nullable NodeThread self) {
         final long begunNs = host.clock.getAsLong();
         final boolean mayCall = !parts.loopOwner.isAway();
@@ -155,6 +158,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return true;
     }
 
+    /** Clears {@code visitor}, so that this member's interrupts no longer reach the calling thread. */
     private void leave() {
         synchronized (interrupts) {
             visitor = null;
@@ -162,8 +166,8 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
     }
 
     /**
-     * Takes the member from a call of the state machine that has lasted for half a heartbeat interval, so that its
-     * heartbeats go on. Returns whether it has. For the watcher.
+     * Ends a visit that has been in one call of the state machine for half a heartbeat interval, so that later visits
+     * send heartbeats while the call goes on. Returns whether it ended the visit. Only the watcher calls it.
      */
     boolean takeFromSlowCall(long nowNs) {
         if (isInUserCode()) {
@@ -189,7 +193,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return true;
     }
 
-    /** Logs what an operator should know. For the watcher. */
+    /** Logs the member's pending warnings. Only the watcher calls it. */
     void logNews() {
         warnings.logNews();
         warnings.logMismatch(transport.mismatch());
@@ -197,7 +201,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         warnings.pollCompletions(thread != null && watchedCall == LoopOwner.FREE && thread.isInUserCode(), thread);
     }
 
-    /** Stops the member at its next visit, because of its host. */
+    /** Makes the member stop at its next visit, with the host's failure as the reason. */
     void fail(Throwable ofHost) {
         if (running) {
             failure = ofHost;
@@ -256,7 +260,10 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return host.loop.groupIds().fateOf(id);
     }
 
-    /** Also waits in the state machine or a completion of another group, while the loop goes on without that thread. */
+    /**
+     * Closes the member. Unlike the inherited method, it also waits when the state machine or a completion of another
+     * group calls it; the host's loop then continues on another thread.
+     */
     @Override
     public void close(long timeoutNs) {
         super.close(timeoutNs);

@@ -30,14 +30,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a member's duty cycle on threads of its own. Of its two threads one is the loop. The other watches, and takes
- * the loop over when a call of the state machine, or a force of the loop's own, is slow.
+ * Runs a member's duty cycle on two threads of its own. One runs the loop. The other watches, and takes the loop over
+ * when the first is slow in a call of the state machine or in forcing the log.
  */
 @NullMarked
 public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R> {
-    /** One writes snapshots, one reads them to be sent, one receives them. Forces of a state share them. */
+    /** One thread each writes, sends and receives snapshots. They also force a state that is kept on disk. */
     private static final int OFF_LOOP_THREADS = 3;
-    /** The watcher's interval on a node that applies nothing. */
+    /** The watcher sleeps for this time while the member applies nothing. */
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int RESERVE_BYTES = 256 << 10;
     private static final Duration DEFAULT_APPLY_BUDGET = RaftConfig.of(0, List.of(0)).applyBudget();
@@ -50,7 +50,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     private volatile NodeThread first;
     private volatile NodeThread second;
     private volatile NodeThread loop;
-    /** Given back when the node ends, which takes some memory, also where there is none left. */
+    /** Is freed before the shutdown, so that the shutdown can allocate even when the heap is full. */
     @SuppressWarnings("UnusedVariable") // only its space is used
     private byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
@@ -118,7 +118,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
             factory.ifPresentOrElse(second::start, second::start);
             // Last: from here on it is the loop that closes everything.
             factory.ifPresentOrElse(first::start, first::start);
-        } catch (RuntimeException | Error e) { // of the factory, or no memory for a thread
+        } catch (RuntimeException | Error e) { // The factory has failed, or there is no memory for a thread.
             ended = true;
             LockSupport.unpark(second.thread());
             offLoop.shutdown();
@@ -128,6 +128,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         }
     }
 
+    /** Runs one of the two threads, which swap the roles of loop and watcher at each takeover. */
     private void run(boolean isLoop) {
         TimerSlack.lower();
         boolean drives = isLoop;
@@ -177,8 +178,8 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     }
 
     /**
-     * Starts another thread to watch, since the state machine goes on while the disk stalls. The thread in the force
-     * ends with it, and closing the log waits for that.
+     * Starts a new watcher in place of the thread that is {@code stalled} in a force, since the state machine goes on
+     * meanwhile. The stalled thread ends after its force, and closing the log waits for that.
      */
     private void replace(NodeThread stalled) {
         stalled.thread().setName(name + "-force");
@@ -206,7 +207,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
                 final long cycleNs = nowNs();
                 final int work = cycle.doWork(cycleNs);
                 if (work == DutyCycle.LOOP_IS_GONE) {
-                    idle.wake(); // its new owner: the result of the call is ready
+                    idle.wake(); // The loop's new thread must pick up the result of the call.
                     return true;
                 }
                 answerStatus();
@@ -258,7 +259,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         return this;
     }
 
-    /** The loop waits for its own completions, and its end for those that are told then. */
+    /** Returns true on the loop's thread, and during the shutdown on every thread of this member. */
     @Override
     boolean holdsUpLoop() {
         return loop.isCurrent() || (!running && !mayWait());

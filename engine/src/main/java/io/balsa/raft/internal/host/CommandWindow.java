@@ -47,12 +47,12 @@ public final class CommandWindow {
         FREE, WAITING, HELD
     }
 
-    /** Is one member's claim on the window. For the thread that visits the member. */
+    /** Represents one member's permit to append commands. Only the thread that visits the member calls it. */
     public final class Place {
         private final Runnable wakeMember;
         private volatile State state = State.FREE;
         private long heldSinceNs;
-        /** The last entry of the first cycle that used this place. */
+        /** Is the last log index of the first cycle that used this place, or {@code NO_BATCH}. */
         private long batchEnd = NO_BATCH;
         private boolean wasRefused;
 
@@ -60,7 +60,10 @@ public final class CommandWindow {
             this.wakeMember = wakeMember;
         }
 
-        /** Returns whether the member may append commands. After a refusal, it is woken in its turn. */
+        /**
+         * Tries to acquire the place without blocking, and returns whether the member may append commands. After a
+         * refusal the member is queued, and is woken when it holds the place.
+         */
         public boolean take() {
             if (state == State.FREE) {
                 batchEnd = NO_BATCH;
@@ -84,7 +87,10 @@ public final class CommandWindow {
             return !isContended;
         }
 
-        /** Ends a cycle, and frees the place if its batch is committed. Returns whether commands were held back. */
+        /**
+         * Frees the place if its batch is committed or {@code canCommit} is false. Returns true, and frees nothing, if
+         * commands were refused in this cycle.
+         */
         public boolean endCycle(boolean canCommit, long lastIndex, long commitIndex) {
             if (wasRefused) { // a place that has come since then is for the next cycle
                 wasRefused = false;
@@ -119,17 +125,17 @@ public final class CommandWindow {
         unanswered += wasAnswered ? 0 : 1;
     }
 
-    /** Notes how long a member that was due has waited for its visit. For the loop. */
+    /** Notes how long a member that was due has waited for its visit. Only the loop calls it. */
     void onVisit(long waitedNs) {
         wasLate |= waitedNs > LATE_VISIT_NS;
     }
 
-    /** Returns when {@link #poll} may let a waiting leader in. For the loop. */
+    /** Returns when {@link #poll} may let a waiting leader in. Only the loop calls it. */
     long dueNs() {
         return wasFull ? periodEndNs : Long.MAX_VALUE;
     }
 
-    /** Resizes the window at the end of each period. For the loop. */
+    /** Resizes the window at the end of each period. Only the loop calls it. */
     void poll(long nowNs) {
         if (nowNs >= periodEndNs) {
             periodEndNs = nowNs + PERIOD_NS;
@@ -137,6 +143,7 @@ public final class CommandWindow {
         }
     }
 
+    /** Resizes the window, revokes the places that were held for {@code MAX_HOLD_NS}, and admits waiting leaders. */
     private synchronized void endPeriod(long nowNs) {
         if (wasLate || unanswered > heartbeats / HEARTBEATS_PER_MISS) {
             size = Math.max(MIN_PLACES, size / 2);
@@ -155,6 +162,7 @@ public final class CommandWindow {
         wasFull = !waiting.isEmpty();
     }
 
+    /** Grants the place if the window has room, and queues it otherwise. */
     private synchronized void enter(Place place) {
         if (holders.size() < size) {
             hold(place);

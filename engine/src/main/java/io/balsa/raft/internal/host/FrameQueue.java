@@ -20,13 +20,13 @@ import org.agrona.ExpandableRingBuffer;
  * for votes and heartbeats, and a member that reads its frames has room for its largest entry.
  */
 final class FrameQueue {
-    /** Further frames are lost. Only a member that stands still gets so far behind. */
+    /** Frames beyond this many bytes are dropped. Only a stalled member gets so far behind. */
     static final int MAX_BYTES = 4 << 20;
     static final int FIRST_BYTES = 1 << 10;
-    /** A member stands still once a frame has waited for so long. */
+    /** A member counts as stalled once a frame has waited for this time. */
     static final long STANDSTILL_NS = 1_000_000_000;
 
-    /** Frames with commands or snapshots leave this much to the others. */
+    /** This many bytes are reserved for frames that carry neither commands nor a snapshot. */
     private static final int CONTROL_BYTES = 8 << 10;
     private static final int HEARTBEAT_BYTES = MessageHeaderDecoder.ENCODED_LENGTH + AppendEntriesDecoder.BLOCK_LENGTH
         + AppendEntriesDecoder.EntriesDecoder.HEADER_SIZE;
@@ -59,10 +59,15 @@ final class FrameQueue {
         }
     }
 
+    /** Sets how many bytes of entries the queue accepts even when the host's budget is spent. */
     synchronized void reserveForEntry(int bytes) {
         entryBytes = bytes;
     }
 
+    /**
+     * Copies a frame into the queue, or drops it if there is no room. Also drops a stalled member's backlog when the
+     * budget recalls its memory. Only the loop calls it.
+     */
     synchronized void add(DirectBuffer buffer, int offset, int length) {
         if (!isFilled) {
             filledSinceNs = clock.getAsLong();
@@ -95,11 +100,12 @@ final class FrameQueue {
         };
     }
 
+    /** Tells the budget by how many bytes the two buffers have grown. */
     private void reportCapacity() {
         share.hold(filled.capacity() + read.capacity() - 2L * FIRST_BYTES);
     }
 
-    /** Hands over at most {@code limit} frames. For the member. */
+    /** Passes up to {@code limit} frames to {@code consumer}. Only the thread that visits the member calls it. */
     void poll(ExpandableRingBuffer.MessageConsumer consumer, int limit) {
         if (read.isEmpty() && isFilled) {
             swap();
@@ -116,7 +122,7 @@ final class FrameQueue {
         isFilled = false;
     }
 
-    /** Returns the empty buffers to their first size. For the member, between two polls. */
+    /** Shrinks the empty buffers to their initial size. The member calls it between two polls. */
     synchronized void shrink() {
         shrinkIfEmpty(read);
         shrinkIfEmpty(filled);

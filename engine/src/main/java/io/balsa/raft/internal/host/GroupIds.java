@@ -10,7 +10,7 @@ import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.GroupId;
 import org.jspecify.annotations.Nullable;
 
-/** Knows which generation of each name runs on this host, and which were deleted here. Any thread. */
+/** Knows which generation of each name runs on this host, and which were deleted here. Any thread may call it. */
 public final class GroupIds {
     /** The host tells others of so many deleted names, the latest ones. Its tombstones on disk have no such bound. */
     static final int MAX_DELETED = 16_384;
@@ -26,6 +26,7 @@ public final class GroupIds {
     GroupIds() {
     }
 
+    /** Returns the id of a name, which is the cluster id of its generation 0. */
     private static long idOf(String name) {
         return GroupId.of(name, 0).clusterId();
     }
@@ -54,7 +55,7 @@ public final class GroupIds {
         }
     }
 
-    /** Returns what a client port needs to know of a member of this group. */
+    /** Returns a live view of whether this group is deleted, or has a leader under another cluster id elsewhere. */
     public GroupFate fateOf(GroupId id) {
         final long nameId = idOf(id.name());
         return new GroupFate() {

@@ -73,6 +73,7 @@ final class GroupNotices {
         }
     }
 
+    /** Handles another host's notice: answers it, or records a mismatch. Ignores a malformed notice. */
     void onFrame(DirectBuffer buffer, int offset, int length) {
         decoder.wrap(buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH, GroupNoticeDecoder.BLOCK_LENGTH,
             GroupNoticeDecoder.SCHEMA_VERSION);
@@ -96,6 +97,10 @@ final class GroupNotices {
         }
     }
 
+    /**
+     * Compares the ids that {@code host} has stated in {@code decoder} with the local ones. Answers if that generation
+     * is deleted here, and records a mismatch if the name runs here under another cluster id.
+     */
     private void onMemberOf(int host) {
         final GroupIds.Running running = ids.withNameId(decoder.nameId());
         if (decoder.generation() <= ids.deletedUpTo(decoder.nameId())) {
@@ -110,7 +115,10 @@ final class GroupNotices {
         }
     }
 
-    /** Keeps the first of several mismatches of equal weight, so that the member's warning stays the same. */
+    /**
+     * Records the mismatch in {@code decoder} for the member. Keeps the first of several of equal weight, so that the
+     * member's warning stays the same.
+     */
     private void noteMismatch(GroupIds.Running running, int host) {
         final GroupTransport member = running.member().transport();
         final Mismatch known = member.mismatch;

@@ -16,14 +16,14 @@ import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is one group's share of the host's transport. It belongs to the thread that visits the member, and touches only
- * queues.
+ * Gives one group a view of the host's transport, which only fills and drains queues. The thread that visits the member
+ * calls it, unless a method says otherwise.
  */
 public final class GroupTransport implements Transport, MemoryShares.Source {
     final String group;
-    /** The hosts from which frames have come since the loop last cleared it. Belongs to the loop. */
+    /** Holds the hosts that have sent frames since {@link LeaderSpread} cleared the set. Only the loop uses it. */
     final IntHashSet heard = new IntHashSet();
-    /** Only the loop writes it. */
+    /** Is the value of {@link #mismatch()}, or null. Only the loop writes it. */
     volatile @Nullable Mismatch mismatch;
 
     private final Shared shared;
@@ -33,19 +33,21 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     private final FrameQueue received;
     private final Int2ObjectHashMap<Route> routes = new Int2ObjectHashMap<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    /** Belongs to the loop. */
+    /** Decodes the frames in {@link #receive}, on the loop's thread. */
     private final MessageHeaderDecoder arrivingHeader = new MessageHeaderDecoder();
     private final ExpandableRingBuffer.MessageConsumer deliver =
         (buffer, offset, length, head) -> deliver(buffer, offset, length);
     private FrameHandler handler = (buffer, offset, length) -> {};
     private int delivered;
-    /** Whether the frame that the member handles now is a handshake. */
+    /** Records whether the frame that the member handles now is a handshake. */
     private boolean isInHandshake;
     private boolean closed;
-    /** Whether a frame of an election has come since the last {@link #takeElectionNews}. Belongs to the loop. */
+    /**
+     * Records whether a frame of an election has come since the last {@link #takeElectionNews}. Belongs to the loop.
+     */
     private boolean hasElectionNews;
 
-    /** What all groups of a host have in common. */
+    /** Holds what all groups of a host share. The three sizes are the maximum frame lengths of the streams. */
     record Shared(int selfId, String address, PeerHosts hosts, int controlBytes, int appendBytes, int snapshotBytes) {
     }
 
@@ -70,7 +72,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         received = new FrameQueue(shares.received(), memory::nowNs);
     }
 
-    /** Queues a frame for the member, and wakes it. For the loop. */
+    /** Queues a frame for the member, and wakes it. Only the loop calls it. */
     void receive(int from, DirectBuffer buffer, int offset, int length) {
         heard.add(from);
         final int template = arrivingHeader.wrap(buffer, offset).templateId();
@@ -80,7 +82,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         wakeMember.run();
     }
 
-    /** Returns whether a frame has come since the last call that may have the member force a vote. For the loop. */
+    /** Returns whether a frame of an election has arrived, and clears that note. Only the loop calls it. */
     public boolean takeElectionNews() {
         final boolean had = hasElectionNews;
         hasElectionNews = false;
@@ -105,6 +107,9 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return route == null ? NOT_CONNECTED : route.queues[stream].offer(buffer, offset, length, maxBytes);
     }
 
+    /**
+     * Returns the queues to a peer, which it makes at first use. Returns null for an unknown host, or after a close.
+     */
     private @Nullable Route routeTo(int peer) {
         final Route route = routes.get(peer);
         final PeerHost host = route == null && !closed ? shared.hosts.acquire(peer) : null;
@@ -134,6 +139,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return true;
     }
 
+    /** Does nothing, since the host's loop drives the shared transport. */
     @Override
     public int doWork() {
         return 0;
@@ -151,6 +157,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return route == null ? 0 : route.queues[stream].undeliveredBytes();
     }
 
+    /** Asks the loop to resolve the peer's host name again. */
     @Override
     public void lookAgain(int peer) {
         final Route route = routes.get(peer);
@@ -187,7 +194,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return true;
     }
 
-    /** Returns what another host has lately said against this group's id. Any thread. */
+    /** Returns another host's recent report that this group is deleted or has another id. Any thread may call it. */
     public Optional<Mismatch> mismatch() {
         return Optional.ofNullable(mismatch);
     }

@@ -16,7 +16,7 @@ import io.balsa.raft.spi.Transport;
  * most. The member that has been due longest comes first, so all get their share.
  */
 public final class HostLoop<M extends HostedMember> {
-    /** {@link #turn}: the calling thread has lost the loop in a visit, and must not touch it any more. */
+    /** {@link #turn} returns this when another thread has taken the loop over. The caller must then leave the loop. */
     public static final int LOOP_IS_GONE = -1;
 
     private static final long TURN_NS = 1_000_000;
@@ -60,6 +60,7 @@ public final class HostLoop<M extends HostedMember> {
 
     // ---- any thread ------------------------------------------------------------------------------------------------
 
+    /** Returns the schedule for a new member, which is visited once it is passed to {@link #add}. */
     public Visits newVisits() {
         return new Visits(queue::post, wakeLoop);
     }
@@ -102,6 +103,7 @@ public final class HostLoop<M extends HostedMember> {
         return hosts;
     }
 
+    /** Returns whether any group of this host has a member on {@code host}. */
     private boolean hasMemberOn(int host) {
         return members.stream().anyMatch(member -> member.membership().find(host).isPresent());
     }

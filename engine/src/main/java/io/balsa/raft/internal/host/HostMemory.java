@@ -8,13 +8,13 @@ import io.balsa.raft.spi.MemoryShares;
 
 /**
  * Holds the budgets of a host. Each kind of memory has its own, so frames that wait for a larger tail cannot take the
- * room of that tail. Any thread.
+ * room of that tail. It is thread-safe.
  */
 public final class HostMemory {
     /** One member with the default sizes can grow all its buffers within this. */
     private static final long MIN_BYTES = 12 << 20;
     private static final int HEAP_PARTS = 16;
-    /** The copies of long entries get one in so many parts of what the other buffers get. */
+    /** The budget for copies of long entries is that for buffers divided by this number. */
     private static final int COPY_PARTS = 4;
 
     private final AtomicLong turnNs = new AtomicLong();
@@ -47,7 +47,7 @@ public final class HostMemory {
             frames.newShare(), frames.newShare(), frames.newShare(), frames.newShare());
     }
 
-    /** Notes that a turn of the loop begins. */
+    /** Sets the budgets' clock to the start of the loop's current turn. */
     void at(long nowNs) {
         turnNs.setRelease(nowNs);
     }

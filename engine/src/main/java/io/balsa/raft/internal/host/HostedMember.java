@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.spi.Membership;
 
-/** Shows a member to the host's loop, which calls it also while another thread visits the member. */
+/** Gives the host's loop access to a member. The loop may call it while another thread visits the member. */
 public interface HostedMember {
     Visits visits();
 
@@ -17,6 +17,6 @@ public interface HostedMember {
     /** Returns the newest membership in the member's log. */
     Membership membership();
 
-    /** Asks the member to hand its leadership to this peer. Completes with why it did not; empty if it did. */
+    /** Requests a leadership transfer to {@code to}. The future holds the reason of a failure, or is empty. */
     CompletableFuture<Optional<String>> handOver(int to);
 }

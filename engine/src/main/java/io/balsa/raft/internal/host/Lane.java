@@ -14,7 +14,7 @@ import org.agrona.ExpandableRingBuffer;
 final class Lane {
     /** A queue that holds this much takes no further frame. */
     static final int QUEUE_BYTES = 96 << 10;
-    /** Frames wait so long for a connection, since the one for snapshots is made at their first offer. */
+    /** Frames wait this long for a connection before they are dropped. Snapshots connect only at their first offer. */
     static final long CONNECT_NS = 250_000_000;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -27,15 +27,15 @@ final class Lane {
     private final Deque<Queue> turns = new ArrayDeque<>();
     private final ExpandableRingBuffer.MessageConsumer send = (buffer, offset, length, head) -> send(buffer, offset,
         length);
-    /** The transport's last answer. */
+    /** Holds the result of the last {@link Transport#offer}. */
     private volatile int answer = Transport.NOT_CONNECTED;
-    /** Whether frames wait here or in the transport. */
+    /** Records whether frames wait here or in the transport. */
     private volatile boolean isBusy;
     private long dropNs = NEVER;
     private long sentPosition;
     private long deliveredPosition;
 
-    /** Holds the frames of one group. For the thread that visits its member. */
+    /** Holds the frames of one group. Only the thread that visits its member calls it. */
     final class Queue {
         private final Runnable wakeMember;
         private ExpandableRingBuffer frames = FrameQueue.newBuffer();
@@ -74,12 +74,17 @@ final class Lane {
             return Transport.ACCEPTED;
         }
 
-        /** Needs no lock, since only the member changes the capacity. */
+        /**
+         * Returns the capacity beyond the initial size. It needs no lock, since only the member changes the capacity.
+         */
         int grownBytes() {
             return frames.capacity() - FrameQueue.FIRST_BYTES;
         }
 
-        /** Moves a few short frames along, since an idle member has often just queued a heartbeat or a handshake. */
+        /**
+         * Shrinks the buffer to its initial size if it is nearly empty. Keeps the queued frames, since an idle member
+         * has often just queued a heartbeat or a handshake.
+         */
         void shrink() {
             synchronized (Lane.this) {
                 if (grownBytes() > 0 && frames.size() <= FrameQueue.FIRST_BYTES / 2) {
@@ -91,7 +96,11 @@ final class Lane {
             }
         }
 
-        /** Counts up to this group's last frame. Later traffic of others must not put off its repetitions. */
+        /**
+         * Returns the bytes in this queue plus the lane's undelivered bytes up to this group's last frame, or 0 without
+         * a connection. Later frames of other groups do not count, since they must not delay this group's
+         * retransmissions.
+         */
         long undeliveredBytes() {
             synchronized (Lane.this) {
                 return isConnected() ? frames.size() + Math.max(0, endPosition - deliveredPosition) : 0;
@@ -106,21 +115,22 @@ final class Lane {
         this.wakeLoop = wakeLoop;
     }
 
-    /** Whether the host was connected at the last frame. Any thread. */
+    /** Returns whether the host was connected at the last frame. Any thread may call it. */
     boolean isConnected() {
         return answer != Transport.NOT_CONNECTED;
     }
 
-    /** Whether frames wait for room in the transport. */
+    /** Returns whether frames wait for room in the transport. */
     boolean isBackPressured() {
         return answer == Transport.BACK_PRESSURED;
     }
 
-    /** Gives the transport as many frames as it takes, and returns their number. For the loop. */
+    /** Gives the transport as many frames as it takes, and returns their number. Only the loop calls it. */
     int flush(long nowNs) {
         return isBusy ? sendInTurn(nowNs) : 0;
     }
 
+    /** Sends frames round-robin, and returns their number. Drops all after {@code CONNECT_NS} without a connection. */
     private synchronized int sendInTurn(long nowNs) {
         int sent = 0;
         while (!turns.isEmpty() && sendFirstOf(turns.element())) {
@@ -143,6 +153,7 @@ final class Lane {
         return sent;
     }
 
+    /** Offers the queue's oldest frame. Returns true, and ends the queue's turn, if the transport accepts it. */
     private boolean sendFirstOf(Queue queue) {
         queue.frames.consume(send, 1);
         if (answer != Transport.ACCEPTED) {

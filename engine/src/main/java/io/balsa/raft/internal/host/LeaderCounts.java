@@ -41,8 +41,9 @@ final class LeaderCounts {
     }
 
     /**
-     * Sends this host's figures to all others. Called once in each tick. A new incarnation first says that it closes,
-     * so the others notice a restart that was too quick for a silence.
+     * Sends this host's count of leaders and its surplus to all other hosts, and expires their old reports. The loop
+     * calls it once in each tick. A host that has just started sends {@code CLOSING}, so that the others notice even a
+     * quick restart.
      */
     void tell(int count, int surplus) {
         tick++;
@@ -55,6 +56,7 @@ final class LeaderCounts {
         }
     }
 
+    /** Stores another host's report, or forgets that host's count if it is closing. */
     void onFrame(DirectBuffer buffer, int offset, int length) {
         decoder.wrap(buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH, LeaderCountDecoder.BLOCK_LENGTH,
             LeaderCountDecoder.SCHEMA_VERSION);

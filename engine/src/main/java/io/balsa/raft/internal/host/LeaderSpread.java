@@ -63,7 +63,7 @@ final class LeaderSpread {
         this.counts = counts;
     }
 
-    /** Asks the other hosts to give this one nothing more. Any thread. */
+    /** Stops moving leaderships, and asks the other hosts to transfer none to this one. Any thread may call it. */
     void close() {
         isClosing = true;
     }
@@ -92,7 +92,7 @@ final class LeaderSpread {
         }
     }
 
-    /** Drops the hand-overs that have ended, and notes a move. */
+    /** Forgets the transfers that have ended. After a successful one, makes all hosts resume balancing. */
     private void noteMoves() {
         for (final Iterator<CompletableFuture<Optional<String>>> each = handOvers.iterator(); each.hasNext();) {
             final CompletableFuture<Optional<String>> refusal = each.next();
@@ -105,6 +105,10 @@ final class LeaderSpread {
         }
     }
 
+    /**
+     * Updates the known groups and hosts and {@code evenRounds}, and returns whether this round should balance leaders.
+     * Call it once in each round.
+     */
     private boolean isAwake(List<? extends HostedMember> members, Set<Integer> hosts, long surplus) {
         boolean hasNewGroup = false;
         for (final HostedMember member : members) {
@@ -122,7 +126,7 @@ final class LeaderSpread {
         return evenRounds < EVEN_ROUNDS;
     }
 
-    /** Adds the silent voters, and drops those whose hosts lead enough. */
+    /** Adds the group's silent voters to {@code owed} if {@code isAwake}, and removes those whose hosts lead enough. */
     private void noteOwed(HostedMember leader, Set<Integer> owed, Map<Integer, Integer> others, boolean isAwake) {
         if (isAwake) {
             candidatesOf(leader).filter(id -> !leader.transport().heard.contains(id)).forEach(owed::add);
@@ -130,6 +134,7 @@ final class LeaderSpread {
         owed.removeIf(id -> !leadsFewer(id, others, leaders.size()));
     }
 
+    /** Requests up to {@code MOVES_PER_ROUND} leadership transfers, and adds them to the counts in {@code others}. */
     private void move(Map<Integer, Integer> others, boolean isAwake) {
         int moves = 0;
         for (final Map.Entry<HostedMember, Attempts> leader : leaders.entrySet()) {
@@ -161,6 +166,7 @@ final class LeaderSpread {
                 .thenComparingInt(id -> others.getOrDefault(id, own)));
     }
 
+    /** Returns whether {@code host} is known to lead at least two groups fewer than {@code own}. */
     private static boolean leadsFewer(int host, Map<Integer, Integer> others, int own) {
         return others.getOrDefault(host, own) <= own - 2;
     }

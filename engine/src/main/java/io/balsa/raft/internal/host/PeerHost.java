@@ -2,31 +2,34 @@ package io.balsa.raft.internal.host;
 
 import io.balsa.raft.spi.Transport;
 
-/** Holds the lanes to another host and its address. Members leave their wishes here, and the loop carries them out. */
+/**
+ * Holds the lanes to another host, and its address. Members set fields here, and the loop applies them to the
+ * transport.
+ */
 final class PeerHost {
     final int id;
-    /** Whether the program has named it; otherwise a group has. */
+    /** Is true if the program has named the peer, and false if only groups know it. */
     volatile boolean isConfigured;
-    /** Whether the program has retired it, and has not added it since. */
+    /** Is true if the program has retired the peer, and has not added it since. */
     volatile boolean isRetired;
-    /** Whether it has lately said that it runs and hears this host. */
+    /** Is true if the peer has lately reported that it runs and hears this host. */
     volatile boolean isHeard;
     final Lane[] lanes = new Lane[Transport.STREAMS];
-    /** For the frames of the host itself. */
+    /** Queues the frames that belong to no group: counts of leaders, and notices. */
     final Lane.Queue ownFrames;
     volatile String address;
     volatile long roundTripNs;
-    /** Whether a member has asked to resolve the name again. */
+    /** Records whether a member has asked to resolve the name again. */
     volatile boolean isMissed;
-    /** Whether it has last said that nothing comes from here: its address may lead to another process. */
+    /** Is true if the peer last reported that it hears nothing from here: its address may lead to another process. */
     volatile boolean hearsNothing;
-    /** The ticks since its last count. Belongs to the loop. */
+    /** Counts the ticks since the peer's last report. Only the loop uses it. */
     long silentTicks;
-    /** How many groups know it; guarded by the table of hosts. */
+    /** Counts the groups that have acquired the peer. The monitor of {@link PeerHosts} guards it. */
     int users;
 
     private final Transport transport;
-    /** The address that the transport has. */
+    /** Is the address that the transport was last given, or empty. */
     private String located;
     private boolean isSuspended;
 
@@ -42,11 +45,12 @@ final class PeerHost {
         ownFrames = lanes[Transport.CONTROL].new Queue(() -> {});
     }
 
+    /** Returns whether the peer is connected, and has not reported that it hears nothing from here. */
     boolean isReached() {
         return lanes[Transport.CONTROL].isConnected() && !hearsNothing;
     }
 
-    /** Sends what the groups have queued, and returns the number of frames. For the loop. */
+    /** Sends what the groups have queued, and returns the number of frames. Only the loop calls it. */
     int flush(long nowNs) {
         final String wanted = address;
         if (!isSuspended && !wanted.equals(located)) {

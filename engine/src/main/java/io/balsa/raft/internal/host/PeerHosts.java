@@ -51,7 +51,7 @@ public final class PeerHosts {
     }
 
     /**
-     * Names a host for the program. One that a group has introduced gets this address.
+     * Adds a host to those that the program has named. A host that a group has introduced gets this address.
      *
      * @throws IllegalArgumentException as {@link #introduce} does, or when the host is named and at another address
      */
@@ -69,7 +69,7 @@ public final class PeerHosts {
         wakeLoop.run();
     }
 
-    /** Takes a host from those that the program has named. An unknown id has no effect. */
+    /** Marks a host as retired, which removes it from {@link #named}. An unknown id has no effect. */
     public synchronized void retire(int id) {
         find(id).ifPresent(host -> {
             host.isConfigured = false;
@@ -107,7 +107,7 @@ public final class PeerHosts {
         return all.stream().filter(host -> host.id == id).findAny();
     }
 
-    /** Returns this host for a group, which calls {@link #release} later; null if it is unknown. */
+    /** Returns the host and increments its reference count, or returns null if the id is unknown. */
     synchronized @Nullable PeerHost acquire(int id) {
         for (final PeerHost host : all) {
             if (host.id == id) {
@@ -159,6 +159,7 @@ public final class PeerHosts {
         return checked.equals(host.address);
     }
 
+    /** Decrements the host's reference count. At zero, {@link #poll} drops it unless the program has named it. */
     synchronized void release(PeerHost host) {
         host.users--;
     }

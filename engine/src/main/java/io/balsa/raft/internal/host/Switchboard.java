@@ -16,7 +16,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * the program has not started is dropped, and {@link GroupNotices} looks for the reason.
  */
 final class Switchboard {
-    /** Shorter than the transport allows: each member has two buffers of this size, and lanes change turns sooner. */
+    /** Caps frames below the transport's limit, since each member has two such buffers and lanes rotate by frames. */
     private static final int MAX_FRAME_BYTES = 32 << 10;
     private static final int FRAMES_PER_TURN = 512;
     private static final int ENVELOPE_END = MessageHeaderDecoder.ENCODED_LENGTH + EnvelopeDecoder.ENCODED_LENGTH;
@@ -42,11 +42,12 @@ final class Switchboard {
             longest(Transport.APPEND), longest(Transport.SNAPSHOT));
     }
 
+    /** Returns the maximum length of a group's frames on this stream. */
     private int longest(int stream) {
         return Math.min(MAX_FRAME_BYTES, transport.maxFrameLength(stream));
     }
 
-    /** Returns the transport of a group. Any thread. */
+    /** Registers a group and returns its transport. Throws if the cluster id is in use. Any thread may call it. */
     synchronized GroupTransport open(String group, long clusterId, Runnable wakeMember) {
         final GroupTransport other = groups.get(clusterId);
         if (other != null) {
@@ -78,7 +79,7 @@ final class Switchboard {
         return work + transport.doWork() + transport.poll(sort, FRAMES_PER_TURN);
     }
 
-    /** Whether frames wait for room in the transport. */
+    /** Returns whether frames wait for room in the transport. */
     boolean isBackPressured() {
         boolean any = false;
         final List<PeerHost> hosts = shared.hosts().all();
@@ -88,6 +89,7 @@ final class Switchboard {
         return any;
     }
 
+    /** Dispatches a received frame to its group, or to {@code counts} or {@code notices}. Drops a malformed frame. */
     private void sort(DirectBuffer buffer, int offset, int length) {
         if (length < ENVELOPE_END || header.wrap(buffer, offset).schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
             return;

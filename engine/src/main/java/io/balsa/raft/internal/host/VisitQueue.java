@@ -20,7 +20,7 @@ final class VisitQueue {
     private @Nullable Visits[] heap = new Visits[FIRST_CAPACITY];
     private int size;
 
-    /** Has the next {@link #collect} read this member's time. Any thread. */
+    /** Makes the next {@link #collect} read when this member is due. Any thread may call it. */
     void post(Visits member) {
         if (!member.isPosted.getAndSet(true)) {
             do {

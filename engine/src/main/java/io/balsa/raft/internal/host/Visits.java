@@ -13,7 +13,7 @@ public final class Visits {
     /** The {@code heapIndex} of a member that is not in the heap of the queue. */
     static final int ABSENT = -1;
 
-    /** A visit may take so long. What it takes beyond that is a debt, which quicker visits pay. */
+    /** The time that a visit takes beyond this adds to {@code debtNs}, and quicker visits reduce that debt. */
     private static final long ALLOWED_NS = 1_000_000;
     private static final long SLOW_DEBT_NS = 10 * ALLOWED_NS;
     private static final long MAX_DEBT_NS = 100 * ALLOWED_NS;
@@ -42,7 +42,7 @@ public final class Visits {
         this.wakeLoop = wakeLoop;
     }
 
-    /** Asks for a visit that begins after this call. Any thread. */
+    /** Asks for a visit that begins after this call. Any thread may call it. */
     public void wake() {
         if (!isCalled.getAndSet(true)) {
             post.accept(this);
@@ -50,12 +50,12 @@ public final class Visits {
         }
     }
 
-    /** Returns when the next visit may begin. For the loop. */
+    /** Returns when the next visit is due: 0 after a wake-up, and {@link Long#MAX_VALUE} during a visit. */
     long dueNs() {
         return isUnderWay ? Long.MAX_VALUE : isCalled.get() ? 0 : dueNs;
     }
 
-    /** Begins a visit if one is due. For the loop. */
+    /** Marks a visit as under way if one is due, and returns whether it did. Only the loop calls it. */
     public boolean begin(long nowNs) {
         if (dueNs() > nowNs) {
             return false;
@@ -65,17 +65,17 @@ public final class Visits {
         return true;
     }
 
-    /** Returns whether a visit has begun and not ended. Any thread. */
+    /** Returns whether a visit has begun and not ended. Any thread may call it. */
     public boolean isUnderWay() {
         return isUnderWay;
     }
 
-    /** Whether the visit that has just begun should run beside the loop. */
+    /** Returns whether recent visits were so slow that the next should run on another thread than the loop. */
     public boolean isSlow() {
         return debtNs >= SLOW_DEBT_NS;
     }
 
-    /** Counts the length of the visit, before its end. */
+    /** Records the duration of the current visit, for {@link #isSlow}. Call it before the visit ends. */
     public void took(long tookNs) {
         debtNs = Math.clamp(debtNs + tookNs - ALLOWED_NS, 0, MAX_DEBT_NS);
     }

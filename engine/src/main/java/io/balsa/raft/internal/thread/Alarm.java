@@ -27,7 +27,7 @@ public final class Alarm {
     private volatile @Nullable Thread ringer;
     private volatile boolean closed;
 
-    /** One wait of one thread. */
+    /** Represents one wait of one thread. */
     public static final class Sleeper {
         private volatile @Nullable Thread thread;
         private @Nullable Sleeper earlier;
@@ -36,7 +36,10 @@ public final class Alarm {
             this.thread = thread;
         }
 
-        /** Parks the waiting thread for at most so long, as {@link LockSupport#parkNanos} does. */
+        /**
+         * Parks the waiting thread: without a timer until the alarm has woken it once, and later for up to
+         * {@code nanos}.
+         */
         public void park(Object blocker, long nanos) {
             if (thread == null) {
                 LockSupport.parkNanos(blocker, nanos);
@@ -57,13 +60,16 @@ public final class Alarm {
         this.factory = factory;
     }
 
-    /** Adds a user, who calls {@link #close} as well. */
+    /** Increments the reference count and returns this alarm. Each user calls {@link #close} once. */
     public Alarm share() {
         users.incrementAndGet();
         return this;
     }
 
-    /** Begins a wait of the calling thread that lasts at most so long. */
+    /**
+     * Registers a wait of the calling thread of up to {@code timeoutNs}, without blocking. Platform threads and short
+     * waits get a sleeper that always sets a timer.
+     */
     public Sleeper enter(long timeoutNs) {
         if (!Thread.currentThread().isVirtual() || timeoutNs < LONG_WAIT_NS || closed) {
             return AWAKE;
@@ -92,12 +98,12 @@ public final class Alarm {
     private void run() {
         try {
             do {
-                Thread.interrupted(); // with the mark no park lasts
+                Thread.interrupted(); // A set interrupt flag would end each park at once.
                 LockSupport.parkNanos(this, closed ? 0 : PERIOD_NS);
             } while (ring() && !closed);
         } finally {
             running.set(false);
-            ring(); // those who have just seen it run
+            ring(); // A sleeper may have entered just before running was cleared.
         }
     }
 
@@ -114,7 +120,7 @@ public final class Alarm {
         return first != null;
     }
 
-    /** Ends the thread with its last user, and waits a little for it. Later waits set their own timers. */
+    /** Decrements the reference count. At zero, stops the alarm's thread; later waits set their own timers. */
     public void close() {
         if (users.decrementAndGet() > 0) {
             return;

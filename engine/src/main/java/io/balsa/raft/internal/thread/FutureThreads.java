@@ -17,7 +17,7 @@ import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes the futures of one node on platform threads. A virtual thread would need a free carrier, and the callers
+ * Runs tasks, such as completing futures, on platform threads. A virtual thread would need a free carrier, and callers
  * that wait for the answer may hold them all: under a monitor on JDK 21, under a native frame on any JDK.
  *
  * <p>What is chained to a future may block, and then keeps its platform thread. So while tasks wait, one thread is
@@ -41,13 +41,13 @@ public final class FutureThreads implements Executor {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Runnable dispatch = this::dispatch;
     private final AtomicLong taken = new AtomicLong();
-    /** Whether a thread is on its way to {@link #tasks}. */
+    /** Is true while a thread has been woken or started, and has not yet polled {@link #tasks}. */
     private final AtomicBoolean called = new AtomicBoolean();
     private final SynchronousQueue<Boolean> idle = new SynchronousQueue<>();
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
-    /** Threads that will poll {@link #tasks} again. */
+    /** Counts the threads that will poll {@link #tasks} again. */
     private final AtomicInteger living = new AtomicInteger();
-    /** Those of them that run tasks. */
+    /** Counts the living threads that are running tasks. */
     private final AtomicInteger busy = new AtomicInteger();
     private volatile @Nullable Thread standby;
     private volatile boolean closed;
@@ -56,7 +56,10 @@ public final class FutureThreads implements Executor {
         this(factory, Runtime.getRuntime().availableProcessors(), STALL_NS);
     }
 
-    /** @param stallNs how long the queue must stand still before more than {@code processors} threads run tasks */
+    /**
+     * Makes a pool that runs more than {@code processors} tasks at once only after its queue has stood still for at
+     * least {@code stallNs}.
+     */
     public FutureThreads(ThreadFactory factory, int processors, long stallNs) {
         this(factory, processors, stallNs, new QuickRuns(0, () -> 0));
     }
@@ -75,8 +78,8 @@ public final class FutureThreads implements Executor {
     }
 
     /**
-     * Runs the task on the calling thread only where no memory is left to queue it, or no thread lives and none can
-     * start. Works after close as well.
+     * Queues the task for a pooled thread, also after {@link #close}. Runs it on the calling thread only if no memory
+     * is left to queue it, or the pool has no thread and cannot start one.
      */
     @Override
     public void execute(Runnable task) {
@@ -89,7 +92,7 @@ public final class FutureThreads implements Executor {
         NodeThread.callPool(dispatch);
     }
 
-    /** Returns once no task waits, or a thread of this pool will come for it. */
+    /** Ensures that a thread will take the queued tasks. Runs them here if the pool has none and cannot start one. */
     private void dispatch() {
         while (!callThread()) {
             if (living.get() == 0) {
@@ -106,7 +109,7 @@ public final class FutureThreads implements Executor {
         }
     }
 
-    /** Sends a thread to the tasks that wait, unless one is on its way. Returns false if none could be started. */
+    /** Wakes or starts a thread for the queued tasks, unless one is on its way. Returns false if the start failed. */
     public boolean callThread() {
         if (called.get() || tasks.isEmpty() || !called.compareAndSet(false, true)) {
             return true;
@@ -151,12 +154,12 @@ public final class FutureThreads implements Executor {
         }
     }
 
-    /** Whether the calling thread has nothing to do, and another is free for the next call. */
+    /** Returns whether the queue is empty, and another thread besides the caller is free. */
     private boolean isSpare() {
         return !closed && tasks.isEmpty() && living.get() - busy.get() > 1;
     }
 
-    /** Returns how many tasks it has run. */
+    /** Runs tasks until the queue is empty, and returns their number. */
     private long runTasks() {
         try {
             standBy();
@@ -175,7 +178,7 @@ public final class FutureThreads implements Executor {
                     callThread(); // if that fails, this thread comes back for the rest
                 }
                 task.run();
-                Thread.interrupted(); // one caller's mark must not reach the next
+                Thread.interrupted(); // One task's interrupt flag must not reach the next task.
             }
         } finally {
             busy.decrementAndGet();
@@ -207,7 +210,10 @@ public final class FutureThreads implements Executor {
         }
     }
 
-    /** Grows with the threads that compute, this one included, since one more would only slow them down. */
+    /**
+     * Returns how long the queue must stand still before one more thread runs tasks. The time grows with the number of
+     * runnable threads, since one more would only slow them down.
+     */
     private long stallTimeoutNs() {
         int runnable = 0;
         for (final Thread thread : threads) {
@@ -218,6 +224,7 @@ public final class FutureThreads implements Executor {
         return Math.max(1, runnable) * stallNs;
     }
 
+    /** Waits until this idle thread is needed. Returns false if it should end instead. */
     private boolean awaitCall() {
         if (!tasks.isEmpty() && called.compareAndSet(false, true)) {
             return true; // left to this thread while it was busy

@@ -24,7 +24,7 @@ public final class HostPools {
     public final FutureThreads futures;
     public final Alarm alarm;
 
-    /** Begins the names of all threads with {@code name}. */
+    /** Makes the pools, whose threads have names that begin with {@code name}. */
     public HostPools(String name) {
         loops = new FutureThreads(task -> newLoopThread(name + "-loop", task), Integer.MAX_VALUE, STALL_NS);
         forces = new FutureThreads(named(name + "-log-"), FORCE_WIDTH, STALL_NS);
@@ -45,7 +45,7 @@ public final class HostPools {
         return Thread.ofPlatform().name(prefix, 1).daemon().factory();
     }
 
-    /** Ends the threads once they are idle, and waits at most so long for each pool. Later tasks still run. */
+    /** Ends the threads once they are idle, and waits up to {@code timeoutNs} for each pool. Later tasks still run. */
     public void close(long timeoutNs) {
         alarm.close();
         List.of(loops, forces, chores, snapshots, futures).forEach(pool -> pool.close(timeoutNs));

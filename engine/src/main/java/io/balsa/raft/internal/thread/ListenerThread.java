@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one listener's deliveries after each signal, one at a time: on a thread of its own, or on one that it borrows
- * from a pool for as long as signals come. Any thread.
+ * from a pool for as long as signals come. It is thread-safe.
  */
 public final class ListenerThread {
     private final String name;
@@ -20,14 +20,14 @@ public final class ListenerThread {
     private boolean isRunning;
     private boolean isEnding;
 
-    /** Takes as {@code deliver} what hands over all that waits, and then returns. */
+    /** Starts no thread yet. Each run of {@code deliver} must deliver all pending events, and then return. */
     public ListenerThread(String name, Optional<Executor> pool, Runnable deliver) {
         this.name = name;
         this.pool = pool;
         this.deliver = deliver;
     }
 
-    /** Says that something waits. The first call starts a thread of its own. */
+    /** Schedules a run of {@code deliver}. Without a pool, the first call starts the thread. */
     public synchronized void signal() {
         isSignalled = true;
         if (isRunning) {
@@ -48,6 +48,7 @@ public final class ListenerThread {
         }
     }
 
+    /** Consumes a signal, or returns false if the thread should leave. A pooled thread never waits here. */
     private synchronized boolean awaitSignal() {
         while (!isSignalled && !isEnding && pool.isEmpty()) {
             try {
@@ -71,7 +72,10 @@ public final class ListenerThread {
         notifyAll();
     }
 
-    /** Waits for that until this {@link System#nanoTime}, unless the listener itself calls. */
+    /**
+     * Waits for the deliveries to end, until {@code deadlineNs} of {@link System#nanoTime}. Returns at once if the
+     * listener itself calls.
+     */
     public void awaitEnd(long deadlineNs) {
         final Thread last = thread;
         if (last == Thread.currentThread()) {

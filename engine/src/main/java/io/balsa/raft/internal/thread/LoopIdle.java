@@ -40,6 +40,8 @@ public final class LoopIdle {
     private long workedNs;
 
     /**
+     * Makes an idler that sleeps until it is woken, if both the log and the transport can wake it.
+     *
      * @param log     see {@link io.balsa.raft.spi.RaftLog#onProgress}
      * @param bell    see {@link Transport#bell}
      * @param thrifty see {@link RaftConfig#thrifty}
@@ -56,14 +58,14 @@ public final class LoopIdle {
         maxNapNs = thrifty ? MAX_THRIFTY_NAP_NS : MAX_NAP_NS;
     }
 
-    /** A cycle begins, which finds everything that was handed over before. */
+    /** Marks the start of a cycle, and clears earlier wake-ups, since the cycle will find their work. */
     public void begin() {
         if (state.get() != AWAKE) {
             state.set(AWAKE);
         }
     }
 
-    /** A cycle that began then did something: the next one follows at once. */
+    /** Records that the cycle at {@code nowNs} did work, which resets the back-off. */
     public void worked(long nowNs) {
         workedNs = nowNs;
         if (strategy.isPresent()) {
@@ -72,15 +74,14 @@ public final class LoopIdle {
     }
 
     /**
-     * A cycle that began then had nothing to do.
-     *
-     * @param restNs how long the node may be left alone
+     * Sleeps for up to {@code restNs} after an idle cycle at {@code nowNs}, unless {@link #wake} was called since
+     * {@link #begin}. With an idle strategy, idles once by that strategy instead.
      */
     public void rest(long nowNs, long restNs) {
         if (strategy.isPresent()) {
             strategy.get().idle(state.get() == CALLED ? 1 : 0);
         } else if (state.compareAndSet(AWAKE, ASLEEP)) {
-            Thread.interrupted(); // a thread of the program's factory may have the mark, with which no sleep lasts
+            Thread.interrupted(); // A factory's thread may have its interrupt flag set, which ends each sleep.
             if (bell.isPresent()) {
                 bell.get().await(restNs);
             } else {
@@ -91,7 +92,7 @@ public final class LoopIdle {
         }
     }
 
-    /** Something was handed to the loop. Any thread. */
+    /** Wakes the loop, or keeps it from sleeping after the current cycle. Any thread may call it. */
     public void wake() {
         if (state.getAndSet(CALLED) == ASLEEP) {
             if (bell.isPresent()) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * watcher is paid once for the batch.
  */
 public final class LoopOwner {
-    /** No call to take the loop from. */
+    /** Means that the owner is in no call of the state machine. */
     public static final long FREE = 0;
     private static final long AWAY = -1;
     private static final long BACK = -2;
@@ -31,12 +31,12 @@ public final class LoopOwner {
     private volatile @Nullable Thread resting;
     private volatile boolean watched;
     private volatile boolean inBatch;
-    /** Only the watcher writes it. */
+    /** Counts the watcher's polls. Only the watcher writes it. */
     private volatile int polls;
 
     // ---- the thread that calls the state machine -------------------------------------------------------------------
 
-    /** Announces calls, so that the watcher stays awake until {@link #endBatch}. The owner only. */
+    /** Announces a batch of calls, and wakes the watcher, which then polls until {@link #endBatch}. */
     public void beginBatch() {
         inBatch = true; // a full fence: the watcher sets resting, and then reads this
         final Thread watching = resting;
@@ -46,12 +46,15 @@ public final class LoopOwner {
         }
     }
 
-    /** A call of the batch begins. The owner only. */
+    /** Marks the start of a call of the state machine, during which the watcher may take the loop. */
     public void enter() {
         state.setRelease(++calls);
     }
 
-    /** Ends the call. Returns false if the loop was taken meanwhile: store the result, and {@link #leave}. */
+    /**
+     * Marks the end of the call, and returns whether the calling thread still owns the loop. If not, that thread must
+     * store the call's result and call {@link #leave}.
+     */
     public boolean keeps() {
         return state.compareAndSet(calls, FREE);
     }
@@ -63,44 +66,44 @@ public final class LoopOwner {
 
     // ---- the owner -------------------------------------------------------------------------------------------------
 
-    /** The batch is over, also one that a former owner began. */
+    /** Ends the batch, even one that a former owner began, so that the watcher may sleep. */
     public void endBatch() {
         inBatch = false;
     }
 
-    /** Counts the calls of {@link #call}, by which the owner learns without a clock that time has passed. */
+    /** Returns how often {@link #call} was called. The owner learns from it, without a clock, that time has passed. */
     public int polls() {
         return polls;
     }
 
-    /** Whether a call of a former owner has not been picked up yet. */
+    /** Returns whether a former owner's call is still running, or its result has not been picked up. */
     public boolean isAway() {
         return state.get() < FREE;
     }
 
-    /** Whether that call has returned. Any thread. */
+    /** Returns whether a former owner's call has returned, and its result waits. Any thread may call it. */
     public boolean isBack() {
         return state.get() == BACK;
     }
 
-    /** Takes the result of the call that is {@link #isBack() back}. The owner only. */
+    /** Marks the result of the call that is {@link #isBack() back} as consumed, which allows further calls. */
     public void pickUp() {
         state.setRelease(FREE);
     }
 
     // ---- the watcher -----------------------------------------------------------------------------------------------
 
-    /** Promises that every call which lasts while the process runs is taken. */
+    /** Records that a watcher exists, which will take the loop from every slow call. Does not block. */
     public void watch() {
         watched = true;
     }
 
-    /** Tells whether a thread watches. A long call that it did not take stood still with the whole process. */
+    /** Returns whether a watcher exists. If so, a long call that kept the loop means that the process was paused. */
     public boolean isWatched() {
         return watched;
     }
 
-    /** The number of the call that the owner is in now, or {@link #FREE} for none that could be taken from. */
+    /** Counts a poll, and returns the number of the owner's current call, or {@link #FREE} if it is in none. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // one thread watches at a time
     public long call() {
         polls++;
@@ -116,7 +119,7 @@ public final class LoopOwner {
         resting = null;
     }
 
-    /** Takes the loop from this call. Returns false when it has returned just now. */
+    /** Takes the loop from the thread in the call with this number. Returns false if the call has returned. */
     public boolean take(long call) {
         return state.compareAndSet(call, AWAY);
     }

@@ -14,7 +14,10 @@ public final class Mailbox<T> {
     private final Consumer<T> refusal;
     private volatile boolean closed;
 
-    /** @param refusal answers a request that the loop will never take; called on any thread that posts or closes */
+    /**
+     * Makes a mailbox. {@code refusal} answers the requests that the loop will never take, on any thread that posts or
+     * closes.
+     */
     public Mailbox(Consumer<T> refusal) {
         this(new ConcurrentLinkedQueue<>(), refusal);
     }
@@ -24,6 +27,7 @@ public final class Mailbox<T> {
         this.refusal = refusal;
     }
 
+    /** Queues a request, or refuses it if the mailbox is closed. Does not wake the loop. */
     public void post(T request) {
         queue.add(request);
         if (closed) { // read after the add: either close() sees the request, or this thread sees the close
@@ -46,7 +50,7 @@ public final class Mailbox<T> {
         return queue.isEmpty();
     }
 
-    /** Counts the requests one by one. */
+    /** Returns the number of queued requests, in linear time. */
     public int size() {
         return queue.size();
     }

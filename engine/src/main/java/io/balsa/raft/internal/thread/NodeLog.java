@@ -2,7 +2,7 @@ package io.balsa.raft.internal.thread;
 
 import io.balsa.raft.spi.GuardedLogger;
 
-/** Logs for one node, under its name. Any thread. */
+/** Logs for one node, under its name. Any thread may call it. */
 public final class NodeLog {
     private final System.Logger logger;
     private final String nodeName;

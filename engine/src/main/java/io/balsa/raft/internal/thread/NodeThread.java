@@ -10,9 +10,9 @@ import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread of a node, which at times runs code of the program: its state machine, its completions. An interrupt reaches
- * that code only. Anywhere else it would close the files and sockets that the thread is using. A thread of the
- * program's factory has that protection only against the node's own interrupts.
+ * Wraps a node's thread, which at times runs <i>user code</i>: the state machine and completions. An interrupt reaches
+ * only that code, since anywhere else it would close the files and sockets in use. A thread of the program's factory
+ * has that protection only against the node's own interrupts.
  */
 public final class NodeThread {
     private static final long POLL_NS = 20_000_000;
@@ -31,7 +31,7 @@ public final class NodeThread {
     private @Nullable Wakeups gathering;
     private @Nullable Runnable leaving;
 
-    /** @param node whose thread this is */
+    /** Makes an unstarted thread. {@code node} is its owner, as {@link #isOf} compares it. */
     public NodeThread(Object node, String name, Runnable task) {
         this.node = node;
         this.name = name;
@@ -69,7 +69,7 @@ public final class NodeThread {
         return Thread.currentThread() == thread;
     }
 
-    /** Whether the calling thread belongs to any node. */
+    /** Returns whether the calling thread belongs to any node. */
     public static boolean isAny() {
         return current() != null;
     }
@@ -77,17 +77,17 @@ public final class NodeThread {
     /** Returns the calling thread, or null if it belongs to no node. */
     public static @Nullable NodeThread current() {
         final Thread current = Thread.currentThread();
-        // A virtual thread is a caller, which would allocate a map for the look.
+        // A virtual thread is a caller, which would allocate a map for the thread-local lookup.
         return current instanceof Own own ? own.owner() : current.isVirtual() ? null : OF_FACTORY.get();
     }
 
-    /** Whether the calling thread belongs to {@code node}: then it must not wait for what the node does next. */
+    /** Returns whether the calling thread belongs to {@code node}, and so must not block on that node. */
     public static boolean isOf(Object node) {
         final NodeThread own = current();
         return own != null && own.node == node;
     }
 
-    /** Names how this thread passes a host's loop on. Called by the thread itself, or before it starts. */
+    /** Sets the step that {@link #leaveSharedLoop} runs. Call it on this thread, or before the thread starts. */
     public void leaveSharedLoopBy(Runnable step) {
         leaving = step;
     }
@@ -108,7 +108,10 @@ public final class NodeThread {
         return step != null;
     }
 
-    /** The calling thread, whosever it is, goes into the program's code. */
+    /**
+     * Marks the calling thread as in user code, where it may be interrupted. Has no effect on other threads than a
+     * node's.
+     */
     public static void enterUserCode() {
         final NodeThread own = current();
         if (own != null && !own.isInRun) {
@@ -117,13 +120,13 @@ public final class NodeThread {
     }
 
     /**
-     * The calling thread is back from the program's code, which may have left the interrupt mark: with it no park
-     * lasts, and the next use of a file or a socket closes it.
+     * Ends {@link #enterUserCode}, and clears the interrupt flag. A flag that user code left set would end each park at
+     * once, and close the next file or socket that the thread uses.
      */
     public static void leaveUserCode() {
         final NodeThread own = current();
         if (own != null && !own.isInRun) {
-            own.inUserCode.set(false); // before the next look: either side of an interrupt sees the other
+            own.inUserCode.set(false); // Either interrupt() sees this write, or the next line sees interrupting.
             own.awaitInterrupt();
         }
         Thread.interrupted();
@@ -141,6 +144,7 @@ public final class NodeThread {
         }
     }
 
+    /** Ends {@link #enterRun}, and stops deferring wake-ups without flushing them. */
     public static void leaveRun() {
         final NodeThread own = current();
         if (own != null) {
@@ -150,7 +154,7 @@ public final class NodeThread {
         }
     }
 
-    /** Has the calling thread gather its wake-ups there, if it belongs to a node. With null it wakes at once again. */
+    /** Makes the calling node thread defer its wake-ups of other threads into {@code wakeups}. Null ends that. */
     public static void gatherIn(@Nullable Wakeups wakeups) {
         final NodeThread own = current();
         if (own != null) {
@@ -158,7 +162,7 @@ public final class NodeThread {
         }
     }
 
-    /** Flushes and ends what the calling thread gathers, before it calls code that may block. */
+    /** Performs the calling thread's deferred wake-ups and stops deferring. Call it before code that may block. */
     public static void releaseWakeups() {
         final Wakeups gathering = gathering();
         if (gathering != null) {
@@ -177,7 +181,7 @@ public final class NodeThread {
         }
     }
 
-    /** Calls a pool to its tasks: at once, or with the wake-ups that the calling thread gathers. */
+    /** Runs {@code call}, which wakes a pool's thread: at once, or with the calling thread's deferred wake-ups. */
     static void callPool(Runnable call) {
         final Wakeups gathering = gathering();
         if (gathering == null || !gathering.add(call)) {
@@ -190,7 +194,7 @@ public final class NodeThread {
         return own == null ? null : own.gathering;
     }
 
-    /** Any thread. */
+    /** Returns whether this thread is in user code. Any thread may call it. */
     public boolean isInUserCode() {
         return inUserCode.get();
     }
@@ -210,7 +214,7 @@ public final class NodeThread {
         }
     }
 
-    /** One that is on its way sets the mark before this returns, or never. */
+    /** Waits for a concurrent {@link #interrupt} to finish, so that it cannot set the interrupt flag later. */
     private void awaitInterrupt() {
         if (interrupting) {
             synchronized (interrupts) {
@@ -220,19 +224,19 @@ public final class NodeThread {
     }
 
     /**
-     * Waits a little for this thread to end. One that called {@link System#exit} counts as ended: it waits there for
-     * the shutdown hooks, and so for the hook that closes the node.
+     * Waits up to 20 ms for this thread to end, and returns whether it has. A thread in {@link System#exit} counts as
+     * ended: it waits there for the shutdown hooks, and so for the hook that closes the node.
      */
     public boolean awaitEnd() {
         return Threads.join(thread, POLL_NS) || isExiting();
     }
 
-    /** Whether this thread called {@link System#exit}. */
+    /** Returns whether this thread is in {@link System#exit}. */
     public boolean isExiting() {
         return exits(List.of(thread.getStackTrace()));
     }
 
-    /** Whether this thread called {@link System#exit}, and not in a call of this class. */
+    /** Returns whether this thread is in {@link System#exit}, with no frame of the class {@code call} on its stack. */
     public boolean exitsOutside(Class<?> call) {
         final List<StackTraceElement> frames = List.of(thread.getStackTrace());
         return exits(frames) && frames.stream().noneMatch(frame -> frame.getClassName().equals(call.getName()));
@@ -243,7 +247,7 @@ public final class NodeThread {
             && frame.getClassName().equals(Runtime.class.getName()));
     }
 
-    /** Where this thread is now, below the calls of the JDK; for people. */
+    /** Returns this thread's topmost stack frame outside the JDK, for a message. */
     public String place() {
         return Stream.of(thread.getStackTrace()).filter(frame -> !frame.getClassName().matches("(java|jdk|sun)\\..*"))
             .map(StackTraceElement::toString).findFirst().orElse("an unknown place");

@@ -8,19 +8,19 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * What has to wait for a disk and is nobody's hurry, done beside the loop: snapshots are written, read and received
- * here. Tasks of one {@link Lane} run one after the other; what comes of them is handed back to the loop.
+ * Runs slow disk work on other threads than the loop: writing, reading and receiving snapshots. The tasks of one
+ * {@link Lane} run in sequence, and their results are handed back to the loop.
  */
 public final class OffLoop {
     private final Executor executor;
     private final Queue<Runnable> finished = new ConcurrentLinkedQueue<>();
 
-    /** @param executor runs one task per lane at once */
+    /** Uses {@code executor}, which must be able to run one task of each lane at the same time. */
     public OffLoop(Executor executor) {
         this.executor = executor;
     }
 
-    /** Hands over what has come to its end since the last call. The loop only. */
+    /** Runs the callbacks of the tasks that have finished, and returns their number. Only the loop calls it. */
     public int deliver() {
         int delivered = 0;
         for (Runnable next = finished.poll(); next != null; next = finished.poll()) {
@@ -30,15 +30,13 @@ public final class OffLoop {
         return delivered;
     }
 
-    /** One task at a time, in the order they were given. Belongs to the loop. */
+    /** Runs tasks one at a time, in the order of their submission. Only the loop calls it. */
     public final class Lane {
         private final Queue<Runnable> waiting = new ArrayDeque<>();
         private boolean busy;
 
         /**
-         * Runs {@code task} when the lane is free, and then, on the loop, one of the two others.
-         *
-         * @param failed told what the task threw
+         * Queues {@code task}. The loop later calls {@code done} with its result, or {@code failed} with what it threw.
          */
         public <T> void run(Callable<T> task, Consumer<T> done, Consumer<Throwable> failed) {
             waiting.add(() -> executor.execute(() -> {

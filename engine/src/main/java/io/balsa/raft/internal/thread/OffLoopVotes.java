@@ -10,9 +10,8 @@ import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.VoteStore;
 
 /**
- * A vote must be durable before the node says anything more, and a disk may take seconds over it. Meanwhile the core
- * gets no input, but the transport must be kept alive: so a thread of its own forces the vote while the loop thread
- * lets the transport work.
+ * Forces votes on a thread of its own, while the calling loop waits and keeps the transport alive. A vote must be
+ * durable before the member sends anything more, and a disk may take seconds. The core gets no input meanwhile.
  */
 public final class OffLoopVotes implements VoteStore, AutoCloseable {
     private static final long MAX_SLEEP_NS = 10_000_000;
@@ -61,7 +60,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         persist(currentTerm, candidateId, true);
     }
 
-    /** The last thing that this node does: it may wait for the disk. */
+    /** Demotes the member on the calling thread, which may block since the member stops afterwards. */
     @Override
     public void demote(long bootCounter) {
         store.demote(bootCounter);
@@ -87,6 +86,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         }
     }
 
+    /** Runs the writer thread, which forces each requested vote until {@link #close}. */
     private void write() {
         while (!closed) {
             if (asked) {
@@ -102,7 +102,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
                     failure = new StorageException("the vote in term " + term + " could not be forced (" + Causes.of(e)
                         + "): this node stops, since it cannot know what its disk holds", e);
                 }
-                Thread.interrupted(); // a mark that the store left: with it no park lasts
+                Thread.interrupted(); // An interrupt flag that the store left set would end each park at once.
                 asked = false;
                 bell.ifPresent(Transport.Bell::ring);
             } else {
@@ -111,7 +111,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         }
     }
 
-    /** Lets a force that is under way come to its end: nobody may close the files beneath it. */
+    /** Stops the writer thread, and waits for a force under way, so that the caller may then close the files. */
     @Override
     public void close() {
         closed = true;

@@ -24,7 +24,7 @@ public final class PoolShare implements Executor {
         this.pool = pool;
     }
 
-    /** Runs the task on the calling thread only where no memory is left to queue it. */
+    /** Queues the task for the pool. Runs it on the calling thread only if no memory is left to queue it. */
     @Override
     public void execute(Runnable task) {
         try {
@@ -36,12 +36,14 @@ public final class PoolShare implements Executor {
         queueUp();
     }
 
+    /** Submits a turn to the pool, if tasks wait and no turn is queued there. */
     private void queueUp() {
         if (!isQueued.get() && !tasks.isEmpty() && isQueued.compareAndSet(false, true)) {
             pool.execute(turn);
         }
     }
 
+    /** Runs up to {@code TASKS_PER_TURN} tasks on a thread of the pool. */
     private void turn() {
         isQueued.set(false);
         inTurn.add(Thread.currentThread());
@@ -50,14 +52,14 @@ public final class PoolShare implements Executor {
             for (Runnable task = tasks.poll(); task != null; task = --left > 0 ? tasks.poll() : null) {
                 queueUp(); // this task may block
                 task.run();
-                Thread.interrupted(); // one caller's mark must not reach the next
+                Thread.interrupted(); // One task's interrupt flag must not reach the next task.
             }
         } finally {
             inTurn.remove(Thread.currentThread());
         }
     }
 
-    /** Waits until all tasks but the calling one have run, and no longer than this. */
+    /** Waits up to {@code timeoutNs} until all tasks but the calling one have run. */
     public void await(long timeoutNs) {
         final long deadlineNs = System.nanoTime() + timeoutNs;
         while ((!tasks.isEmpty() || inTurn.stream().anyMatch(thread -> thread != Thread.currentThread()))

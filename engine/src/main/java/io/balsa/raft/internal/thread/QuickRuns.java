@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * runs, a spare thread stands guard on a timer instead.
  *
  * <p>A slow run ends the series. The guard leaves after a tick in which no quick run has ended, so the first task that
- * blocks delays the others by two ticks at most. Any thread.
+ * blocks delays the others by two ticks at most. It is thread-safe.
  */
 final class QuickRuns {
     /** So many quick runs in a row allow a guard. */
@@ -38,7 +38,10 @@ final class QuickRuns {
         return clock.getAsLong();
     }
 
-    /** Notes a run. A single task wakes no second thread, so it is no reason for a guard. */
+    /**
+     * Records a run: a slow one resets the series, and a quick one of several tasks extends it. A single task wakes no
+     * second thread, so it is no reason for a guard.
+     */
     void end(long beganNs, long tasks) {
         if (tasks > 0 && clock.getAsLong() - beganNs > (tasks + 1) * QUICK_TASK_NS) {
             endSeries();
@@ -47,12 +50,15 @@ final class QuickRuns {
         }
     }
 
-    /** Returns whether a guard will look at the queue, so that the caller may leave tasks there. */
+    /** Returns whether a guard will check the queue, so that the caller need not wake a thread for further tasks. */
     boolean isGuarded() {
         return guard.get() != null && series.get() >= SERIES;
     }
 
-    /** Stands guard if one is wanted, and returns whether it did. The caller must then look at the queue. */
+    /**
+     * Parks the caller as the guard while quick runs keep ending, and returns true; it must then check the queue.
+     * Returns false at once if no guard is needed.
+     */
     boolean standGuard() {
         if (tickNs == 0 || series.get() < SERIES || !guard.compareAndSet(null, Thread.currentThread())) {
             return false;
@@ -66,7 +72,7 @@ final class QuickRuns {
         return true;
     }
 
-    /** Sends the guard back to its pool, until there is a new series. */
+    /** Resets the count of quick runs, and wakes the guard so that it returns to its pool. */
     void endSeries() {
         series.set(0);
         LockSupport.unpark(guard.get());

@@ -35,7 +35,7 @@ public final class SideTask implements Runnable {
         }
     }
 
-    /** Waits so long for the task, and then interrupts it. Runs it here if no thread has come for it by then. */
+    /** Waits up to {@code timeoutNs} for the task, and then interrupts it. Runs it here if it has not begun by then. */
     public void finish(long timeoutNs) {
         awaitOrInterrupt(System.nanoTime() + timeoutNs);
         run();

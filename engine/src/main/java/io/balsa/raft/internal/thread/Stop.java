@@ -4,10 +4,10 @@ import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.RaftException;
 
 /**
- * Why a node stops by itself.
+ * Describes the failure that stops a node.
  *
  * @param reason one line that says what to do
- * @param trace  where it came from, null where the reason says all
+ * @param trace  the exception whose stack trace is logged, or null if the reason suffices
  */
 public record Stop(String reason, Throwable trace) {
     private static final int MAX_CHARS = 1_000;
@@ -25,7 +25,7 @@ public record Stop(String reason, Throwable trace) {
         return new Stop(oneLine(thrown), thrown);
     }
 
-    /** What {@code thrown} says of itself, if that is code that can be relied upon, and its first line only. */
+    /** Returns the first line of {@code thrown.toString()}, or the name of its class if that call throws. */
     public static String oneLine(Throwable thrown) {
         try {
             return oneLine(thrown.toString());

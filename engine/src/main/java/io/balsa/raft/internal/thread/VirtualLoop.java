@@ -18,7 +18,7 @@ public final class VirtualLoop implements VirtualStandby.Loop {
         return call != LoopOwner.FREE && loopOwner.take(call);
     }
 
-    /** The call has returned already, so the owner goes through the steps to "away" once more. */
+    /** Makes a call that has already returned appear to be still running, until {@link #releaseResult}. */
     @Override
     public void holdResult() {
         loopOwner.pickUp();

@@ -16,6 +16,7 @@ public final class Wakeups {
     private int count;
     private @Nullable Runnable poolCall;
 
+    /** Defers unparking {@code thread} until {@link #flush}. Flushes first if the array is full. */
     void add(Thread thread) {
         if (count == MAX_THREADS) {
             flush();
@@ -23,7 +24,9 @@ public final class Wakeups {
         threads[count++] = thread;
     }
 
-    /** Keeps what calls a pool to its tasks. Returns false where the call of another pool is kept. */
+    /**
+     * Defers {@code call}, which wakes a pool. Returns false, and defers nothing, if another pool's call is pending.
+     */
     @SuppressWarnings("ReferenceEquality") // each pool has one such object
     boolean add(Runnable call) {
         if (poolCall == null) {
@@ -32,7 +35,7 @@ public final class Wakeups {
         return poolCall == call;
     }
 
-    /** Wakes all that were gathered. */
+    /** Unparks the gathered threads, and runs the deferred call of a pool. */
     public void flush() {
         final int gathered = count;
         count = 0;
