@@ -1,6 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.spi.MemoryBudget;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +17,7 @@ import java.util.stream.IntStream;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,7 +1,8 @@
 package io.balsa.raft.testkit;
 
-import io.balsa.raft.spi.MemoryShares;
 import java.util.Optional;
+
+import io.balsa.raft.spi.MemoryShares;
 import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
 
