@@ -44,8 +44,8 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
                           Optional<ClusterKey> clusterKey, int mtu, boolean udpOffload) {
     /** The MTU that every path of IPv6 has, and that tunnels and overlays keep to. */
     public static final int DEFAULT_MTU = 1280;
-    private static final int LEAST_MTU = 576;
-    private static final int GREATEST_MTU = 65_535;
+    private static final int MIN_MTU = 576;
+    private static final int MAX_MTU = 65_535;
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final int MAX_NODE_ID = 0xFFFF;
     private static final int MAX_PEERS = 62;
@@ -58,7 +58,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         require(!peers.containsKey(nodeId), "peers: node " + nodeId + " is this node, name only the others");
         require(peers.isEmpty() || (peers.firstKey() >= 0 && peers.lastKey() <= MAX_NODE_ID),
             "peers: node ids are 0 to 65535, not " + peers.keySet());
-        require(mtu >= LEAST_MTU && mtu <= GREATEST_MTU, "mtu: 576 to 65535 bytes, not " + mtu);
+        require(mtu >= MIN_MTU && mtu <= MAX_MTU, "mtu: 576 to 65535 bytes, not " + mtu);
         requireTwoPorts("bind", bind);
         advertised.ifPresent(AeronConfig::requireReachable);
         final Set<Endpoint> taken = new HashSet<>(Set.of(bind, Endpoints.forSnapshots(bind)));

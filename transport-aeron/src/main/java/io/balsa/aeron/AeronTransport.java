@@ -50,8 +50,8 @@ public final class AeronTransport implements Transport {
     static final long IDLE_NS = TimeUnit.SECONDS.toNanos(5);
     /** Aeron's timers run only while the loop is awake, and a peer gives up a connection after a silent second. */
     private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long LOOK_FOR_PUBLICATION_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long LOOK_AFTER_PEERS_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long PUBLICATION_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long PEER_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final AeronConfig config;
     private final AddressLookup.NameService names;
@@ -74,16 +74,16 @@ public final class AeronTransport implements Transport {
     private final IntHashSet forgotten = new IntHashSet();
     /** The shortest datagrams that a peer is sent on the control stream. */
     private int shortestDatagram;
-    private boolean toldUnreachable;
+    private boolean warnedUnreachable;
     /** Since the last {@link #doWork()}, to all peers, with what Aeron adds to a frame at most; snapshots apart. */
     private long offeredBytes;
     /** Whether some publication is missing, so that {@link #doWork()} has to look after it. */
-    private boolean incomplete = true;
+    private boolean lacksPublication = true;
     /** Whether some publication for snapshots may have to be given up. */
     private boolean sendsSnapshots;
-    private boolean changesTerms;
-    private long nextRestNs;
-    private long nextLookNs;
+    private boolean isResizing;
+    private long nextIdleCheckNs;
+    private long nextPeerCheckNs;
     private boolean closed;
     private final Optional<Bell> bell = Optional.of(new LoopBell());
 
@@ -105,7 +105,7 @@ public final class AeronTransport implements Transport {
         ownAddress = OwnAddress.of(config, known.values());
         final Optional<String> unreachable = OwnAddress.warning(config.bind(), bound, known.values());
         unreachable.ifPresent(tuning.threads()::warn);
-        toldUnreachable = unreachable.isPresent();
+        warnedUnreachable = unreachable.isPresent();
         final SocketBuffers sockets = SocketBuffers.granted(config.bind(), bound, SocketBuffers.WANTED);
         SocketBuffers.granted(Endpoints.forSnapshots(config.bind()), Endpoints.forSnapshots(bound),
             SocketBuffers.WANTED);
@@ -130,8 +130,8 @@ public final class AeronTransport implements Transport {
             append = new Inbound(aeron, own, Streams.APPEND, counters);
             snapshot = new Inbound(aeron, Endpoints.channel(Endpoints.forSnapshots(bound)), Streams.SNAPSHOT, counters);
             final long nowNs = clock.nanoTime();
-            nextRestNs = nowNs;
-            nextLookNs = nowNs;
+            nextIdleCheckNs = nowNs;
+            nextPeerCheckNs = nowNs;
             config.peers().forEach((id, endpoint) -> add(id, endpoint, Optional.ofNullable(known.get(id)), nowNs));
             awaitOpen();
         } catch (RuntimeException e) {
@@ -206,7 +206,7 @@ public final class AeronTransport implements Transport {
         if (outcome == ACCEPTED && stream != SNAPSHOT) {
             offeredBytes += length + 2 * BufferPlan.DATA_HEADER;
         }
-        incomplete |= !outbound.isOpen();
+        lacksPublication |= !outbound.isOpen();
         sendsSnapshots |= stream == SNAPSHOT;
         return outcome;
     }
@@ -235,17 +235,17 @@ public final class AeronTransport implements Transport {
         int work = aeron.invoke(offeredBytes > shortestDatagram);
         offeredBytes = 0;
         final long nowNs = aeron.nowNs();
-        if (nowNs - nextLookNs >= 0) {
-            nextLookNs = nowNs + LOOK_AFTER_PEERS_NS;
-            lookAfterPeers(nowNs);
+        if (nowNs - nextPeerCheckNs >= 0) {
+            nextPeerCheckNs = nowNs + PEER_CHECK_INTERVAL_NS;
+            checkPeers(nowNs);
         }
-        if (incomplete) {
-            work += complete(nowNs);
+        if (lacksPublication) {
+            work += openMissingPublications(nowNs);
         }
         if (sendsSnapshots) {
-            restIfIdle(nowNs);
+            closeIdleSnapshotPublications(nowNs);
         }
-        return aeron.sockets().flows.leaveHost() ? work + fitTerms(nowNs) : work;
+        return aeron.sockets().flows.sendsToOtherHost() ? work + resizeTermBuffers(nowNs) : work;
     }
 
     @Override
@@ -296,7 +296,7 @@ public final class AeronTransport implements Transport {
         } else {
             known.moveTo(endpoint, nowNs);
         }
-        incomplete = true;
+        lacksPublication = true;
         return true;
     }
 
@@ -335,11 +335,11 @@ public final class AeronTransport implements Transport {
     /** A peer is there from now on; returns the sizes for what is sent to it. */
     private BufferPlan route(int id, InetSocketAddress address) {
         config.faults().ifPresent(rates -> rates.locate(id, List.of(address, Endpoints.forSnapshots(address))));
-        if (!toldUnreachable) {
+        if (!warnedUnreachable) {
             final Optional<String> unreachable = OwnAddress.warning(config.bind(), bound, List.of(address))
                 .or(() -> advertised.flatMap(own -> OwnAddress.secondAddress(own, address)));
             unreachable.ifPresent(tuning.threads()::warn);
-            toldUnreachable = unreachable.isPresent();
+            warnedUnreachable = unreachable.isPresent();
         }
         final BufferPlan sizes = tuning.isOnThisHost(address.getAddress()) ? plan : plan.offHost(config.mtu());
         final BufferPlan fitted = sizes.leavingRoomFor(gates.overhead());
@@ -347,16 +347,16 @@ public final class AeronTransport implements Transport {
         return fitted;
     }
 
-    private void lookAfterPeers(long nowNs) {
-        aeron.tellNews(nowNs);
+    private void checkPeers(long nowNs) {
+        aeron.logWarnings(nowNs);
         for (int i = 0; i < peersInOrder.size(); i++) {
             final Peer peer = peersInOrder.get(i);
-            peer.lookAfter(nowNs);
-            incomplete |= peer.isMissing();
+            peer.checkConnection(nowNs);
+            lacksPublication |= peer.isMissing();
         }
     }
 
-    private int complete(long nowNs) {
+    private int openMissingPublications(long nowNs) {
         int work = 0;
         boolean missing = false;
         for (int i = 0; i < peersInOrder.size(); i++) {
@@ -373,27 +373,27 @@ public final class AeronTransport implements Transport {
                 aeron.onMade();
             }
         }
-        incomplete = missing;
+        lacksPublication = missing;
         return work;
     }
 
-    private int fitTerms(long nowNs) {
+    private int resizeTermBuffers(long nowNs) {
         int work = 0;
-        changesTerms = false;
+        isResizing = false;
         for (int i = 0; i < peersInOrder.size(); i++) {
-            work += peersInOrder.get(i).fitTerms(nowNs);
-            changesTerms |= peersInOrder.get(i).isChangingTerms();
+            work += peersInOrder.get(i).resizeTermBuffers(nowNs);
+            isResizing |= peersInOrder.get(i).isResizing();
         }
         return work;
     }
 
-    private void restIfIdle(long nowNs) {
-        if (nowNs - nextRestNs >= 0) {
-            nextRestNs = nowNs + IDLE_NS;
+    private void closeIdleSnapshotPublications(long nowNs) {
+        if (nowNs - nextIdleCheckNs >= 0) {
+            nextIdleCheckNs = nowNs + IDLE_NS;
             boolean inUse = false;
             for (int i = 0; i < peersInOrder.size(); i++) {
                 final Outbound outbound = peersInOrder.get(i).outbound(SNAPSHOT);
-                outbound.restIfIdle();
+                outbound.closeIfIdle();
                 inUse |= outbound.isOpen() || outbound.isMissing();
             }
             sendsSnapshots = inUse;
@@ -411,7 +411,7 @@ public final class AeronTransport implements Transport {
             try {
                 for (Peer peer : peersInOrder) {
                     peer.open(clock.nanoTime());
-                    open &= !peer.isMissing() || peer.isLost();
+                    open &= !peer.isMissing() || peer.isUnresolved();
                 }
             } catch (RegistrationException e) {
                 throw new TransportException("cannot make the buffers: " + e.getMessage() + "; " + description, e);
@@ -446,7 +446,7 @@ public final class AeronTransport implements Transport {
         public void await(long timeoutNs) {
             if (offeredBytes == 0) {
                 aeron.await(Math.min(timeoutNs,
-                    incomplete || changesTerms ? LOOK_FOR_PUBLICATION_NS : MAX_SLEEP_NS));
+                    lacksPublication || isResizing ? PUBLICATION_POLL_NS : MAX_SLEEP_NS));
             }
         }
 

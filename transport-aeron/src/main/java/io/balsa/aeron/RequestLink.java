@@ -76,7 +76,7 @@ public final class RequestLink implements AutoCloseable {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** How long the media driver may be left alone. */
     private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long LOOK_AT_TIMEOUTS_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long TIMEOUT_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(5);
     /** How long a closing port waits for its clients to take its last answers. */
     private static final long LAST_ANSWERS_NS = TimeUnit.MILLISECONDS.toNanos(200);
     /** The longest pause between two parts of a transfer that goes on. */
@@ -401,7 +401,7 @@ public final class RequestLink implements AutoCloseable {
             int work = sendAll(nowNs);
             work += aeron.invoke(work > 0);
             work += streams.poll();
-            if (nowNs - timeoutsNs >= LOOK_AT_TIMEOUTS_NS) {
+            if (nowNs - timeoutsNs >= TIMEOUT_CHECK_NS) {
                 timeoutsNs = nowNs;
                 expireQuestions(nowNs);
                 followKeys();
@@ -409,12 +409,12 @@ public final class RequestLink implements AutoCloseable {
                 peerCount = peers.size();
                 queuedBytes = heldByPeers();
                 role.handler().onTime();
-                aeron.tellNews(nowNs);
+                aeron.logWarnings(nowNs);
             }
             if (nowNs - restNs >= 0) {
                 restNs = nowNs + restPeriodNs;
                 final Set<Route> awaited = awaitedRoutes();
-                peers.entrySet().removeIf(peer -> !awaited.contains(peer.getKey()) && peer.getValue().restsIfIdle());
+                peers.entrySet().removeIf(peer -> !awaited.contains(peer.getKey()) && peer.getValue().closeIfIdle());
                 transferredWithNs.values().removeIf(seenNs -> nowNs - seenNs >= TRANSFER_PAUSE_NS);
             }
             if (work == 0 && outgoing.isEmpty()) {
@@ -471,7 +471,7 @@ public final class RequestLink implements AutoCloseable {
         for (final LinkPeer peer : peers.values()) {
             sleepNs = peer.isWaiting() ? RETRY_NS : sleepNs;
         }
-        return questions.isEmpty() ? sleepNs : Math.min(sleepNs, Math.max(sweepNs - nowNs, LOOK_AT_TIMEOUTS_NS));
+        return questions.isEmpty() ? sleepNs : Math.min(sleepNs, Math.max(sweepNs - nowNs, TIMEOUT_CHECK_NS));
     }
 
     private int sendAll(long nowNs) {

@@ -98,8 +98,8 @@ public final class DriverSockets {
     }
 
     /** Admits only so many senders from now on, and only while they have room. */
-    void capConnections(int most, ClientRoom room) {
-        cap = Optional.of(new ConnectionCap(flows, most, room));
+    void capConnections(int maxSenders, ClientRoom room) {
+        cap = Optional.of(new ConnectionCap(flows, maxSenders, room));
     }
 
     boolean admits(SetupFlyweight setup) {
@@ -115,7 +115,7 @@ public final class DriverSockets {
         batch++;
         handedOver = 0;
         bell.releaseClosed();
-        trustsBell = bell.hasJustLooked(System.nanoTime());
+        trustsBell = bell.hasJustSelected(System.nanoTime());
     }
 
     /** Returns the source of a socket's next datagram in this batch, or null. */

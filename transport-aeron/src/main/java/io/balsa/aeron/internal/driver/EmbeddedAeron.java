@@ -143,8 +143,8 @@ public final class EmbeddedAeron implements AutoCloseable {
     }
 
     /** Admits only so many senders from now on, and only while their logs have room within so many bytes. */
-    public void capConnections(int most, long mostBytes) {
-        sockets.capConnections(most, logs.roomForClients(mostBytes));
+    public void capConnections(int maxSenders, long maxBytes) {
+        sockets.capConnections(maxSenders, logs.roomForClients(maxBytes));
     }
 
     public Aeron client() {
@@ -164,7 +164,7 @@ public final class EmbeddedAeron implements AutoCloseable {
             sockets.beginBatch();
             int done = driverInvoker.invoke();
             int work = done + clientInvoker.invoke();
-            for (int turn = 1; goesOn(turn, burst && done > 0); turn++) {
+            for (int turn = 1; needsAnotherTurn(turn, burst && done > 0); turn++) {
                 done = driverInvoker.invoke();
                 work += done;
             }
@@ -180,7 +180,7 @@ public final class EmbeddedAeron implements AutoCloseable {
         }
     }
 
-    private boolean goesOn(int turn, boolean isInBurst) {
+    private boolean needsAnotherTurn(int turn, boolean isInBurst) {
         return sockets.takeMore() ? turn < MAX_TURNS_BETWEEN_HOSTS : isInBurst && turn < MAX_TURNS;
     }
 
@@ -219,7 +219,7 @@ public final class EmbeddedAeron implements AutoCloseable {
     }
 
     /** Tells the operator what has come up, or is over; called now and then. */
-    public void tellNews(long nowNs) {
+    public void logWarnings(long nowNs) {
         errors.shortage.look(nowNs);
         errors.sendTrouble.look(nowNs);
         errors.removedFolders.look();

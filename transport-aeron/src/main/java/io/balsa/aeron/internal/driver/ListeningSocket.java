@@ -56,7 +56,7 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
     @Override
     public void openChannel() {
         super.openChannel();
-        sockets.bell.hear(receiveDatagramChannel, reader);
+        sockets.bell.register(receiveDatagramChannel, reader);
         port = receiveDatagramChannel.socket().getLocalPort();
     }
 

@@ -44,7 +44,7 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
     @Override
     public void openChannel() {
         super.openChannel();
-        sockets.bell.hear(receiveDatagramChannel, reader);
+        sockets.bell.register(receiveDatagramChannel, reader);
     }
 
     @Override

@@ -27,14 +27,14 @@ import io.balsa.raft.spi.TransportException;
 final class SocketBell implements Transport.Bell, AutoCloseable {
     private static final long MILLI_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** Covers the few cycles that follow a wait, and is the longest that a busy thread overlooks a datagram. */
-    private static final long LOOK_HOLDS_NS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long SELECTION_VALID_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private final Selector selector;
     private final List<DatagramChannel> heard = new ArrayList<>();
-    private long askAgainNs = System.nanoTime();
-    private long lookHoldsUntilNs = System.nanoTime();
+    private long nextNakNs = System.nanoTime();
+    private long selectionValidUntilNs = System.nanoTime();
     /** The driver notices in one turn that a delay is over, and asks in the next. */
-    private boolean isAboutToAsk;
+    private boolean isNakDue;
 
     SocketBell() {
         try {
@@ -46,7 +46,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
     }
 
     /** The driver has opened this socket: what comes there ends a wait. */
-    void hear(DatagramChannel socket, SocketReader reader) {
+    void register(DatagramChannel socket, SocketReader reader) {
         try {
             socket.register(selector, SelectionKey.OP_READ, reader);
             heard.add(socket);
@@ -83,8 +83,8 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
 
             @Override
             public long retryDelayNs() {
-                isAboutToAsk = true;
-                askAgainNs = System.nanoTime() + intervalNs;
+                isNakDue = true;
+                nextNakNs = System.nanoTime() + intervalNs;
                 return intervalNs;
             }
         };
@@ -93,15 +93,15 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
     /** Waits whole milliseconds, and at least one. */
     @Override
     public void await(long timeoutNs) {
-        if (isAboutToAsk) {
-            isAboutToAsk = false;
+        if (isNakDue) {
+            isNakDue = false;
             return;
         }
-        final long untilAskedNs = askAgainNs - System.nanoTime();
-        final long waitNs = untilAskedNs > -MILLI_NS ? Math.min(timeoutNs, untilAskedNs) : timeoutNs;
+        final long untilNakNs = nextNakNs - System.nanoTime();
+        final long waitNs = untilNakNs > -MILLI_NS ? Math.min(timeoutNs, untilNakNs) : timeoutNs;
         try {
             selector.select(SocketBell::tellReader, Math.max(1, (waitNs + MILLI_NS - 1) / MILLI_NS));
-            lookHoldsUntilNs = System.nanoTime() + LOOK_HOLDS_NS;
+            selectionValidUntilNs = System.nanoTime() + SELECTION_VALID_NS;
         } catch (IOException e) {
             throw new TransportException("cannot wait for datagrams: " + Causes.of(e), e);
         }
@@ -112,8 +112,8 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
     }
 
     /** Whether a wait has ended a moment ago, and so has told each reader of its datagrams. */
-    boolean hasJustLooked(long nowNs) {
-        return nowNs - lookHoldsUntilNs < 0;
+    boolean hasJustSelected(long nowNs) {
+        return nowNs - selectionValidUntilNs < 0;
     }
 
     @Override

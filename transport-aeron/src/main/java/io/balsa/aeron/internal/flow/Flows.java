@@ -83,7 +83,7 @@ public final class Flows {
     }
 
     /** Returns whether some publication goes to another host. */
-    public boolean leaveHost() {
+    public boolean sendsToOtherHost() {
         return !sending.isEmpty();
     }
 
@@ -142,7 +142,7 @@ public final class Flows {
     /** Sends again what is lost, and returns how much was done. */
     public int repair(long nowNs) {
         int work = 0;
-        if (leaveHost()) {
+        if (sendsToOtherHost()) {
             for (final SendFlow flow : sending.values()) {
                 work += flow.repair(nowNs);
             }

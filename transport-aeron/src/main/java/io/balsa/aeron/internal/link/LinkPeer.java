@@ -79,7 +79,7 @@ public final class LinkPeer {
             waitingSinceNs = nowNs;
             work++;
         }
-        outbound.fitTerms(0, true, nowNs);
+        outbound.resizeTermBuffers(0, true, nowNs);
         return work;
     }
 
@@ -105,8 +105,8 @@ public final class LinkPeer {
 
     /** The parts of a message share one session, so a long message gets its terms before it begins. */
     private boolean awaitsLongerTerms(boolean begins, long nowNs) {
-        outbound.fitTerms(queue.parts() * LinkQueue.PART, begins, nowNs);
-        return begins && outbound.expectsNewTerms(nowNs);
+        outbound.resizeTermBuffers(queue.parts() * LinkQueue.PART, begins, nowNs);
+        return begins && outbound.isResizeImminent(nowNs);
     }
 
     /** Returns whether more than one part is on its way, and some of it has arrived since the last call. */
@@ -124,7 +124,7 @@ public final class LinkPeer {
 
     /** Whether {@link #flush} has something to do soon though nothing is added. */
     public boolean isWaiting() {
-        return !queue.isEmpty() || outbound.isMissing() || outbound.isChangingTerms();
+        return !queue.isEmpty() || outbound.isMissing() || outbound.isResizing();
     }
 
     /** Returns whether the other end is connected, and has yet to confirm some bytes. */
@@ -144,12 +144,12 @@ public final class LinkPeer {
     }
 
     /** Called now and then: gives the publication up when nothing was sent since the last call. */
-    public boolean restsIfIdle() {
+    public boolean closeIfIdle() {
         if (!sentQuestions.isEmpty()) {
             return false;
         }
         if (queue.isEmpty()) {
-            outbound.restIfIdle();
+            outbound.closeIfIdle();
         }
         return queue.isEmpty() && !outbound.isOpen() && !outbound.isMissing();
     }

@@ -92,12 +92,12 @@ public final class Peer {
     }
 
     /** Fits the terms of all streams to their load, and returns how much was done. */
-    public int fitTerms(long nowNs) {
-        return control.fitTerms(0, true, nowNs) + append.fitTerms(0, true, nowNs) + snapshot.fitTerms(0, true, nowNs);
+    public int resizeTermBuffers(long nowNs) {
+        return control.resizeTermBuffers(0, true, nowNs) + append.resizeTermBuffers(0, true, nowNs) + snapshot.resizeTermBuffers(0, true, nowNs);
     }
 
-    public boolean isChangingTerms() {
-        return control.isChangingTerms() || append.isChangingTerms() || snapshot.isChangingTerms();
+    public boolean isResizing() {
+        return control.isResizing() || append.isResizing() || snapshot.isResizing();
     }
 
     public boolean isMissing() {
@@ -105,7 +105,7 @@ public final class Peer {
     }
 
     /** Whether nobody knows its address yet. */
-    public boolean isLost() {
+    public boolean isUnresolved() {
         return address.isEmpty();
     }
 
@@ -115,7 +115,7 @@ public final class Peer {
     }
 
     /** Follows the peer to a new address, and renews what it does not answer. Called a few times a second. */
-    public void lookAfter(long nowNs) {
+    public void checkConnection(long nowNs) {
         final boolean wasAnswered = answered;
         answered = control.isAnswered();
         if (wasAnswered && !answered) {

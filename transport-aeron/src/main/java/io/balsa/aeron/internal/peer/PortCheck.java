@@ -38,16 +38,16 @@ final class PortCheck implements DriverSockets.Watcher {
         }
         final TransportThreads threads = sockets.flows.threads;
         final int port = address.getPort();
-        if (neverReached.isNews(wasReached, !isHeard, nowNs)) {
+        if (neverReached.shouldWarn(wasReached, !isHeard, nowNs)) {
             threads.warn(peer + " has not answered on UDP port " + port + " yet. Start it; if it runs, let "
                 + "datagrams to and from that port pass the firewalls, and have it bind that very address");
         }
-        if (oneWay.isNews(isAnswered, isHeard, nowNs)) {
+        if (oneWay.shouldWarn(isAnswered, isHeard, nowNs)) {
             threads.warn(peer + " does not answer on UDP port " + port + ", though its host sends to this node. "
                 + "If it runs with the same cluster key, a firewall drops datagrams to that port, or the answers, "
                 + "which go to random ports here: let both pass");
         }
-        if (snapshots.isNews(snapshot.isAnswered(), isAnswered && snapshot.isOpen(), nowNs)) {
+        if (snapshots.shouldWarn(snapshot.isAnswered(), isAnswered && snapshot.isOpen(), nowNs)) {
             threads.warn(peer + " needs a snapshot and does not answer on UDP port " + (port + 1)
                 + ", so it cannot catch up. Let that port pass the firewalls as port " + port + " does");
         }

@@ -12,17 +12,17 @@ public final class SilentPort {
     private boolean isSuspect;
     private long sinceNs;
     private long expectedNs;
-    private boolean told;
+    private boolean hasWarned;
 
     /**
      * Returns whether to log the silence now; called a few times a second.
      *
      * @param isExpected whether there is a reason to expect an answer
      */
-    boolean isNews(boolean isAnswered, boolean isExpected, long nowNs) {
-        told &= !isAnswered;
+    boolean shouldWarn(boolean isAnswered, boolean isExpected, long nowNs) {
+        hasWarned &= !isAnswered;
         isSuspect &= !isAnswered && nowNs - expectedNs <= SIGN_LASTS_NS;
-        if (isAnswered || !isExpected || told) {
+        if (isAnswered || !isExpected || hasWarned) {
             return false;
         }
         expectedNs = nowNs;
@@ -30,7 +30,7 @@ public final class SilentPort {
             isSuspect = true;
             sinceNs = nowNs;
         }
-        told = nowNs - sinceNs >= TIMEOUT_NS;
-        return told;
+        hasWarned = nowNs - sinceNs >= TIMEOUT_NS;
+        return hasWarned;
     }
 }

@@ -14,11 +14,11 @@ import javax.crypto.spec.GCMParameterSpec;
  */
 final class Session {
     /**
-     * Bytes that one key seals at most; it is renewed at half of that. With {@link #LEAST_CHARGE} these are 2^24
+     * Bytes that one key seals at most; it is renewed at half of that. With {@link #MIN_CHARGE} these are 2^24
      * datagrams. Both are below what TLS 1.3 allows a key of AES-GCM.
      */
     static final long KEY_BUDGET = 1L << 36;
-    static final int LEAST_CHARGE = 1 << 12;
+    static final int MIN_CHARGE = 1 << 12;
     /** Of the budget; so a key is tried on 2^32 forged datagrams at most. */
     static final int BYTES_PER_FAILED_TAG = 16;
     /** A datagram may be overtaken by fewer than this many others. A power of two. */
@@ -90,7 +90,7 @@ final class Session {
     ByteBuffer seal(ByteBuffer datagram) {
         final int length = datagram.remaining();
         datagram.get(plain, 0, length);
-        spent += Math.max(length, LEAST_CHARGE);
+        spent += Math.max(length, MIN_CHARGE);
         Envelope.putPrefix(outgoing.clear(), handshake.session(), sends).putLong(++counter);
         try {
             begin(sealer, Cipher.ENCRYPT_MODE, sealingKey, counter);
@@ -126,7 +126,7 @@ final class Session {
             throw unusable(e);
         }
         accepted[slot] = number;
-        opened += Math.max(length - Envelope.OVERHEAD, LEAST_CHARGE);
+        opened += Math.max(length - Envelope.OVERHEAD, MIN_CHARGE);
         received.clear().put(plain, 0, length - Envelope.OVERHEAD);
         final boolean endsHandshake = sends == Envelope.DATA && received.position() == 0;
         return endsHandshake || key.covers(received) ? Optional.empty() : Optional.of(DropReason.DAMAGED);

@@ -41,7 +41,7 @@ public final class Outbound {
     /** Null without a publication, and on this host. */
     private SendFlow flow;
     private long unansweredSinceNs = ANSWERED;
-    /** Whether a frame was offered since the last {@link #restIfIdle()}. */
+    /** Whether a frame was offered since the last {@link #closeIfIdle()}. */
     private boolean wanted;
 
     /**
@@ -122,7 +122,7 @@ public final class Outbound {
     }
 
     /** Gives up a publication made on demand when no frame was offered since the last call. */
-    public void restIfIdle() {
+    public void closeIfIdle() {
         if (onDemand && publication != null) {
             if (!wanted && undeliveredBytes() == 0) {
                 release();
@@ -168,7 +168,7 @@ public final class Outbound {
      *
      * @return how much was done
      */
-    public int fitTerms(long expectedBytes, boolean maySwitch, long nowNs) {
+    public int resizeTermBuffers(long expectedBytes, boolean maySwitch, long nowNs) {
         if (flow == null) {
             return 0;
         }
@@ -181,11 +181,11 @@ public final class Outbound {
         return termChange.isUnderWay() ? 0 : 1;
     }
 
-    public boolean expectsNewTerms(long nowNs) {
+    public boolean isResizeImminent(long nowNs) {
         return termChange.isImminent(roundTripNs(), nowNs);
     }
 
-    public boolean isChangingTerms() {
+    public boolean isResizing() {
         return termChange.isUnderWay();
     }
 

@@ -47,7 +47,7 @@ class SocketReaderTest {
     void findTheSocketEmpty() throws IOException {
         socket = DatagramChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         socket.configureBlocking(false);
-        bell.hear(socket, reader);
+        bell.register(socket, reader);
         assertNull(next(true));
         assertEquals(1, calls, "a new socket is read");
     }
@@ -145,18 +145,18 @@ class SocketReaderTest {
     @Test
     void aWaitVouchesForTheSockets() {
         final long beforeNs = System.nanoTime();
-        assertFalse(bell.hasJustLooked(beforeNs));
+        assertFalse(bell.hasJustSelected(beforeNs));
         bell.ring();
         bell.await(FOR_EVER_NS);
-        assertTrue(bell.hasJustLooked(beforeNs));
+        assertTrue(bell.hasJustSelected(beforeNs));
     }
 
     @Test
     void aThreadThatStaysAwakeReadsAgain() {
-        assertFalse(bell.hasJustLooked(System.nanoTime()), "before any wait");
+        assertFalse(bell.hasJustSelected(System.nanoTime()), "before any wait");
         bell.ring();
         bell.await(FOR_EVER_NS);
-        assertFalse(bell.hasJustLooked(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1)));
+        assertFalse(bell.hasJustSelected(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1)));
         assertNull(next(false));
         assertEquals(2, calls);
     }

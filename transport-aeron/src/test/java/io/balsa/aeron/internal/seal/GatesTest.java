@@ -33,7 +33,7 @@ class GatesTest {
     private static final String NEW = GatePair.NEW;
     private static final int DATAGRAMS_PER_KEY = 64;
 
-    private final GatePair pair = new GatePair((long) DATAGRAMS_PER_KEY * Session.LEAST_CHARGE);
+    private final GatePair pair = new GatePair((long) DATAGRAMS_PER_KEY * Session.MIN_CHARGE);
 
     /** Session id, direction and counter select key and nonce. */
     @AfterEach
@@ -123,7 +123,7 @@ class GatesTest {
         pair.send("b");
         final byte[] damaged = pair.inFlight.element().clone();
         damaged[damaged.length - 1] ^= 1;
-        for (int i = 0; i < DATAGRAMS_PER_KEY * Session.LEAST_CHARGE / Session.BYTES_PER_FAILED_TAG; i++) {
+        for (int i = 0; i < DATAGRAMS_PER_KEY * Session.MIN_CHARGE / Session.BYTES_PER_FAILED_TAG; i++) {
             pair.deliver(damaged);
         }
         pair.settle();
