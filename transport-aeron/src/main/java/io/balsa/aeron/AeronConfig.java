@@ -14,24 +14,24 @@ import io.balsa.aeron.internal.Endpoints;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Holds the addresses of a node and its peers, and the place of its buffers. Every bound is checked here; what
- * only the machine can tell (port in use, memory, socket buffers) is checked by {@link AeronTransport#open}.
+ * Holds the addresses of a node and its peers, and the location of its buffers. The constructor checks every bound.
+ * {@link AeronTransport#open} checks what depends on the host: free ports, memory and socket buffers.
  *
  * @param clusterId     tells the buffers of different clusters on one host apart
  * @param nodeId        this node, 0 to 65535
  * @param bind          where this node receives, on this port and, for snapshots, the next; may differ from what peers
  *                      are told, {@code 0.0.0.0} for instance
- * @param peers         all other members by node id, at the addresses they advertise, the next port is theirs as well;
- *                      62 at most, may be empty. More may be located while the node runs
- * @param directoryBase a directory in memory where the driver makes its own one, see {@link #defaultDirectoryBase()}
+ * @param peers         all other members by node id, at the addresses they advertise; each also uses the next port.
+ *                      There are 0 to 62. More may be added while the node runs
+ * @param directoryBase a directory in memory that will hold the driver's folder, see {@link #defaultDirectoryBase()}
  * @param dataDirectory the node's own directory on disk: buffers go there when {@code directoryBase} lacks room,
  *                      at the start or later
- * @param profile       how much memory to use; empty to choose at start by what the machine grants
+ * @param profile       how much memory to use; empty to choose at start by what the host grants
  * @param faults        lets tests lose frames; empty in production
  * @param advertised    where new peers are told to find this node; empty where that is {@code bind}. A node that
  *                      listens on all of its host and says nothing here is found at the address from which it speaks to
  *                      the others
- * @param clusterKey    seals every datagram; if empty, every host that reaches the ports is trusted
+ * @param clusterKey    encrypts every datagram; if empty, every host that reaches the ports is trusted
  * @param mtu           the longest IP packet that this node sends to another host, 576 to 65535; longer ones cost less
  *                      processor time, up to about 8 KiB. Every path to a peer must carry it
  * @param udpOffload    whether one system call may send a run of datagrams to another host, by Linux's
@@ -42,7 +42,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
                           Path directoryBase, Path dataDirectory, Optional<Profile> profile,
                           Optional<LinkFaults> faults, Optional<Endpoint> advertised,
                           Optional<ClusterKey> clusterKey, int mtu, boolean udpOffload) {
-    /** The MTU that every path of IPv6 has, and that tunnels and overlays keep to. */
+    /** The default MTU in bytes: the minimum that IPv6 guarantees, which tunnels and overlays also carry. */
     public static final int DEFAULT_MTU = 1280;
     private static final int MIN_MTU = 576;
     private static final int MAX_MTU = 65_535;
@@ -88,7 +88,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             DEFAULT_MTU);
     }
 
-    /** Describes a node that is found where it listens, and has no cluster key. */
+    /** Describes a node that advertises its bind address and has no cluster key. */
     public AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<Integer, Endpoint> peers,
                        Path directoryBase, Path dataDirectory, Optional<Profile> profile,
                        Optional<LinkFaults> faults) {
@@ -97,7 +97,8 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
     }
 
     /**
-     * The defaults for node {@code nodeId} of {@code members}: it binds the address that it advertises.
+     * Returns the default configuration for node {@code nodeId} of {@code members}. The node binds the address that it
+     * advertises.
      *
      * @param members all nodes of the cluster, this one among them
      */
@@ -130,7 +131,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         return builder.mtu(mtu).udpOffload(udpOffload);
     }
 
-    /** Shared memory where there is some ({@code /dev/shm}), the directory for temporary files elsewhere. */
+    /** Returns {@code /dev/shm} if it is writable, and otherwise the directory for temporary files. */
     public static Path defaultDirectoryBase() {
         return Files.isWritable(SHARED_MEMORY) ? SHARED_MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
     }
@@ -156,9 +157,9 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
     }
 
     /**
-     * Reads where a peer is that may not be among {@link #peers}.
+     * Parses and validates the address of peer {@code id}, which need not be among {@link #peers}.
      *
-     * @throws IllegalArgumentException when no peer can be there, or have this id
+     * @throws IllegalArgumentException when the address is invalid, or {@code id} is out of range or this node's own
      */
     Endpoint peerAt(int id, String address) {
         require(id >= 0 && id <= MAX_NODE_ID && id != nodeId, "node " + id + " is no peer of node " + nodeId);
@@ -167,6 +168,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
         return first;
     }
 
+    /** Rejects a wildcard address, and a port that leaves no next port. It does not probe the network. */
     private static void requireReachable(Endpoint advertised) {
         requireTwoPorts("advertised", advertised);
         require(!Endpoints.isWildcard(advertised), "advertised: peers cannot reach a node at " + advertised
@@ -218,13 +220,13 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             return this;
         }
 
-        /** Sets the directory in memory where the driver makes its own. */
+        /** Sets the directory, normally in shared memory, in which the media driver creates its own folder. */
         public Builder directoryBase(Path directoryBase) {
             this.directoryBase = directoryBase;
             return this;
         }
 
-        /** Sets how much memory the buffers may take; by default the start chooses by what the machine grants. */
+        /** Sets how much memory the buffers may take; by default the start chooses by what the host grants. */
         public Builder profile(Profile profile) {
             this.profile = Optional.of(profile);
             return this;
@@ -236,7 +238,10 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             return this;
         }
 
-        /** Seals every datagram with this key; without one, every host that reaches the ports is trusted. */
+        /**
+         * Sets the key that encrypts and authenticates datagrams. Without a key, every host that reaches the ports is
+         * trusted.
+         */
         public Builder clusterKey(ClusterKey clusterKey) {
             this.clusterKey = Optional.of(clusterKey);
             return this;
@@ -254,7 +259,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             return this;
         }
 
-        /** Sets where new peers are told to find this node; by default where its members say that it is. */
+        /** Sets the address that new peers are given for this node. The default is its address among the members. */
         public Builder advertised(Endpoint advertised) {
             this.advertised = Optional.of(advertised);
             return this;

@@ -37,7 +37,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Frames over Aeron UDP; see the package description for streams, threads and memory.
+ * Sends and receives Raft's frames over Aeron UDP. The package description covers streams, threads and memory.
  *
  * <p>Refused frames are dropped and counted: the engine resends what matters. Nothing is sent before the
  * {@link #doWork()} that follows an offer. A frame that a handler throws on counts as delivered, and what it threw
@@ -46,7 +46,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class AeronTransport implements Transport {
     private static final long OPEN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
-    /** After this long without a snapshot frame, and twice that at most, a peer's publication for them is given up. */
+    /** A snapshot publication is closed once it has been idle for a whole interval of this length. */
     static final long IDLE_NS = TimeUnit.SECONDS.toNanos(5);
     /** Aeron's timers run only while the loop is awake, and a peer gives up a connection after a silent second. */
     private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -58,7 +58,7 @@ public final class AeronTransport implements Transport {
     private final EmbeddedAeron.Tuning tuning;
     private final InetSocketAddress bound;
     private final String ownAddress;
-    /** Where peers know this node, if it listens on all addresses. */
+    /** The address that peers use for this node. It is present only if the node binds a wildcard address. */
     private final Optional<InetSocketAddress> advertised;
     private final Gates gates;
     private final EmbeddedAeron aeron;
@@ -72,14 +72,17 @@ public final class AeronTransport implements Transport {
     private final Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
     private final List<Peer> peersInOrder = new ArrayList<>();
     private final IntHashSet forgotten = new IntHashSet();
-    /** The shortest datagrams that a peer is sent on the control stream. */
+    /** The smallest MTU of the control stream to any peer, in bytes. */
     private int shortestDatagram;
     private boolean warnedUnreachable;
-    /** Since the last {@link #doWork()}, to all peers, with what Aeron adds to a frame at most; snapshots apart. */
+    /**
+     * The bytes offered to all peers since the last {@link #doWork()}, with an upper bound for Aeron's headers and
+     * padding. Snapshot frames are not counted.
+     */
     private long offeredBytes;
-    /** Whether some publication is missing, so that {@link #doWork()} has to look after it. */
+    /** Whether some peer may lack a publication, which {@link #doWork()} then tries to open. */
     private boolean lacksPublication = true;
-    /** Whether some publication for snapshots may have to be given up. */
+    /** Whether some snapshot publication is open or requested, so that {@link #doWork()} checks it for idleness. */
     private boolean sendsSnapshots;
     private boolean isResizing;
     private long nextIdleCheckNs;
@@ -162,17 +165,20 @@ public final class AeronTransport implements Transport {
         return new AeronTransport(config, names, tuning);
     }
 
-    /** One line for an operator: the profile chosen, sizes, place, and a warning if the place is a poor one. */
+    /**
+     * Returns one line for an operator with the buffers' profile, sizes and directory, and a warning if that directory
+     * is a poor choice.
+     */
     public String description() {
         return description;
     }
 
-    /** Tells which cluster key is in use and what was dropped. Any thread may call this. */
+    /** Returns the cluster key's fingerprints and the counts of dropped datagrams. Any thread may call this. */
     public SealStatus sealStatus() {
         return gates.status();
     }
 
-    /** What happened so far. Loop thread only. */
+    /** Returns the counts of frames and errors since the transport was opened. Only the loop thread may call this. */
     public Counters counters() {
         final EmbeddedAeron.Errors errors = aeron.errors();
         return new Counters(counters.sent, counters.received, counters.backPressured, counters.notConnected,
@@ -202,7 +208,8 @@ public final class AeronTransport implements Transport {
         }
         final Outbound outbound = peer.outbound(stream);
         final int outcome = outbound.offer(buffer, offset, length);
-        // On this host a snapshot takes one datagram a turn, so that no burst of it stands between two control frames.
+        // Snapshot frames do not count towards a burst. To a peer on this host they therefore leave at one datagram per
+        // driver turn, and cannot delay the control frames.
         if (outcome == ACCEPTED && stream != SNAPSHOT) {
             offeredBytes += length + 2 * BufferPlan.DATA_HEADER;
         }
@@ -211,6 +218,7 @@ public final class AeronTransport implements Transport {
         return outcome;
     }
 
+    /** Returns {@code NOT_CONNECTED} for a forgotten peer, and throws for a node that never was a peer. */
     private int refuse(int stranger) {
         if (!forgotten.contains(stranger)) {
             throw new IllegalArgumentException("node " + stranger + " is not a peer of this one");
@@ -231,7 +239,7 @@ public final class AeronTransport implements Transport {
 
     @Override
     public int doWork() {
-        // What fits one datagram has left after the driver's first turn; more turns are for more than that.
+        // The driver sends one datagram per turn, so it needs further turns only if offeredBytes exceeds one datagram.
         int work = aeron.invoke(offeredBytes > shortestDatagram);
         offeredBytes = 0;
         final long nowNs = aeron.nowNs();
@@ -300,7 +308,7 @@ public final class AeronTransport implements Transport {
         return true;
     }
 
-    /** Releases the peer's buffers. Until it is located again, it is not connected. */
+    /** Releases the peer's buffers. Offers to it return {@code NOT_CONNECTED} until {@link #locate} adds it again. */
     @Override
     public void forget(int peer) {
         final Peer former = peers.remove(peer);
@@ -332,7 +340,10 @@ public final class AeronTransport implements Transport {
         return peer;
     }
 
-    /** A peer is there from now on; returns the sizes for what is sent to it. */
+    /**
+     * Returns the buffer and datagram sizes for peer {@code id}, whose name has just resolved to {@code address}. It
+     * also updates {@code shortestDatagram}, and warns once if the peer may be unable to reach this node.
+     */
     private BufferPlan route(int id, InetSocketAddress address) {
         config.faults().ifPresent(rates -> rates.locate(id, List.of(address, Endpoints.forSnapshots(address))));
         if (!warnedUnreachable) {
@@ -347,6 +358,7 @@ public final class AeronTransport implements Transport {
         return fitted;
     }
 
+    /** Logs the driver's pending warnings, and checks each peer's address and connection. */
     private void checkPeers(long nowNs) {
         aeron.logWarnings(nowNs);
         for (int i = 0; i < peersInOrder.size(); i++) {
@@ -356,6 +368,7 @@ public final class AeronTransport implements Transport {
         }
     }
 
+    /** Takes one non-blocking step towards each missing publication, and returns the work count. */
     private int openMissingPublications(long nowNs) {
         int work = 0;
         boolean missing = false;
@@ -364,7 +377,7 @@ public final class AeronTransport implements Transport {
             final boolean wasMissing = peer.isMissing();
             try {
                 work += peer.open(nowNs);
-            } catch (AeronException e) { // refused; or the client has ended, which its next turn tells
+            } catch (AeronException e) { // if the Aeron client has died, the next invoke throws
                 aeron.errors().onRefused(peer.name(), e);
             }
             if (peer.isMissing()) {
@@ -377,6 +390,7 @@ public final class AeronTransport implements Transport {
         return work;
     }
 
+    /** Takes one step in fitting each publication's term buffers to its load, and returns the work count. */
     private int resizeTermBuffers(long nowNs) {
         int work = 0;
         isResizing = false;
@@ -387,6 +401,7 @@ public final class AeronTransport implements Transport {
         return work;
     }
 
+    /** Closes the snapshot publications that were unused since the last check. It checks once per {@link #IDLE_NS}. */
     private void closeIdleSnapshotPublications(long nowNs) {
         if (nowNs - nextIdleCheckNs >= 0) {
             nextIdleCheckNs = nowNs + IDLE_NS;
@@ -400,7 +415,10 @@ public final class AeronTransport implements Transport {
         }
     }
 
-    /** So that what cannot work fails here and not in the loop: a port lost to another process, no room for a log. */
+    /**
+     * Runs the driver until both ports are bound and each resolved peer has its publications. A port in use or a lack
+     * of room for buffers therefore fails the start, and not the running loop.
+     */
     private void awaitOpen() {
         final long deadlineNs = clock.nanoTime() + OPEN_TIMEOUT_NS;
         boolean open = false;
@@ -423,6 +441,7 @@ public final class AeronTransport implements Transport {
         }
     }
 
+    /** Polls for the subscription of {@code inbound} and returns whether it exists. Throws if binding has failed. */
     private boolean isBound(Endpoint port, Inbound inbound) {
         try {
             return inbound.open(aeron.client());
@@ -440,7 +459,7 @@ public final class AeronTransport implements Transport {
         }
     }
 
-    /** Lets the loop sleep no longer than this transport can be left alone. */
+    /** Lets the loop sleep until a datagram arrives, but no longer than the transport can go without {@code doWork}. */
     private final class LoopBell implements Bell {
         @Override
         public void await(long timeoutNs) {
@@ -457,15 +476,15 @@ public final class AeronTransport implements Transport {
     }
 
     /**
-     * What happened since the transport was opened.
+     * Holds the counts of frames and errors since the transport was opened.
      *
      * @param sent             frames accepted for sending
      * @param received         frames delivered
      * @param backPressured    frames refused because the peer's window was full
      * @param notConnected     frames refused because the peer was not connected, or no publication was there
-     * @param adminAction      frames refused because the log was being rotated, even after retries
+     * @param adminAction      frames refused because Aeron was rotating term buffers, even after retries
      * @param reopened         publications reopened after Aeron closed them
-     * @param errors           what Aeron reported
+     * @param errors           the number of errors that Aeron reported
      * @param lastError        the last of those, or the fatal one
      */
     public record Counters(long sent, long received, long backPressured, long notConnected, long adminAction,

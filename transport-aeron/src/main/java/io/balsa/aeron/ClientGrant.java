@@ -13,20 +13,20 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record ClientGrant(String name, Set<Right> rights, String groupPrefix) {
-    /** Holds for every client of a port without keys, which only this host reaches. */
+    /** Grants every right. It applies to all clients of a port without keys, which only this host can reach. */
     public static final ClientGrant WITHOUT_KEYS = new ClientGrant("loopback", Set.of(Right.values()), "");
 
     /** One kind of request. No right includes another. */
     public enum Right {
-        /** Reading the state. */
+        /** Allows reading the state. */
         QUERY,
-        /** Sending commands. */
+        /** Allows submitting commands. */
         SUBMIT,
-        /** Status, changes of members, hand-over and snapshots. */
+        /** Allows status requests, membership changes, leadership transfers and taking snapshots. */
         ADMIN,
-        /** Fetching a copy of the whole state. */
+        /** Allows fetching a copy of the whole state. */
         BACKUP,
-        /** Reading the applied commands. */
+        /** Allows reading the applied commands. */
         FEED;
 
         /** Returns the word for this right in {@link ClientKeys}. */

@@ -7,14 +7,15 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public interface ClientHandler {
     /**
-     * Called as {@link RequestHandler#onRequest} is. The link has checked the key, and the handler checks the rights.
+     * Handles one request, under the rules of {@link RequestHandler#onRequest}. The link has authenticated the client's
+     * key; the handler must check its rights.
      *
      * @param grant what the sender's key allows at this moment
      * @param reply answers under the same key; the answer is dropped if the key was removed meanwhile
      */
     void onRequest(ClientGrant grant, byte[] request, RequestHandler.Reply reply);
 
-    /** Lets the handler end what has waited too long. Called on the link's thread, every 5 to 50 ms. */
+    /** Lets the handler expire requests that have waited too long. The link's thread calls it every 5 to 50 ms. */
     default void onTime() {
     }
 

@@ -49,7 +49,7 @@ public final class ClientKeys {
     }
 
     /**
-     * Reads a list that never changes.
+     * Parses a fixed list of keys from {@code text}.
      *
      * @throws IllegalArgumentException when a line has another form
      */
@@ -72,12 +72,15 @@ public final class ClientKeys {
         return grants;
     }
 
-    /** Returns these keys for a port, which then follows their file. */
+    /** Returns a watch that starts with these keys and reloads their file, if any. Warnings go to {@code operator}. */
     KeyWatch watch(Consumer<String> operator) {
         return new KeyWatch(grants, file, path -> read(path).grants, operator);
     }
 
-    /** Messages quote no word of a wrong line, since a secret may stand in any column. */
+    /**
+     * Parses {@code text} into a grant for each key. Error messages name {@code source} and the line number but quote
+     * nothing, since any column may hold a secret.
+     */
     private static Map<ClientSecret, ClientGrant> grants(String text, String source) {
         final Map<ClientSecret, ClientGrant> grants = new LinkedHashMap<>();
         final Map<String, Integer> lineOfName = new HashMap<>();

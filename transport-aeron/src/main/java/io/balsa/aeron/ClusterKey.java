@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the secret that the processes of one cluster share. Immutable; no message and no {@link #toString()} shows it.
  *
  * <p>Its text has one or two entries, separated by a line break or a comma; {@code #} begins a comment. An entry is 32
- * random bytes in Base64, or the word {@code none} for messages without a seal. A process sends with the first entry
+ * random bytes in Base64, or the word {@code none} for unencrypted messages. A process sends with the first entry
  * and accepts both. So a cluster that runs goes from {@code OLD}, which may be {@code none}, to {@code NEW} in three
  * rounds of restarts: {@code OLD,NEW}, then {@code NEW,OLD}, then {@code NEW}.
  */
@@ -129,12 +129,15 @@ public final class ClusterKey {
         environment.put(VARIABLE, String.join(",", entries));
     }
 
-    /** Tells whether this process seals what it sends. False while other processes may still lack the key. */
+    /**
+     * Returns whether this process seals (encrypts and authenticates) what it sends, which it does unless the first
+     * entry is {@code none}.
+     */
     public boolean sendsSealed() {
         return !entries.getFirst().equals(NONE);
     }
 
-    /** Tells whether processes without a key are still let in. */
+    /** Returns whether this process accepts unencrypted messages, which it does if an entry is {@code none}. */
     public boolean acceptsUnsealed() {
         return entries.contains(NONE);
     }

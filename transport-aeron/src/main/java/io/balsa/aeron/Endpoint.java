@@ -5,14 +5,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Where a node listens for frames.
+ * Names the host and UDP port at which a node listens.
  *
  * @param host a name or a numeric address; IPv6 without brackets
  * @param port a UDP port, 1 to 65535
  */
 @NullMarked
 public record Endpoint(String host, int port) {
-    /** A port, a separator, and more. */
+    /** Detects a list of addresses: a port, then a separator, then another colon. */
     private static final Pattern LIST = Pattern.compile(":\\d+[,;\\s].*:");
 
     public Endpoint {

@@ -9,10 +9,13 @@ import org.jspecify.annotations.NullMarked;
 /** Refuses versions of Agrona and Aeron that would fail later with a {@link NoSuchMethodError}. */
 @NullMarked
 public final class LibraryVersions {
-    /** The version that the oldest Aeron is built on. */
+    /** The version of Agrona that {@link #OLDEST_AERON} is built on. */
     private static final String OLDEST_AGRONA = "2.4.1";
     private static final String OLDEST_AERON = "1.51.0";
-    /** Lacks a switch of the driver that is needed. A driver that went around its sockets would bypass the seal. */
+    /**
+     * The first version that lacks a driver setting which Balsa needs. A driver that bypassed Balsa's sockets would
+     * also bypass encryption.
+     */
     private static final String TOO_NEW_AERON = "1.52";
     private static final String ADVICE = "; import io.balsa:bom first in dependencyManagement";
 
@@ -51,7 +54,7 @@ public final class LibraryVersions {
         }
     }
 
-    /** Returns nothing for a private build without numbers. */
+    /** Compares two versions as {@code compareTo} does. Returns empty if {@code found} does not begin with a number. */
     private static Optional<Integer> compare(String found, String other) {
         return Optional.of(found.replaceFirst("[^0-9.].*", "")).filter(numbers -> numbers.matches("\\d.*"))
             .map(numbers -> Version.parse(numbers).compareTo(Version.parse(other)));

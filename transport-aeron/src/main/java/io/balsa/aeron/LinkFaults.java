@@ -21,19 +21,19 @@ public final class LinkFaults {
     private final SplittableRandom random;
 
     /**
-     * Loses nothing until told to.
+     * Creates faults that drop nothing until {@link #loseTo} is called.
      *
-     * @param seed of the draws; which datagrams a seed meets still depends on the timing of a real network
+     * @param seed the random seed; which datagrams are dropped also depends on the network's timing
      */
     public LinkFaults(long seed) {
         random = new SplittableRandom(seed);
     }
 
     /**
-     * Sets how lossy the way to one peer is.
+     * Sets the loss rate of datagrams to one peer.
      *
      * @param peer  a node id
-     * @param share of the datagrams to this peer that are lost: 0 heals the link, 1 cuts it
+     * @param share the fraction that is dropped: 0 heals the link, 1 cuts it
      */
     public void loseTo(int peer, double share) {
         if (!(share >= 0 && share <= 1)) {
@@ -46,7 +46,7 @@ public final class LinkFaults {
         addresses.forEach(address -> peerByAddress.put(address, peer));
     }
 
-    /** Whether the next datagram to this address is lost. Loop thread only: it draws. */
+    /** Decides at random whether to drop the next datagram to {@code address}. Only the loop thread may call this. */
     boolean losesNext(InetSocketAddress address) {
         final Integer peer = peerByAddress.get(address);
         final double share = peer == null ? 0 : lossByPeer.getOrDefault(peer, 0.0);

@@ -3,16 +3,16 @@ package io.balsa.aeron;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How much shared memory the buffers of one node may take, and what that buys. A node without a configured profile
- * chooses one, and may exceed it while a long path to another host is under load.
+ * Limits the shared memory that one node's buffers take. A node without a configured profile chooses one, and may
+ * exceed it while a high-latency path to another host is under load.
  */
 @NullMarked
 public enum Profile {
     /**
-     * At most 20 MiB in a group of three, which so fits the 64 MiB a container gets by default; 22 in one of five. 28
-     * in a group of three that has grown to five.
+     * Takes at most 20 MiB in a group of three, so that the group fits a container's default of 64 MiB. It takes 22 MiB
+     * in a group of five, and 28 MiB in a group that has grown from three to five.
      */
     SMALL,
-    /** At most 128 MiB: windows that keep a link busy while one end is descheduled. */
+    /** Takes at most 128 MiB, for windows that keep a connection busy while one end is descheduled. */
     BULK
 }

@@ -12,10 +12,11 @@ public interface RequestHandler {
     RequestHandler NONE = (request, reply) -> {};
 
     /**
-     * Called on the link's thread, so it must neither block nor compute for long; what it throws ends the link.
+     * Handles one request. It runs on the link's thread, so it must neither block nor compute for long. An exception
+     * from it stops the link.
      *
-     * @param request the handler's own from here on
-     * @param reply   answers it, now or later, from any thread; not at all where nothing can be said
+     * @param request the request's bytes, which the handler may keep and change
+     * @param reply sends the answer, now or later and from any thread; the handler may also leave a request unanswered
      */
     void onRequest(byte[] request, Reply reply);
 
@@ -30,7 +31,7 @@ public interface RequestHandler {
         void send(byte[] answer);
 
         /**
-         * Sends the answer while it is wanted.
+         * Sends the answer, and lets the handler cancel it through {@code departure}.
          *
          * @param departure the link completes it once the answer is sent or lost. If the handler completes it first,
          *                  the link drops what it still holds of the answer

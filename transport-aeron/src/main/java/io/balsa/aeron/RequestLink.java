@@ -67,14 +67,14 @@ import org.jspecify.annotations.NullMarked;
 public final class RequestLink implements AutoCloseable {
     /** The longest question or answer in bytes. */
     public static final int MAX_MESSAGE = LinkLimits.MAX_MESSAGE;
-    /** Within {@link #open}: any free port. */
+    /** The port number that makes {@link #open} choose any free port. */
     public static final int ANY_PORT = 0;
     /** The bytes that the buffers of all clients may take at a port, unless it is given another bound. */
     public static final long DEFAULT_BUFFER_BYTES = LinkLimits.DEFAULT_BUFFER_BYTES;
 
-    /** Between two attempts at what a peer has not taken. */
+    /** The pause between attempts to send a message that a peer has not accepted. */
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** How long the media driver may be left alone. */
+    /** The longest time for which the link's thread sleeps without running the media driver. */
     private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long TIMEOUT_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(5);
     /** How long a closing port waits for its clients to take its last answers. */
@@ -94,18 +94,21 @@ public final class RequestLink implements AutoCloseable {
     private final Endpoint address;
     private final FrameCounters counters = new FrameCounters();
     private final Map<Route, LinkPeer> peers = new HashMap<>();
-    /** The askers that have left since the last look. */
+    /** The routes whose askers have disconnected or lost their key since the last {@link #releaseGone}. */
     private final Set<Route> gone = new HashSet<>();
     private final Map<Long, Question> questions = new TreeMap<>();
     private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
     private final Thread thread;
     private Map<ClientSecret, ClientGrant> admitted = Map.of();
     private long nextId = new SecureRandom().nextLong() >>> 1;
-    /** When the questions are next looked through: at the first deadline, and now and then for cancelled ones. */
+    /**
+     * When {@link #expireQuestions} next scans {@code questions}: at the first deadline, or sooner to drop cancelled
+     * ones.
+     */
     private long sweepNs = System.nanoTime();
     /** When a long message was last seen on its way. */
     private volatile long transferredNs = System.nanoTime() - TRANSFER_PAUSE_NS;
-    /** The same for each link that this one asks, by the address as the caller wrote it. */
+    /** When a long message to or from each peer last made progress, by the address as the caller wrote it. */
     private final Map<Endpoint, Long> transferredWithNs = new ConcurrentHashMap<>();
     /** The links of older versions that hear this one, and whose answers do not arrive. */
     private volatile Set<Endpoint> oneWay = Set.of();
@@ -141,18 +144,18 @@ public final class RequestLink implements AutoCloseable {
     /**
      * Opens a link without a cluster key and starts its thread.
      *
-     * @param host      an address of this machine to receive on
+     * @param host      an address of this host to receive on
      * @param port      a UDP port, or {@link #ANY_PORT}
-     * @param base      a directory in memory where to make the driver's own one, see
+     * @param base      a directory in memory that will hold the driver's folder, see
      *                  {@link AeronConfig#defaultDirectoryBase()}
-     * @param handler   answers questions, see there; {@link RequestHandler#NONE} for a link that only asks
+     * @param handler   answers requests; {@link RequestHandler#NONE} for a link that only asks
      * @throws TransportException when the port is in use, or the buffers find no room
      */
     public static RequestLink open(String host, int port, Path base, RequestHandler handler) {
         return open(host, port, base, Optional.empty(), handler);
     }
 
-    /** Opens a link as {@link #open(String, int, Path, RequestHandler)} does; a key seals all of its datagrams. */
+    /** Opens a link as {@link #open(String, int, Path, RequestHandler)} does; a key encrypts its datagrams. */
     public static RequestLink open(String host, int port, Path base, Optional<ClusterKey> key, RequestHandler handler) {
         return open(host, port, base, key, InetAddress::getByName, handler);
     }
@@ -182,11 +185,11 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Opens a client port whose clients' buffers take at most so many bytes in {@code base}. Whatever that bound, they
-     * leave half of the room that is free there now, up to 128 MiB. A client gets no answer beyond the bound, or when
-     * no place has room for it.
+     * Opens a client port whose clients' buffers take at most {@code maxBufferBytes} in {@code base}. The buffers also
+     * leave half of the space that is free there now, up to 128 MiB. A client gets no answer if it would exceed these
+     * bounds, or if no directory has room for it.
      *
-     * @throws IllegalArgumentException when the bytes hold no client
+     * @throws IllegalArgumentException when {@code maxBufferBytes} is too small for one client
      * @see #openForClients(String, int, Path, Optional, ClientHandler)
      */
     public static RequestLink openForClients(String host, int port, Path base, long maxBufferBytes,
@@ -227,7 +230,7 @@ public final class RequestLink implements AutoCloseable {
             throw new IllegalArgumentException("the client port at " + host + " has no keys, so every host that "
                 + "reaches it could do all; give it client keys, or bind 127.0.0.1");
         }
-        // With port 0 the driver's own socket draws one: a number drawn here could be another's by then.
+        // With port 0 the driver's socket chooses the port. Another process could take one that was chosen here.
         final InetSocketAddress own = new InetSocketAddress(address, port);
         final BufferPlan plan = BufferPlan.of(Profile.SMALL, 0, SocketBuffers.granted(bind, own, SocketBuffers.WANTED),
             tuning.isOnThisHost(address));
@@ -253,12 +256,12 @@ public final class RequestLink implements AutoCloseable {
         }
     }
 
-    /** Where this link is asked. */
+    /** Returns the address at which this link receives requests. */
     public Endpoint address() {
         return address;
     }
 
-    /** Tells which key is in use and what was dropped. Any thread may call this. */
+    /** Returns the key's fingerprints and the counts of dropped datagrams. Any thread may call this. */
     public SealStatus sealStatus() {
         return role.gates().status();
     }
@@ -273,7 +276,7 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Returns the memory of the messages that wait to be sent. Any thread.
+     * Returns the bytes held by messages that wait to be sent. Any thread may call this.
      *
      * @hidden
      */
@@ -281,20 +284,21 @@ public final class RequestLink implements AutoCloseable {
         return ended ? 0 : queuedBytes;
     }
 
-    /** Why it has stopped by itself, one line: it neither asks nor answers any more. Empty while it works. */
+    /** Returns a one-line reason if an error has stopped this link, and otherwise empty. */
     public Optional<String> failure() {
         return failure;
     }
 
     /**
-     * Asks another link. The bytes must not change before the answer. The link drops what it still holds of a question
-     * that is cancelled or times out. A question is lost while 256 MiB wait for that link. Any thread.
+     * Sends a request to the link at {@code whom}. The bytes of {@code question} must not change before the answer
+     * arrives. The link drops the unsent part of a question that is cancelled or times out, and drops new questions
+     * while 256 MiB are queued for {@code whom}. Any thread may call this.
      *
-     * @return a future that the caller may cancel; completes on the link's thread, so what depends on it must be
-     *         short: with the answer, or exceptionally with a {@link TimeoutException}, after which the question may
-     *         still be answered over there, or with a {@link TransportException} when this link is closed
-     * @throws IllegalArgumentException when it is longer than {@link #MAX_MESSAGE}
-     * @throws IllegalStateException    when this link is a client port
+     * @return a future of the answer, which the caller may cancel. It completes on the link's thread, so dependent
+     *     actions must be short. It fails with a {@link TransportException} when this link is closed, or with a
+     *     {@link TimeoutException}, after which the receiver may still handle the question
+     * @throws IllegalArgumentException when {@code question} is longer than {@link #MAX_MESSAGE}
+     * @throws IllegalStateException when this link is a client port
      */
     public CompletableFuture<byte[]> ask(Endpoint whom, byte[] question, Duration timeout) {
         if (role.isPort()) {
@@ -331,7 +335,7 @@ public final class RequestLink implements AutoCloseable {
         return System.nanoTime() - transferredNs < TRANSFER_PAUSE_NS;
     }
 
-    /** As {@link #isTransferring()}, for the questions to one link and their answers. */
+    /** Returns whether a long question to {@code whom}, or a long answer from it, is on its way. */
     public boolean isTransferring(Endpoint whom) {
         final Long seenNs = transferredWithNs.get(whom);
         return seenNs != null && System.nanoTime() - seenNs < TRANSFER_PAUSE_NS;
@@ -348,7 +352,10 @@ public final class RequestLink implements AutoCloseable {
         return answer instanceof PendingAnswer pending && pending.isInTransit(System.nanoTime());
     }
 
-    /** Stops answering and asking; what waits for an answer is told so. */
+    /**
+     * Stops the link and waits for its thread to end, unless that thread is the caller. Pending questions fail with a
+     * {@link TransportException}.
+     */
     @Override
     public void close() {
         running = false;
@@ -360,7 +367,7 @@ public final class RequestLink implements AutoCloseable {
 
     private void send(Outgoing message) {
         outgoing.add(message);
-        if (Thread.currentThread() != thread) { // the loop looks at the queue before it sleeps
+        if (Thread.currentThread() != thread) { // the loop checks the queue before it sleeps
             aeron.wake();
         }
     }
@@ -419,7 +426,7 @@ public final class RequestLink implements AutoCloseable {
             }
             if (work == 0 && outgoing.isEmpty()) {
                 aeron.await(sleepNs(nowNs));
-                Thread.interrupted(); // with the mark no wait would last
+                Thread.interrupted(); // clears the interrupt flag, which would end every wait at once
             }
         }
     }
@@ -437,6 +444,7 @@ public final class RequestLink implements AutoCloseable {
             && System.nanoTime() - startNs < LAST_ANSWERS_NS);
     }
 
+    /** Applies a change of the client keys: admits the current keys, and closes the streams of removed ones. */
     private void followKeys() {
         final Map<ClientSecret, ClientGrant> current = keys.isPresent() ? keys.get().current() : admitted;
         if (!current.equals(admitted)) {
@@ -455,6 +463,7 @@ public final class RequestLink implements AutoCloseable {
         return new Route(streams.own(), question.whom, Origin.NO_PATH);
     }
 
+    /** Closes the peers in {@code gone}, except those from which an answer is awaited. */
     private void releaseGone() {
         if (gone.isEmpty()) {
             return;
@@ -527,7 +536,10 @@ public final class RequestLink implements AutoCloseable {
             new Outbound(aeron, added.stream.id(), true, counters), to -> channel(added, to), giveUpNs));
     }
 
-    /** A link that listens on loopback may ask other hosts too, and needs short datagrams for them. */
+    /**
+     * Returns the channel to {@code to}. Its datagrams are short if {@code to} is another host, even if this link binds
+     * loopback.
+     */
     private Channel channel(Route route, InetSocketAddress to) {
         final BufferPlan fitting =
             aeron.sockets().flows.isOnThisHost(to) ? plan : plan.offHost(AeronConfig.DEFAULT_MTU);
@@ -637,7 +649,7 @@ public final class RequestLink implements AutoCloseable {
         }
     }
 
-    /** On its way from any thread to the loop. */
+    /** A message that any thread has queued for the link's thread to send. */
     private sealed interface Outgoing {}
 
     private record Question(Endpoint whom, byte[] bytes, long deadlineNs, Duration timeout, PendingAnswer answer)

@@ -19,18 +19,23 @@ import java.util.regex.Pattern;
 
 import io.balsa.aeron.ClusterKey;
 
-/** Reads and writes files that only their owner may use. */
+/** Reads and writes the three kinds of key file, which must be private to their owner. */
 public enum KeyFile {
     CLUSTER("cluster key", 4096, "that 'keygen' has made", "a file or into " + ClusterKey.VARIABLE),
     CLIENT("client key", 4096, "that holds one key", "a file"),
     CLIENTS("client keys", 64 << 10, "that lists the keys", "a file");
 
-    /** Shorter than a key, since a path has repeated slashes merged. */
+    /**
+     * Detects a Base64 key that was given in place of a file name. It asks for only 36 of a key's 43 characters,
+     * because {@link Path} merges repeated slashes and can so shorten the key.
+     */
     private static final Pattern KEY_IN_PATH = Pattern.compile("[A-Za-z0-9+/]{36}=(?![A-Za-z0-9/])");
 
     private final String content;
     private final int maxBytes;
+    /** Completes the advice "name a file ..." in error messages. */
     private final String rightFile;
+    /** Completes the advice "put the key into ..." in error messages. */
     private final String rightPlace;
 
     KeyFile(String content, int maxBytes, String rightFile, String rightPlace) {
@@ -40,6 +45,11 @@ public enum KeyFile {
         this.rightPlace = rightPlace;
     }
 
+    /**
+     * Returns the text of {@code file}.
+     *
+     * @throws IllegalArgumentException when the file is unreadable, too long, or open to other users
+     */
     public String read(Path file) {
         if (KEY_IN_PATH.matcher(file.toString()).find() && !Files.exists(file)) { // every other message would show it
             throw new IllegalArgumentException("a " + (this == CLUSTER ? "cluster" : "client")
@@ -60,7 +70,7 @@ public enum KeyFile {
         }
     }
 
-    /** Sets the mode together with the creation, so that the text is private from its first byte. */
+    /** Writes {@code text} to a new file and forces it to disk. The file has mode 600 from its creation on. */
     public void create(Path file, String text) {
         try (FileChannel out = FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
@@ -74,11 +84,15 @@ public enum KeyFile {
         }
     }
 
+    /** Returns how messages refer to {@code file}, such as "cluster key file /etc/balsa/key". */
     public String name(Path file) {
         return content + " file " + file;
     }
 
-    /** Root may share a file with a group for reading: that is how a secret is mounted for an unprivileged service. */
+    /**
+     * Returns whether {@code mode}, such as {@code rw-------}, gives only the owner access. A file of root may also be
+     * readable by its group, because secrets are mounted that way for unprivileged services.
+     */
     public static boolean isPrivate(String mode, String owner) {
         return mode.endsWith("------") || (mode.endsWith("r-----") && owner.equals("root"));
     }

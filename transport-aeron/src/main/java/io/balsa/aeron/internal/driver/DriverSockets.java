@@ -17,8 +17,9 @@ import io.balsa.aeron.internal.flow.Flows;
 import io.balsa.aeron.internal.seal.Gates;
 
 /**
- * Gives a media driver {@link SendingSocket}s and {@link ListeningSocket}s, and holds what they share. The driver moves
- * one datagram a turn for each of them, so they tell when a batch of turns should go on.
+ * Supplies a media driver with {@link SendingSocket}s and {@link ListeningSocket}s, and holds their shared state. The
+ * driver moves one datagram per socket in each turn (duty cycle), so the sockets request further turns here. A batch is
+ * the turns of one {@link EmbeddedAeron#invoke}.
  */
 public final class DriverSockets {
     final SocketBell bell;
@@ -26,13 +27,13 @@ public final class DriverSockets {
     public final Flows flows;
     public final UdpOffload offload = new UdpOffload();
     private final Optional<Predicate<InetSocketAddress>> faults;
-    /** One for each peer that does not answer; mostly none. */
+    /** Holds a watcher for each peer that does not answer. It is usually empty. */
     public final List<Watcher> watching = new ArrayList<>();
     private Optional<ConnectionCap> cap = Optional.empty();
     private boolean servesLink;
     private boolean asks;
     private Optional<LinkSocket> link = Optional.empty();
-    /** The tag 1 is that of a link's subscriptions. */
+    /** The last Aeron channel tag that was given out. Tag 1 belongs to a link's subscriptions. */
     private long lastTag = 1;
     private int handedOver;
     private long batch;
@@ -81,12 +82,12 @@ public final class DriverSockets {
         asks = alsoAsks;
     }
 
-    /** Returns the sender of an image, if it takes answers the way that its questions come. */
+    /** Returns the sender of an image if it accepts answers on the path of its questions, and otherwise empty. */
     public Optional<Origin> origin(int sessionId, int streamId) {
         return link.flatMap(socket -> socket.paths.origin(flows.receiving(sessionId, streamId)));
     }
 
-    /** Returns a channel whose datagrams take the path of an {@link Origin}, if that has one. */
+    /** Returns {@code channel} bound to the return path {@code pathId}, or unchanged for {@link Origin#NO_PATH}. */
     public Channel along(long pathId, int streamId, Channel channel) {
         return pathId == Origin.NO_PATH ? channel
             : channel.with(ReturnSocket.parameters(new ReturnPaths.Name(streamId, pathId), ++lastTag));
@@ -97,20 +98,22 @@ public final class DriverSockets {
         return link.isPresent() && link.get().missesConnectionOf(port);
     }
 
-    /** Admits only so many senders from now on, and only while they have room. */
+    /** Limits incoming connections to {@code maxSenders}, and to those whose buffers fit into {@code room}. */
     void capConnections(int maxSenders, ClientRoom room) {
         cap = Optional.of(new ConnectionCap(flows, maxSenders, room));
     }
 
+    /** Returns whether the connection limit, if there is one, admits the sender of {@code setup}. */
     boolean admits(SetupFlyweight setup) {
         return cap.isEmpty() || cap.get().admits(setup.sessionId(), setup.streamId(), setup.termLength());
     }
 
-    /** Returns the longest term that senders are offered. */
+    /** Returns the maximum term buffer length that is offered to senders. */
     int longestTerm() {
         return cap.isEmpty() ? flows.longestTerm() : cap.get().longestTerm();
     }
 
+    /** Resets the state of the last batch, and releases the sockets that the driver has closed. */
     void beginBatch() {
         batch++;
         handedOver = 0;
@@ -118,7 +121,10 @@ public final class DriverSockets {
         trustsBell = bell.hasJustSelected(System.nanoTime());
     }
 
-    /** Returns the source of a socket's next datagram in this batch, or null. */
+    /**
+     * Reads a socket's next datagram into {@code buffer}, and returns its source, or null if there is none. Requests
+     * another turn if the socket has a backlog.
+     */
     InetSocketAddress receive(SocketReader reader, ByteBuffer buffer) {
         final InetSocketAddress source = reader.next(buffer, batch, trustsBell);
         hasMore |= source != null && reader.isBehind();
@@ -142,11 +148,12 @@ public final class DriverSockets {
         handedOver++;
     }
 
-    /** Returns that count for this batch. */
+    /** Returns the number of datagrams that one socket has passed to another in this batch. */
     int handedOver() {
         return handedOver;
     }
 
+    /** Returns whether a test's faults drop the next datagram to {@code to}. */
     boolean losesNext(InetSocketAddress to) {
         return faults.isPresent() && faults.get().test(to);
     }
@@ -157,7 +164,10 @@ public final class DriverSockets {
         }
     }
 
-    /** Sends a datagram, or returns 0. Aeron's own send keeps an error record for each address that it fails on. */
+    /**
+     * Sends a datagram and returns its length, or 0 if the socket is full or fails. Aeron's own method would keep an
+     * error record for each address that fails.
+     */
     public static int sendQuietly(DatagramChannel socket, ByteBuffer datagram, InetSocketAddress to) {
         try {
             return socket.send(datagram, to);

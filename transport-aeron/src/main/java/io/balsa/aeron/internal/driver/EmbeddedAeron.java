@@ -36,19 +36,22 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NoOpLock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
-/** One media driver and one client of it, both run by whoever calls {@link #invoke}. */
+/**
+ * Holds one Aeron media driver and its client, which both run on the thread that calls {@link #invoke}. A turn is one
+ * duty cycle of the driver, and a batch is the turns of one such call.
+ */
 public final class EmbeddedAeron implements AutoCloseable {
     /**
-     * Stands for never, and leaves room for Aeron's sums. The client and the driver live and die together, so neither
-     * needs to notice the other's death, and a stopped process or a suspended machine goes on after any time.
+     * A liveness timeout that never expires, yet does not overflow in Aeron's sums. Client and driver share a process,
+     * so neither needs to detect the other's death, and both survive a pause of any length.
      */
     private static final long PAUSE_SURVIVED_NS = TimeUnit.DAYS.toNanos(50 * 365);
-    /** At most one datagram for each publication leaves in one turn, so a burst needs several. */
+    /** The maximum turns in a batch for a burst. One turn sends at most one datagram for each publication. */
     private static final int MAX_TURNS = 16;
-    /** The same between hosts, where datagrams are short. */
+    /** The maximum turns in a batch while the sockets ask for more, as between hosts, where datagrams are short. */
     private static final int MAX_TURNS_BETWEEN_HOSTS = 64;
 
-    /** Driver and client judge each other's life by an epoch clock. This one follows no step of the wall clock. */
+    /** The epoch clock for the liveness checks of driver and client. It ignores jumps of the wall clock. */
     private static final EpochClock STEADY_CLOCK = steadyClock(System.currentTimeMillis(), System.nanoTime());
 
     private final BufferDirectory directory;
@@ -78,7 +81,7 @@ public final class EmbeddedAeron implements AutoCloseable {
      * Starts a driver in the first of the directory's places that has room.
      *
      * @param isClient whether it serves a remote client, which has few connections and so a {@link SparseDriver}
-     * @param onDisk   takes one line when logs begin to go to the fallback
+     * @param onDisk   receives a warning when term buffers begin to go to the fallback directory
      * @throws TransportException when no place has room, or the driver fails for another reason
      */
     public static EmbeddedAeron launch(Optional<Predicate<InetSocketAddress>> faults, Gates gates,
@@ -94,7 +97,7 @@ public final class EmbeddedAeron implements AutoCloseable {
         }
     }
 
-    /** Returns empty if the directory lacks room. */
+    /** Starts a driver and its client in {@code directory}, or returns empty if the directory lacks room. */
     private static Optional<EmbeddedAeron> tryLaunch(Optional<Predicate<InetSocketAddress>> faults, Gates gates,
                                                      BufferDirectory directory, Tuning tuning, boolean isClient,
                                                      LogFiles logs) {
@@ -137,12 +140,12 @@ public final class EmbeddedAeron implements AutoCloseable {
         }
     }
 
-    /** Returns where the driver has started. */
+    /** Returns the directory in which the driver was started. */
     public BufferDirectory directory() {
         return directory;
     }
 
-    /** Admits only so many senders from now on, and only while their logs have room within so many bytes. */
+    /** Limits incoming connections to {@code maxSenders}, and their term buffers to {@code maxBytes} in total. */
     public void capConnections(int maxSenders, long maxBytes) {
         sockets.capConnections(maxSenders, logs.roomForClients(maxBytes));
     }
@@ -152,12 +155,13 @@ public final class EmbeddedAeron implements AutoCloseable {
     }
 
     /**
-     * Runs driver and client once.
+     * Runs the client once and the driver for one batch of turns, then retransmits lost datagrams and flushes the
+     * sockets.
      *
-     * @param burst whether more was just offered than one turn sends: then the driver goes on until all of it has
-     *              left, or for long enough
-     * @return how much was done
-     * @throws TransportException when either has died
+     * @param burst whether more was offered than one turn sends; the driver then runs until it is idle, or for
+     *     {@link #MAX_TURNS}
+     * @return the work count, which is 0 if there was nothing to do
+     * @throws TransportException when the driver or the client has died
      */
     public int invoke(boolean burst) {
         try {
@@ -190,7 +194,7 @@ public final class EmbeddedAeron implements AutoCloseable {
         sockets.bell.await(Math.min(timeoutNs, restNs));
     }
 
-    /** Ends the sleep, or the next one. Any thread. */
+    /** Ends the current {@link #await}, or else the next one. Any thread may call this. */
     public void wake() {
         sockets.bell.ring();
     }
@@ -203,22 +207,22 @@ public final class EmbeddedAeron implements AutoCloseable {
         return errors;
     }
 
-    /** The time of the driver's last turn, which costs nothing. */
+    /** Returns the cached time of the driver's last turn, without reading the system clock. */
     public long nowNs() {
         return clock.nanoTime();
     }
 
-    /** A peer has connected; for each subscription to call. */
+    /** Notes that buffers were allocated for a sender that has connected. Each subscription calls this. */
     public void onImage(Image image) {
         onMade();
     }
 
-    /** Buffers for a peer were made. */
+    /** Notes that buffers for a peer were allocated, which may end a reported shortage of space. */
     public void onMade() {
         errors.shortage.onMade();
     }
 
-    /** Tells the operator what has come up, or is over; called now and then. */
+    /** Logs the start or end of buffer shortages and send failures, and removed folders. It is called periodically. */
     public void logWarnings(long nowNs) {
         errors.shortage.look(nowNs);
         errors.sendTrouble.look(nowNs);
@@ -231,6 +235,7 @@ public final class EmbeddedAeron implements AutoCloseable {
         directory.remove();
     }
 
+    /** Returns the exception that reports a stopped driver. A null {@code cause} stands for an interrupt. */
     private TransportException dead(Throwable cause) {
         return new TransportException("the media driver in " + directory.path() + " has stopped: "
             + (cause == null ? "its thread was interrupted" : cause) + "; restart this node", cause);
@@ -262,8 +267,8 @@ public final class EmbeddedAeron implements AutoCloseable {
             .socketSndbufLength(plan.sockets().send())
             .mtuLength(plan.appendMtu())
             .spiesSimulateConnection(false)
-            // Detecting failures is Raft's part. These only clean up after a peer, and bound how old a frame can be
-            // that was buffered for a dead one; shorter, and a busy machine loses connections for nothing.
+            // Raft detects failures. These timeouts only clean up after a peer, and bound the age of a frame that was
+            // buffered for a dead one. With shorter timeouts a busy host would lose healthy connections.
             .publicationConnectionTimeoutNs(Timeouts.CONNECTION_NS)
             .imageLivenessTimeoutNs(Timeouts.IMAGE_NS)
             .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(100))
@@ -321,22 +326,27 @@ public final class EmbeddedAeron implements AutoCloseable {
             return TransportThreads.UNNAMED;
         }
 
-        /** Whether one long datagram gets there, without a network that needs congestion control. */
+        /**
+         * Returns whether {@code address} is local, so that datagrams to it may be long and need no congestion control.
+         */
         default boolean isOnThisHost(InetAddress address) {
             return address.isLoopbackAddress();
         }
 
-        /** How long a link keeps messages that their receiver does not take. */
+        /** Returns how long a link keeps messages that their receiver does not accept. */
         default long giveUpNs() {
             return Timeouts.GIVE_UP_NS;
         }
 
-        /** How often a link closes the connections that it has not used since the last time. */
+        /** Returns the interval at which a link closes the connections that were idle throughout it. */
         default long restNs() {
             return Timeouts.REST_NS;
         }
 
-        /** False makes a link ask and answer as older versions do, by a connection for each direction. */
+        /**
+         * Returns whether answers return on the path of their question. If not, a link opens a connection for each
+         * direction, as older versions do.
+         */
         default boolean hasReturnPaths() {
             return true;
         }
@@ -345,12 +355,12 @@ public final class EmbeddedAeron implements AutoCloseable {
             return new Space();
         }
 
-        /** Returns what stands in the place of a socket that sends runs of datagrams. */
+        /** Returns the socket to use for UDP offload: {@code socket} itself, or a test's wrapper around it. */
         default SegmentingSocket intercept(SegmentingSocket socket) {
             return socket;
         }
 
-        /** Runs the allocation of a long log. */
+        /** Runs {@code task}, which allocates large term buffers, on another thread than the loop's. */
         default void offLoop(Runnable task) {
             threads().start("buffers", task);
         }
@@ -370,7 +380,7 @@ public final class EmbeddedAeron implements AutoCloseable {
             this.removedFolders = removedFolders;
         }
 
-        /** The client reports why buffers to send to this peer could not be made. */
+        /** Records that the driver refused to create a publication to {@code peer}. */
         public void onRefused(String peer, Throwable error) {
             shortage.onErrorFor(peer, error);
             onError(error);
@@ -382,7 +392,7 @@ public final class EmbeddedAeron implements AutoCloseable {
             shortage.onError(error);
             sendTrouble.onError(error);
             removedFolders.onError();
-            // The reason of a death is worth more than the complaints that follow it.
+            // A fatal error is kept, because the errors that follow it are only its consequences.
             if (!isFatal(last)) {
                 last = error;
             }
@@ -392,7 +402,7 @@ public final class EmbeddedAeron implements AutoCloseable {
             return count;
         }
 
-        /** The last error, or the one that was the end; null when there was none. */
+        /** Returns the first fatal error, or else the latest error, or null if there was none. */
         public Throwable last() {
             return last;
         }

@@ -36,7 +36,7 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
     private final SocketOverflow overflow;
     private final ByteBuffer statusBytes = ByteBuffer.allocateDirect(STATUS_LENGTH);
     private final StatusMessageFlyweight status = new StatusMessageFlyweight(statusBytes);
-    /** Reads Aeron's replies: a status message has its type, session and stream where a NAK has them. */
+    /** Decodes outgoing NAKs and status messages, which have their type, session and stream at the same offsets. */
     private final NakFlyweight reply = new NakFlyweight();
     private int port;
 
@@ -65,6 +65,10 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         return sockets.receive(reader, buffer);
     }
 
+    /**
+     * Passes a data datagram to Aeron and records it for the next {@link Report}. Drops it and returns 0 if it is
+     * malformed, or if the image's buffers are not yet allocated.
+     */
     @Override
     public int onDataPacket(DataHeaderFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress source,
                             int transportIndex) {
@@ -88,7 +92,7 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         return taken;
     }
 
-    /** Notes the latest source of an image. */
+    /** Directs the replies of {@code image} to {@code source}, from which its latest datagram came. */
     void follow(ReceiveFlow image, InetSocketAddress source) {
         image.follow(source);
     }
@@ -98,6 +102,7 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         return port;
     }
 
+    /** Returns false if a frame in {@code datagram} claims a negative length, or more than the largest term buffer. */
     private static boolean framesFitATerm(UnsafeBuffer datagram, int length) {
         int offset = 0;
         while (offset <= length - DataHeaderFlyweight.HEADER_LENGTH) {
@@ -118,6 +123,10 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         }
     }
 
+    /**
+     * Records a datagram's sequence number, and reports a gap to {@code overflow}. Requests another driver turn unless
+     * the datagram is exactly one whole frame.
+     */
     private void onNumbered(ReceiveFlow flow, DataHeaderFlyweight header, int length, long nowNs) {
         if (flow.onDatagram(header.reservedValue(), nowNs)) {
             overflow.onLoss(receivingPort(), nowNs);
@@ -140,6 +149,7 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         }
     }
 
+    /** Sends Aeron's control message to the sender. A status message gains a {@link Report}; NAKs are rate-limited. */
     private void sendReply(ReceiveFlow flow, ByteBuffer buffer) {
         if (reply.headerType() == HeaderFlyweight.HDR_TYPE_SM) {
             status.putBytes(0, reply, 0, StatusMessageFlyweight.HEADER_LENGTH);
@@ -166,6 +176,7 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         return gate.send(buffer, to);
     }
 
+    /** Reads one datagram before the gate has checked it, and tells the watchers. Returns its source, or null. */
     private InetSocketAddress read(ByteBuffer buffer) {
         final InetSocketAddress source = super.receive(buffer);
         if (source != null) {

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Gathers the datagrams of one socket into runs, and sends each run by one system call. A datagram of full length
- * begins a run, and a shorter one ends it. A short datagram outside a run leaves at once, without a copy.
+ * Gathers the datagrams of one socket into runs, and sends each run by one system call, with Linux's socket option
+ * {@code UDP_SEGMENT}. A datagram of {@code fullLength} begins a run, and a shorter one ends it. A short datagram
+ * outside a run is sent at once, without a copy.
  *
  * <ul>
  * <li>The bytes of {@code run} from {@code start} to {@code end} are accepted and unsent. They are datagrams of
@@ -28,7 +29,9 @@ final class RunWriter {
     static final int MAX_DATAGRAMS = 64;
     /** The longest payload of UDP over IPv4. */
     static final int MAX_BYTES = 65_507;
-    /** Runs rest for so long after a refusal. Routes change, and a passing error can look like a refusal. */
+    /**
+     * How long datagrams are sent singly after a refusal. Routes change, and a transient error can resemble a refusal.
+     */
     static final long PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final SegmentingSocket socket;
@@ -36,7 +39,7 @@ final class RunWriter {
     private final Consumer<IOException> onRefusal;
     private final Consumer<IOException> onError;
     private int fullLength;
-    /** Null until the first run, which most sockets of a follower never have. */
+    /** The gathered datagrams. It is null until the first run, which most sockets of a follower never have. */
     private ByteBuffer run;
     private int start;
     private int end;
@@ -61,7 +64,7 @@ final class RunWriter {
         resumesNs = clock.nanoTime();
     }
 
-    /** Sends a datagram, or keeps it until {@link #flush}. Returns its length, or 0 if the caller has to keep it. */
+    /** Sends a datagram, or copies it into the current run. Returns its length, or 0 if the caller must retry. */
     int send(ByteBuffer datagram) {
         final int length = datagram.remaining();
         if (!isEmpty() && (isComplete() || length > fullLength) && !flush()) {
@@ -115,10 +118,12 @@ final class RunWriter {
         return end == 0;
     }
 
+    /** Returns whether the run can take no more: it ends with a short datagram, or has reached a size limit. */
     private boolean isComplete() {
         return end % fullLength != 0 || end == MAX_DATAGRAMS * fullLength || end + fullLength > MAX_BYTES;
     }
 
+    /** Returns whether datagrams must be sent singly, because of a suspected or recent refusal. */
     private boolean isPaused() {
         return suspectedRefusal != null || clock.nanoTime() - resumesNs < 0;
     }
@@ -136,6 +141,7 @@ final class RunWriter {
         return write(run.limit(end).position(start));
     }
 
+    /** Writes one datagram, and retries once without {@code UDP_SEGMENT} if that option may have failed the write. */
     private Result writeOne(ByteBuffer datagram) {
         final Result result = write(datagram);
         return result == Result.FAILED && suspectedRefusal != null ? write(datagram) : result;
@@ -169,6 +175,7 @@ final class RunWriter {
         }
     }
 
+    /** Reports {@code refusal} and suspends the offload for {@link #PAUSE_NS}. It does not block. */
     private void pause(IOException refusal) {
         suspectedRefusal = null;
         resumesNs = clock.nanoTime() + PAUSE_NS;

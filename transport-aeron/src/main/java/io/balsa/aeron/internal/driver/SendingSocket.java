@@ -19,7 +19,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 
 /**
  * Sends the publications for one port through a {@link Gate}, when their {@link SendFlow}s allow it. A refused datagram
- * looks to Aeron like a full socket: it stays in the log, and is offered again in the next turn.
+ * looks to Aeron like a full socket: it stays in the term buffer, and is offered again in the next turn.
  */
 sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, ReturnSocket {
     private final DriverSockets sockets;
@@ -29,7 +29,7 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
     private final NetworkPath path;
     private final DataHeaderFlyweight header = new DataHeaderFlyweight();
     private boolean leavesHost;
-    /** Null where each datagram takes a system call of its own. */
+    /** Batches datagrams for UDP offload. It is null if each datagram takes a system call of its own. */
     private RunWriter runs;
 
     SendingSocket(DriverSockets sockets, UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
@@ -78,11 +78,14 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         return source;
     }
 
-    /** Returns the source of the next datagram that the gate admits, or null. */
+    /**
+     * Reads the next datagram that the gate admits into {@code buffer}. Returns its source, or null if there is none.
+     */
     final InetSocketAddress read(ByteBuffer buffer) {
         return sockets.receive(reader, buffer);
     }
 
+    /** Requests another driver turn after a reply from another host, since more replies may be waiting. */
     final void onReply() {
         if (leavesHost) {
             sockets.expectMore(); // all reports are read before a datagram is taken for lost
@@ -100,6 +103,7 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         }
     }
 
+    /** Sends a datagram if its flow's congestion control allows it. Returns its length, or 0 if Aeron must retry. */
     @Override
     public int send(ByteBuffer buffer) {
         final SendFlow flow = leavesHost ? flowOfData(buffer) : null;
@@ -116,17 +120,23 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         return sent;
     }
 
+    /** Always throws: only Aeron's response channels call it, and they would bypass the gate. */
     @Override
     public int send(ByteBuffer buffer, InetSocketAddress to) {
         throw new UnsupportedOperationException("Aeron's response channels would bypass the gate");
     }
 
-    /** Sends a datagram now, and returns its length, or 0 if the caller has to keep it. */
+    /**
+     * Sends a datagram through the gate, without congestion control. Returns its length, or 0 if the caller must retry.
+     */
     int transmit(ByteBuffer datagram) {
         return gate.send(datagram, connectAddress);
     }
 
-    /** Returns null for Aeron's heartbeats and setup messages. */
+    /**
+     * Points {@code header} at {@code datagram} and returns its publication's flow, or null for a heartbeat or setup
+     * message.
+     */
     private SendFlow flowOfData(ByteBuffer datagram) {
         header.wrap(datagram, datagram.position(), datagram.remaining());
         final int type = header.headerType();
@@ -134,6 +144,7 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         return isData && header.frameLength() > 0 ? sockets.flows.sending(header.sessionId()) : null;
     }
 
+    /** Writes a datagram that has passed the gate to the socket or to {@code runs}, unless a test's faults drop it. */
     private int write(ByteBuffer datagram, InetSocketAddress to) {
         if (sockets.losesNext(to)) {
             return datagram.remaining();

@@ -15,25 +15,26 @@ import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.TransportException;
 
 /**
- * Lets the thread that runs a media driver sleep until a datagram comes for it, or somebody rings. It waits for all of
- * the driver's sockets, which the driver itself only polls.
+ * Lets the thread that runs a media driver sleep until a datagram arrives or another thread calls {@link #ring}. It
+ * waits on a selector for all of the driver's sockets, which the driver itself only polls.
  *
- * <p>A wait also tells which sockets hold datagrams, so the driver leaves the others alone for a moment. That loses
- * nothing: the next wait ends at once for a datagram that came meanwhile, and a thread that stays awake reads all.
+ * <p>The selector also tells which sockets are readable, so the driver skips the others for
+ * {@link #SELECTION_VALID_NS}. No datagram is missed: the next wait ends at once for one that came meanwhile, and a
+ * thread that stays awake soon reads all sockets again.
  *
- * <p>The driver's timers may be late by as long as its thread sleeps. They clean up and keep connections alive, but for
- * one: a lost datagram is asked for again after a delay, and that is worth waking up for.
+ * <p>The driver's timers are late by as long as its thread sleeps. That is harmless for cleanup and keep-alives. Only
+ * the timer that repeats a NAK shortens a wait.
  */
 final class SocketBell implements Transport.Bell, AutoCloseable {
     private static final long MILLI_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** Covers the few cycles that follow a wait, and is the longest that a busy thread overlooks a datagram. */
+    /** How long the selector's result is trusted, and so the longest time that a busy thread overlooks a datagram. */
     private static final long SELECTION_VALID_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private final Selector selector;
     private final List<DatagramChannel> heard = new ArrayList<>();
     private long nextNakNs = System.nanoTime();
     private long selectionValidUntilNs = System.nanoTime();
-    /** The driver notices in one turn that a delay is over, and asks in the next. */
+    /** Whether the next wait is skipped. The driver notices in one turn that a NAK is due, and sends it in the next. */
     private boolean isNakDue;
 
     SocketBell() {
@@ -45,7 +46,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
         }
     }
 
-    /** The driver has opened this socket: what comes there ends a wait. */
+    /** Registers {@code socket} with the selector, so that a datagram there ends a wait and notifies {@code reader}. */
     void register(DatagramChannel socket, SocketReader reader) {
         try {
             socket.register(selector, SelectionKey.OP_READ, reader);
@@ -56,8 +57,8 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
     }
 
     /**
-     * Releases the sockets that the driver has closed. They keep descriptor and port until the selector looks again,
-     * which it never does for a thread that polls.
+     * Releases the sockets that the driver has closed. A registered socket keeps its descriptor and port until the next
+     * selection, which a thread that never waits would not make.
      */
     void releaseClosed() {
         for (int i = heard.size() - 1; i >= 0; i--) {
@@ -68,12 +69,15 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
                 } catch (IOException e) {
                     throw new TransportException("cannot release a closed socket: " + Causes.of(e), e);
                 }
-                ring(); // the look may have used up a ring that was meant for the next wait
+                ring(); // selectNow may have consumed a wake-up that was meant for the next wait
             }
         }
     }
 
-    /** Returns delays that ask for a gap at once, and again after each interval, which ends a wait. */
+    /**
+     * Returns delays with which Aeron sends a NAK at once and repeats it every {@code intervalNs}. A repeat ends a
+     * wait.
+     */
     FeedbackDelayGenerator nakDelays(long intervalNs) {
         return new FeedbackDelayGenerator() {
             @Override
@@ -90,7 +94,10 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
         };
     }
 
-    /** Waits whole milliseconds, and at least one. */
+    /**
+     * Blocks until a datagram arrives, {@link #ring} is called, a NAK is due or {@code timeoutNs} has passed. The
+     * timeout is rounded up to whole milliseconds, and is at least one.
+     */
     @Override
     public void await(long timeoutNs) {
         if (isNakDue) {
@@ -111,7 +118,9 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
         ((SocketReader) key.attachment()).onReadable();
     }
 
-    /** Whether a wait has ended a moment ago, and so has told each reader of its datagrams. */
+    /**
+     * Returns whether a wait ended within {@link #SELECTION_VALID_NS}, so that each reader knows if it has datagrams.
+     */
     boolean hasJustSelected(long nowNs) {
         return nowNs - selectionValidUntilNs < 0;
     }
@@ -121,7 +130,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
         selector.wakeup();
     }
 
-    /** Lets go of the sockets, which keep their ports until then. */
+    /** Closes the selector. Closed sockets that are still registered release their ports only then. */
     @Override
     public void close() {
         heard.clear();

@@ -7,13 +7,14 @@ import java.util.function.Function;
 import io.balsa.aeron.internal.seal.Gate;
 
 /**
- * Reads one socket through its gate. A socket that was found empty rests for the other turns of that batch, and in
- * later batches while the {@link SocketBell} vouches for it.
+ * Reads one socket through its gate, and avoids system calls on an empty socket. A socket that was found empty is
+ * skipped for the rest of that batch of driver turns, and in later batches if the selector of {@link SocketBell} has
+ * just found it empty too.
  */
 final class SocketReader {
-    /** The driver reads one datagram a turn. Dropped ones must neither use that turn up nor prolong it without end. */
+    /** The maximum rejected datagrams that one call of {@link #next} skips, so that a flood cannot hold up the loop. */
     private static final int DROPS_PER_TURN = 64;
-    /** So many datagrams without a gap show that more arrive than the turns read. */
+    /** The number of datagrams in a row, without an empty read, that indicates a backlog. */
     private static final int QUEUE = 4;
 
     private final Function<ByteBuffer, InetSocketAddress> socket;
@@ -28,22 +29,24 @@ final class SocketReader {
     }
 
     /**
-     * Returns whether the batch should take another turn, within its bound. A loop whose cycles are long would else
-     * read ever older datagrams, and a leader would take its followers for gone.
+     * Returns whether the socket has a backlog, so that the batch should take another turn. Otherwise a slow loop would
+     * read ever older datagrams, and a leader would consider its followers dead.
      */
     boolean isBehind() {
         return sinceEmpty == QUEUE;
     }
 
-    /** The bell has seen a datagram in this socket. */
+    /** Notes that the selector has found this socket readable. */
     void onReadable() {
         isDrained = false;
     }
 
     /**
-     * Returns the source of the next datagram that the gate admits, or null when there is no such datagram now.
+     * Reads the next datagram that the gate admits into {@code buffer}. Returns its source, or null if there is none
+     * now.
      *
-     * @param trustsBell whether the bell has looked at all sockets just now
+     * @param batch the number of the current batch of driver turns
+     * @param trustsBell whether the selector has just checked all sockets, so that a drained one can be skipped
      */
     InetSocketAddress next(ByteBuffer buffer, long batch, boolean trustsBell) {
         if (trustsBell && isDrained) {

@@ -14,9 +14,12 @@ import io.aeron.driver.media.UdpChannelTransport;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 
-/** Holds the {@link RunWriter}s of one driver, and sends their runs at the end of each batch. Loop thread only. */
+/**
+ * Holds the {@link RunWriter}s of one driver, which send several datagrams by one system call, and flushes them after
+ * each batch of driver turns. Only the loop thread uses it.
+ */
 public final class UdpOffload {
-    /** A full socket does not wake the loop when it has room again. */
+    /** The interval between retries on a full socket, which does not wake the loop when it has room again. */
     private static final long FULL_SOCKET_REST_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final List<RunWriter> writers = new ArrayList<>();
@@ -47,7 +50,7 @@ public final class UdpOffload {
         return isEnabled;
     }
 
-    /** Returns the writer for a channel that is connected to {@code to}. */
+    /** Creates and registers a writer for {@code channel}, which is connected to {@code to}. */
     RunWriter add(DatagramChannel channel, InetSocketAddress to, NanoClock clock, ErrorHandler errors) {
         final RunWriter writer = new RunWriter(faults.apply(new LinuxSocket(channel)), fullLength, clock,
             refusal -> warn(to, refusal), error -> UdpChannelTransport.onSendError(error, to, errors));
@@ -65,7 +68,7 @@ public final class UdpOffload {
         }
     }
 
-    /** Returns the time until the next {@link #flush} is due. */
+    /** Returns the time until the next {@link #flush} is due, or {@code Long.MAX_VALUE} if no datagram waits. */
     long restNs() {
         for (int i = 0; i < writers.size(); i++) {
             if (!writers.get(i).isEmpty()) {

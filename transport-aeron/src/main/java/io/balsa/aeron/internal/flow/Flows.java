@@ -24,7 +24,9 @@ public final class Flows {
     private long growthLimit;
     private final Int2ObjectHashMap<SendFlow> sending = new Int2ObjectHashMap<>();
     private final Long2ObjectHashMap<ReceiveFlow> receiving = new Long2ObjectHashMap<>();
-    /** Waits for its publication, which an invoked driver makes or refuses within the same call. */
+    /**
+     * The flow that awaits {@link #add}, or null. The driver creates or refuses its publication within the same call.
+     */
     private SendFlow initialized;
     private int publications;
     private AtomicCounter mappedBytes;
@@ -59,7 +61,7 @@ public final class Flows {
         mappedBytes = driver.systemCounters().get(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED);
     }
 
-    /** Returns the longest term for which this driver has memory now. */
+    /** Returns the maximum term buffer length for which this driver has memory now. */
     public int longestTerm() {
         return TermLengths.fitting(growthLimit - mappedBytes.get());
     }
@@ -68,16 +70,17 @@ public final class Flows {
         return mappedBytes.get();
     }
 
-    /** Lets terms grow only within so many bytes beyond those that are mapped now. */
+    /** Limits the growth of term buffers to {@code bytes} beyond what is mapped now. It never raises the limit. */
     public void growAtMostBy(long bytes) {
         growthLimit = mappedBytes.get() + Math.min(growthLimit - mappedBytes.get(), bytes);
     }
 
-    /** Keeps publications to a term beyond which no receiver goes, however much memory it has. Any thread. */
+    /** Limits the term buffer length to which publications grow to {@code term} bytes. Any thread may call this. */
     public void wantAtMost(int term) {
         longestWanted = term;
     }
 
+    /** Returns the maximum term buffer length to which publications grow; see {@link #wantAtMost}. */
     public int longestWanted() {
         return longestWanted;
     }
@@ -117,6 +120,7 @@ public final class Flows {
         initialized = flow;
     }
 
+    /** Counts a new publication and, if it goes to another host, attaches its {@link SendFlow} to {@code path}. */
     public void add(NetworkPublication publication, NetworkPath path) {
         publications++;
         if (initialized != null && initialized.sessionId() == publication.sessionId()) {
@@ -139,7 +143,7 @@ public final class Flows {
         receiving.remove(key, flow);
     }
 
-    /** Sends again what is lost, and returns how much was done. */
+    /** Retransmits the lost datagrams of all flows, and returns the work count. */
     public int repair(long nowNs) {
         int work = 0;
         if (sendsToOtherHost()) {
@@ -150,7 +154,7 @@ public final class Flows {
         return work;
     }
 
-    /** Returns the time until a flow has something to do although no datagram comes. */
+    /** Returns the time until the first timer of any flow is due, or {@code Long.MAX_VALUE} if none runs. */
     public long restNs(long nowNs) {
         long restNs = Long.MAX_VALUE;
         for (final SendFlow flow : sending.values()) {

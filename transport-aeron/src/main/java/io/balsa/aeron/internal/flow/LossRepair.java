@@ -15,7 +15,7 @@ final class LossRepair {
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int MAX_DOUBLINGS = 8;
     private static final int RESENDS_PER_CALL = 64;
-    /** A lost datagram is one long: its position in units of Aeron's frame alignment, and its length. */
+    /** An element of {@code lost} packs a datagram's position and length, both in units of 32 bytes. */
     private static final int ALIGNMENT_BITS = 5;
     private static final int LENGTH_BITS = 11;
 
@@ -26,7 +26,7 @@ final class LossRepair {
     private final LongArrayQueue lost = new LongArrayQueue();
     private long newestReported;
     private long rebuilt;
-    /** When the last news came, or the last probe went. */
+    /** When the probe timer began: at the last report of a newer datagram, the last probe, or a send after idleness. */
     private long waitingSinceNs;
     private int doublings;
     private boolean isResending;
@@ -51,6 +51,7 @@ final class LossRepair {
         return isResending || (lost.isEmpty() && window.isOpen(nowNs));
     }
 
+    /** Returns the sequence number that the next datagram will get, without consuming it. */
     long nextNumber() {
         return sent.next();
     }
@@ -65,6 +66,7 @@ final class LossRepair {
         window.onSent(length, nowNs);
     }
 
+    /** Acknowledges the datagrams that {@code report} lists, and samples the round trip. Ignores an invalid report. */
     void onReport(Report report, long nowNs) {
         if (report.newest < 0 || report.newest >= sent.next() || report.heldNs < 0) {
             return;
@@ -85,7 +87,7 @@ final class LossRepair {
         }
     }
 
-    /** Finds what is lost by now and sends it again, as far as the window allows. Returns how much was done. */
+    /** Detects losses and retransmits as far as the window allows, or sends a due probe. Returns the work count. */
     int repair(long nowNs) {
         int work = findLost(nowNs);
         final boolean probes = !sent.isEmpty() && nowNs - probeNs() >= 0;
@@ -109,7 +111,7 @@ final class LossRepair {
         return work;
     }
 
-    /** Returns the time until {@link #repair} or the sender has something to do without a new report. */
+    /** Returns the time until a loss, a probe or a paced send is due, or {@code Long.MAX_VALUE} if none is pending. */
     long restNs(long nowNs) {
         long restNs = (isWaiting || !lost.isEmpty()) && window.hasRoom() ? window.opensNs() - nowNs : Long.MAX_VALUE;
         if (!sent.isEmpty()) {
@@ -118,12 +120,12 @@ final class LossRepair {
         return restNs;
     }
 
-    /** Returns the position before which the receiver needs nothing. */
+    /** Returns the position up to which the receiver has all data, without gaps. */
     long rebuilt() {
         return rebuilt;
     }
 
-    /** Returns whether every datagram that was sent is reported. */
+    /** Returns whether no datagram is in flight or waits for retransmission. */
     boolean isSettled() {
         return sent.isEmpty() && lost.isEmpty();
     }
@@ -137,13 +139,20 @@ final class LossRepair {
         isWaiting = false;
     }
 
-    /** Leaves out what measures a stopped process or the drift between two clocks. */
+    /**
+     * Records a round trip of {@code ageNs - heldNs}, where {@code heldNs} is the receiver's delay before reporting.
+     * Skips times so long that they would measure a paused process or clock drift.
+     */
     private void sample(long ageNs, long heldNs, long nowNs) {
         if (ageNs < Timeouts.CONNECTION_NS && heldNs < MAX_PAUSE_NS) {
             roundTrip.onSample(ageNs - heldNs, nowNs);
         }
     }
 
+    /**
+     * Moves overdue datagrams from {@code sent} to {@code lost}, drops those before {@code rebuilt}, and returns the
+     * count of both.
+     */
     private int findLost(long nowNs) {
         int found = 0;
         for (; !sent.isEmpty(); found++) {
@@ -159,6 +168,7 @@ final class LossRepair {
         return found;
     }
 
+    /** Moves the oldest datagram in flight to {@code lost}, and returns its length. */
     private int queueOldest() {
         final long position = sent.position(sent.oldest());
         final int length = sent.remove(sent.oldest());
@@ -166,6 +176,7 @@ final class LossRepair {
         return length;
     }
 
+    /** Retransmits one datagram, and returns whether the socket took it. */
     private boolean resend(long position, int length) {
         final long number = sent.next();
         isResending = true;
@@ -174,10 +185,12 @@ final class LossRepair {
         return sent.next() > number;
     }
 
+    /** Returns the time at which the oldest datagram in flight counts as lost, if a later one has been reported. */
     private long lostNs() {
         return sent.sentNs(sent.oldest()) + roundTrip.lossAgeNs();
     }
 
+    /** Returns the time at which the next probe is due, with exponential backoff. */
     private long probeNs() {
         final long timeoutNs = roundTrip.timeoutNs();
         return waitingSinceNs + Math.max(timeoutNs, Math.min(timeoutNs << doublings, MAX_PAUSE_NS));

@@ -8,11 +8,15 @@ import io.aeron.driver.CongestionControl;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Keeps the {@link Report} of one image, and makes Aeron send a status message when the report has news. A sender that
- * does not number its datagrams gets Aeron's static window and NAKs, between hosts at a {@link NakPace}.
+ * Records which datagrams of one image (one sender's stream) have arrived, and makes Aeron send a status message when
+ * that {@link Report} has changed. A sender that does not number its datagrams gets Aeron's static window and NAKs,
+ * which a {@link NakPace} limits between hosts.
  */
 public final class ReceiveFlow implements CongestionControl {
-    /** Reports repair loss. NAKs remain as a second line, and to show the sender a gap that never closes. */
+    /**
+     * The minimum time between NAKs to a sender that gets reports. Such NAKs are only a fallback, and show the sender a
+     * gap that never closes.
+     */
     static final long NAK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Flows flows;
@@ -45,7 +49,7 @@ public final class ReceiveFlow implements CongestionControl {
         nakNs = nowNs;
     }
 
-    /** Notes a numbered datagram that the image took, and returns whether it shows that others are missing. */
+    /** Records the arrival of the datagram with sequence number {@code number}, and returns whether it opens a gap. */
     public boolean onDatagram(long number, long nowNs) {
         final boolean skips = report.newest > 0 && number - report.newest > 1;
         if (number > report.newest) {
@@ -57,7 +61,7 @@ public final class ReceiveFlow implements CongestionControl {
         return skips;
     }
 
-    /** Returns whether the image has its pages. Until then it takes no datagram and sends no reply. */
+    /** Returns whether the image's term buffers are allocated. Until then it takes no datagram and sends no reply. */
     public boolean isReady() {
         return allocated.getNow(false);
     }
@@ -76,6 +80,7 @@ public final class ReceiveFlow implements CongestionControl {
         onClose = action;
     }
 
+    /** Records the position {@code rebuilt}, and returns the window packed with whether a status message is due. */
     @Override
     public long onTrackRebuild(long nowNs, long consumed, long lastStatusPosition, long highest, long rebuiltBefore,
                                long rebuilt, boolean lossOccurred) {
@@ -87,11 +92,15 @@ public final class ReceiveFlow implements CongestionControl {
         return CongestionControl.packOutcome(window, isDue);
     }
 
-    /** Returns the time until a report is due. */
+    /** Returns the time until a report is due, or {@code Long.MAX_VALUE} if there is nothing to report. */
     long restNs(long nowNs) {
         return hasNews ? reportedNs + Report.INTERVAL_NS - nowNs : Long.MAX_VALUE;
     }
 
+    /**
+     * Encodes the report at {@code offset} and marks it as sent. It offers term buffers of up to {@code longestTerm}
+     * bytes.
+     */
     public void writeReport(MutableDirectBuffer buffer, int offset, int longestTerm, long nowNs) {
         report.longestTerm = longestTerm;
         report.heldNs = nowNs - newestNs;
@@ -101,7 +110,7 @@ public final class ReceiveFlow implements CongestionControl {
         hasNews = false;
     }
 
-    /** Returns whether the NAK that Aeron wants to send shall leave. */
+    /** Returns whether the rate limit allows a NAK for {@code length} bytes now, and if so counts it as sent. */
     public boolean admitsNak(int length, long nowNs) {
         if (report.newest == 0) {
             return isOnThisHost || nakPace.admits(length, nowNs);

@@ -15,8 +15,9 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.CountersManager;
 
 /**
- * Connects one publication to another host with its {@link LossRepair}. Towards a receiver of an older version, which
- * sends no {@link Report}s, it leaves window and repair to Aeron, at a {@link NakPace}.
+ * Controls the sending of one publication to another host, by passing the receiver's {@link Report}s to a
+ * {@link LossRepair}. A receiver of an older version sends no reports; Aeron's own window and NAKs then apply, limited
+ * by a {@link NakPace}.
  */
 public final class SendFlow extends UnicastFlowControl {
     private final Flows flows;
@@ -31,6 +32,7 @@ public final class SendFlow extends UnicastFlowControl {
     private LossRepair repair;
     private StuckGap stuckGap;
     private NakPace nakPace;
+    /** Whether the receiver's last status message carried a {@link Report}. */
     private boolean isReported;
     private boolean isHeld;
     private long heardNs;
@@ -67,6 +69,7 @@ public final class SendFlow extends UnicastFlowControl {
                 (int) position & (termLength - 1), length));
     }
 
+    /** Forgets the datagrams in flight when the publication closes, and frees their share of the congestion window. */
     void detach() {
         repair.abandon();
     }
@@ -79,7 +82,7 @@ public final class SendFlow extends UnicastFlowControl {
         return sessionId;
     }
 
-    /** Returns whether a datagram may leave now, and numbers it if so. */
+    /** Returns whether {@code datagram} may be sent now, and if so writes its sequence number into its header. */
     public boolean admits(DataHeaderFlyweight datagram, long nowNs) {
         if (isHeld || (isReported && !repair.admits(nowNs))) {
             return false;
@@ -97,6 +100,7 @@ public final class SendFlow extends UnicastFlowControl {
         }
     }
 
+    /** Processes a status message and its report, and returns the position up to which Aeron may send. */
     @Override
     public long onStatusMessage(StatusMessageFlyweight status, InetSocketAddress receiver, long senderLimit,
                                 int initialTermId, int positionBitsToShift, long nowNs) {
@@ -115,7 +119,8 @@ public final class SendFlow extends UnicastFlowControl {
         if (!roundTrip.isOverLimit() && sentPosition - repair.rebuilt() < span) {
             peakSpan = Math.max(peakSpan, span);
         }
-        // The window in the message guards the receiver's socket against unpaced bursts. Its log takes more.
+        // The message's window guards the receiver's socket against unpaced bursts. This flow is paced, so only the
+        // receiver's term buffers limit it.
         return Math.max(senderLimit, consumedPosition + TermLengths.window(termLength));
     }
 
@@ -125,16 +130,21 @@ public final class SendFlow extends UnicastFlowControl {
         return senderLimit;
     }
 
-    /** Returns whether Aeron shall answer a NAK: beside reports, only for a gap that they do not explain. */
+    /**
+     * Records a NAK, and returns whether Aeron should retransmit for it. With reports, it should only if {@code repair}
+     * has nothing outstanding. Without reports, {@code nakPace} decides.
+     */
     public boolean onNak(int termId, int termOffset, int length, long nowNs) {
         stuckGap.onNak(position(termId, termOffset), nowNs);
         return isReported ? repair.isSettled() : nakPace.admits(length, nowNs);
     }
 
+    /** Retransmits lost datagrams while the receiver sends reports, and returns the work count. */
     int repair(long nowNs) {
         return isConnected(nowNs) ? repair.repair(nowNs) : 0;
     }
 
+    /** Returns how long the loop may sleep before this flow has work, or {@code Long.MAX_VALUE} if no timer runs. */
     long restNs(long nowNs) {
         return isConnected(nowNs) ? repair.restNs(nowNs) : Long.MAX_VALUE;
     }
@@ -148,22 +158,25 @@ public final class SendFlow extends UnicastFlowControl {
         return roundTrip;
     }
 
-    /** Returns the position up to which frames have arrived; without reports, up to which they have left. */
+    /** Returns the position up to which all frames have arrived. Without reports, it returns the sent position. */
     public long deliveredPosition() {
         return isReported ? repair.rebuilt() : sentPosition;
     }
 
-    /** Returns the position up to which the receiver has read its frames; without reports, as above. */
+    /** Returns the position up to which the receiver has read. Without reports, it returns the sent position. */
     public long consumedPosition() {
         return isReported ? consumedPosition : sentPosition;
     }
 
-    /** Returns the longest term that the receiver takes, or 0 if it does not say. */
+    /** Returns the maximum term buffer length that the receiver accepts, or 0 if it sends no reports. */
     public int longestTerm() {
         return isReported ? report.longestTerm : 0;
     }
 
-    /** Returns the most of the log that was under way while the receiver kept pace, since {@link #resetPeakSpan}. */
+    /**
+     * Returns the peak of the bytes sent beyond {@link #deliveredPosition}, since {@link #resetPeakSpan}. Only moments
+     * count at which the receiver made progress and the round trip was within its limit.
+     */
     public long peakSpan() {
         return peakSpan;
     }

@@ -15,7 +15,8 @@ import io.balsa.aeron.internal.stream.Outbound;
 import io.balsa.raft.spi.Transport;
 
 /**
- * One other node: three streams towards it, at the address to which its name leads now. Loop thread only.
+ * Holds the control, append and snapshot streams to one other node, and keeps them directed at the address to which its
+ * name resolves. Only the loop thread uses it.
  */
 public final class Peer {
     private final int id;
@@ -28,15 +29,16 @@ public final class Peer {
     private Endpoint endpoint;
     private AddressLookup lookup;
     private Optional<InetSocketAddress> address = Optional.empty();
-    /** Present for a peer on another host. */
+    /** Warns of ports that do not answer. It is present only for a peer on another host. */
     private Optional<PortCheck> ports = Optional.empty();
+    /** Whether the control publication was connected at the last {@link #checkConnection}. */
     private boolean answered;
 
     /**
      * Describes a peer; {@link #open} makes its publications.
      *
-     * @param endpoint where to look for it
-     * @param known    the address, where somebody has asked for it just now
+     * @param endpoint the peer's host name and first port
+     * @param known    the peer's address, if the caller has already resolved it
      */
     public Peer(int id, Endpoint endpoint, Optional<InetSocketAddress> known, AddressLookup.NameService names,
                 Route route,
@@ -53,14 +55,14 @@ public final class Peer {
         known.ifPresent(there -> locatedAt(there, nowNs));
     }
 
-    /** Knows the way to an address. */
+    /** Chooses the buffer and datagram sizes for a peer's address. */
     @FunctionalInterface
     public interface Route {
-        /** This peer is there from now on; returns the sizes for what is sent to it. */
+        /** Notes that {@code peer} is now at {@code address}, and returns the sizes for sending to it. */
         BufferPlan to(int peer, InetSocketAddress address);
     }
 
-    /** Looks for it there from now on. Frames go to the former address until the new one is known. */
+    /** Changes the peer's endpoint to {@code there}. Frames go to the former address until the new one is resolved. */
     public void moveTo(Endpoint there, long nowNs) {
         if (!there.equals(endpoint)) {
             endpoint = there;
@@ -69,7 +71,7 @@ public final class Peer {
         follow(nowNs);
     }
 
-    /** For an operator. */
+    /** Returns the peer's id and endpoint, for log messages. */
     public String name() {
         return "node " + id + " (" + endpoint + ")";
     }
@@ -86,35 +88,40 @@ public final class Peer {
         return stream == Transport.CONTROL ? control : stream == Transport.APPEND ? append : snapshot;
     }
 
-    /** Makes the publications that are missing; see {@link Outbound#open}. */
+    /** Takes one step towards each missing publication, and returns the work count; see {@link Outbound#open}. */
     public int open(long nowNs) {
         return control.open(nowNs) + append.open(nowNs) + snapshot.open(nowNs);
     }
 
-    /** Fits the terms of all streams to their load, and returns how much was done. */
+    /** Takes one step in fitting each stream's term buffers to its load, and returns the work count. */
     public int resizeTermBuffers(long nowNs) {
-        return control.resizeTermBuffers(0, true, nowNs) + append.resizeTermBuffers(0, true, nowNs) + snapshot.resizeTermBuffers(0, true, nowNs);
+        return control.resizeTermBuffers(0, true, nowNs) + append.resizeTermBuffers(0, true, nowNs)
+            + snapshot.resizeTermBuffers(0, true, nowNs);
     }
 
     public boolean isResizing() {
         return control.isResizing() || append.isResizing() || snapshot.isResizing();
     }
 
+    /** Returns whether some stream lacks a publication that it needs. It does not say whether the peer is up. */
     public boolean isMissing() {
         return control.isMissing() || append.isMissing() || snapshot.isMissing();
     }
 
-    /** Whether nobody knows its address yet. */
+    /** Returns whether the peer's name has not yet resolved to any address. */
     public boolean isUnresolved() {
         return address.isEmpty();
     }
 
-    /** The engine has not heard it for some time. */
+    /** Requests a new lookup of the peer's name, because the engine has not heard from the peer for some time. */
     public void lookAgain(long nowNs) {
         lookup.again(nowNs);
     }
 
-    /** Follows the peer to a new address, and renews what it does not answer. Called a few times a second. */
+    /**
+     * Switches to a newly resolved address, warns of silent ports, and replaces publications that stay unconnected. The
+     * transport calls it a few times a second.
+     */
     public void checkConnection(long nowNs) {
         final boolean wasAnswered = answered;
         answered = control.isAnswered();
@@ -125,7 +132,7 @@ public final class Peer {
         if (ports.isPresent()) {
             ports.get().check(control, snapshot, nowNs);
         }
-        control.renewIfUnanswered(true, nowNs); // its log is short
+        control.renewIfUnanswered(true, nowNs); // its term buffers are small, so renewing is cheap
         append.renewIfUnanswered(wasAnswered && answered, nowNs);
         snapshot.renewIfUnanswered(wasAnswered && answered, nowNs);
     }
@@ -137,6 +144,7 @@ public final class Peer {
         snapshot.close();
     }
 
+    /** Polls the name lookup, and redirects the streams if it has found another address. */
     private void follow(long nowNs) {
         final Optional<InetSocketAddress> found = lookup.poll(nowNs);
         if (found.isPresent() && !found.equals(address)) {
@@ -144,6 +152,7 @@ public final class Peer {
         }
     }
 
+    /** Directs all three streams to the address {@code there}. */
     private void locatedAt(InetSocketAddress there, long nowNs) {
         address = Optional.of(there);
         final BufferPlan plan = route.to(id, there);

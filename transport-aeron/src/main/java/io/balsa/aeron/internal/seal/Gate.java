@@ -3,7 +3,10 @@ package io.balsa.aeron.internal.seal;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/** Stands between one socket and Aeron's driver, and sees every datagram in both directions. Driver's thread only. */
+/**
+ * Filters every datagram between one socket and Aeron's driver. With a key, it encrypts outgoing datagrams, and
+ * authenticates and decrypts incoming ones. Only the driver's thread uses it.
+ */
 public interface Gate {
     /**
      * Sends the remaining bytes. They may be lost here as on a network, which Aeron repairs.
@@ -13,9 +16,10 @@ public interface Gate {
     int send(ByteBuffer datagram, InetSocketAddress to);
 
     /**
-     * Decides on a received datagram, which lies between 0 and the buffer's position.
+     * Checks a received datagram, which lies between 0 and the buffer's position, and decrypts it in place if needed.
      *
-     * @return whether the buffer now holds, in the same way, a datagram for Aeron
+     * @return true if the buffer now holds a datagram for Aeron between 0 and its position; false if the gate has
+     *     dropped or consumed it
      */
     boolean admit(ByteBuffer received, InetSocketAddress from);
 
@@ -31,7 +35,7 @@ public interface Gate {
         int write(ByteBuffer datagram, InetSocketAddress to);
     }
 
-    /** Passes Aeron's datagrams as they are, and reports senders that use a key. */
+    /** Passes unencrypted datagrams unchanged. It drops and counts those of senders that use a key. */
     record Unsealed(Wire wire, Drops drops) implements Gate {
         @Override
         public int send(ByteBuffer datagram, InetSocketAddress to) {

@@ -9,19 +9,20 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 
 /**
- * Seals and opens the datagrams between two sockets with AES-256-GCM. Each direction has its own key, and the nonce is
- * a counter that grows with every encryption, whether or not the socket takes the result. For one thread.
+ * Seals (encrypts and authenticates) and opens (verifies and decrypts) the datagrams between two sockets with
+ * AES-256-GCM. Each direction has its own key. The nonce is a counter that grows with every encryption, whether or not
+ * the socket takes the result. It is not thread-safe.
  */
 final class Session {
     /**
-     * Bytes that one key seals at most; it is renewed at half of that. With {@link #MIN_CHARGE} these are 2^24
-     * datagrams. Both are below what TLS 1.3 allows a key of AES-GCM.
+     * The maximum bytes that one key encrypts; the key is renewed at half of that. Each datagram counts as at least
+     * {@link #MIN_CHARGE} bytes, which allows 2^24 datagrams. Both limits are below those of TLS 1.3 for AES-GCM.
      */
     static final long KEY_BUDGET = 1L << 36;
     static final int MIN_CHARGE = 1 << 12;
-    /** Of the budget; so a key is tried on 2^32 forged datagrams at most. */
+    /** One failed authentication is allowed per this many bytes of budget, so a key meets at most 2^32 forgeries. */
     static final int BYTES_PER_FAILED_TAG = 16;
-    /** A datagram may be overtaken by fewer than this many others. A power of two. */
+    /** The size of the replay window, a power of two. A datagram may be overtaken by fewer than this many others. */
     static final int WINDOW = 256;
     private static final int NONCE_BYTES = 12;
 
@@ -33,7 +34,7 @@ final class Session {
     private final Cipher sealer = newCipher();
     private final Cipher opener = newCipher();
     private final ByteBuffer nonce = ByteBuffer.allocate(NONCE_BYTES);
-    /** The highest counter accepted in each residue class. Counters begin at 1. */
+    /** The highest accepted counter for each value of the counter modulo {@link #WINDOW}. Counters begin at 1. */
     private final long[] accepted = new long[WINDOW];
     private final byte[] plain;
     private final byte[] sealed;
@@ -41,17 +42,20 @@ final class Session {
     private final long budget;
     private long counter;
     private long spent;
-    /** What the other end has spent of its key, as far as it has arrived. */
+    /** The bytes charged to the other end's budget for the datagrams that were decrypted here. */
     private long opened;
     private long failedTags;
 
-    /** Holds one datagram in both forms during a call. The sessions of one thread share it. */
+    /** Holds one datagram's plaintext and ciphertext during a call. The sessions of one thread share it. */
     static final class Scratch {
         private final byte[] plain = new byte[Envelope.MAX_LENGTH];
         private final byte[] sealed = new byte[Envelope.MAX_LENGTH];
     }
 
-    /** Opens the end that sends {@link Envelope#DATA}, or the end that sends {@link Envelope#REPLY}. */
+    /**
+     * Creates one end of a session. {@code sends} is its kind of datagram: {@link Envelope#DATA} or
+     * {@link Envelope#REPLY}.
+     */
     Session(HandshakeKey key, Handshake handshake, int sends, Scratch scratch, long budget) {
         this.key = key;
         this.handshake = handshake;
@@ -68,25 +72,32 @@ final class Session {
         return handshake;
     }
 
+    /** Returns whether either direction has used half of its key's budget. */
     boolean needsRenewal() {
         return Math.max(spent, opened) >= budget / 2;
     }
 
-    /** Returns whether the other end's key entitles it to the remaining bytes. */
+    /** Returns whether the other end's key entitles it to read the outgoing {@code datagram}. */
     boolean mayCarry(ByteBuffer datagram) {
         return key.mayRead(datagram);
     }
 
+    /** Returns whether the session is still in use and its budget covers another datagram of maximum length. */
     boolean canSeal() {
         return spent + Envelope.MAX_LENGTH <= budget && !isGivenUp();
     }
 
-    /** Each try at a tag helps a forger a little. This end then falls silent, which makes the initiator begin anew. */
+    /**
+     * Returns whether too many datagrams have failed authentication, each of which helps a forger a little. This end
+     * then falls silent, which makes the initiator begin a new handshake.
+     */
     private boolean isGivenUp() {
         return failedTags >= budget / BYTES_PER_FAILED_TAG;
     }
 
-    /** Seals the remaining bytes. The result is valid until the next use of the scratch. */
+    /**
+     * Encrypts the remaining bytes of {@code datagram}. The result is valid until the next use of the {@link Scratch}.
+     */
     ByteBuffer seal(ByteBuffer datagram) {
         final int length = datagram.remaining();
         datagram.get(plain, 0, length);
@@ -101,7 +112,7 @@ final class Session {
         return outgoing.position(0).limit(length + Envelope.OVERHEAD);
     }
 
-    /** Replaces a received datagram with its content, or returns why it is refused. */
+    /** Authenticates {@code received} and decrypts it in place. Returns empty on success, or the reason to drop it. */
     Optional<DropReason> open(ByteBuffer received) {
         final int length = received.position();
         if (length < Envelope.OVERHEAD || isGivenUp()) {

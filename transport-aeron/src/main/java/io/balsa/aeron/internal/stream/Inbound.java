@@ -10,7 +10,7 @@ import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
 
-/** Frames of all peers on one stream. */
+/** Receives the frames of all peers on one stream, and reassembles them from Aeron's fragments. */
 public final class Inbound implements FragmentHandler {
     private final FrameCounters counters;
     private final FragmentAssembler assembler = new FragmentAssembler(this);
@@ -24,15 +24,18 @@ public final class Inbound implements FragmentHandler {
         registrationId = aeron.client().asyncAddSubscription(channel, streamId, aeron::onImage, this::onGone);
     }
 
-    /** Whether the subscription is there now; asked until it is. */
+    /**
+     * Polls for the subscription that the constructor requested, and returns whether it exists. The caller repeats this
+     * until it returns true, before the first {@link #poll}.
+     */
     public boolean open(Aeron client) {
         subscription = client.getSubscription(registrationId);
         return subscription != null;
     }
 
     /**
-     * A long frame comes as many fragments. They are polled until {@code limit} whole frames were delivered or none
-     * is left: a caller that is told "nothing" may go to sleep, so half a frame must not end a poll.
+     * Passes up to {@code limit} whole frames to {@code handler}, and returns their number. It polls until the limit is
+     * reached or no fragment is left, because a caller that gets 0 may go to sleep.
      */
     public int poll(Transport.FrameHandler handler, int limit) {
         this.handler = handler;
@@ -44,6 +47,7 @@ public final class Inbound implements FragmentHandler {
         return delivered;
     }
 
+    /** Passes one whole frame, which {@code assembler} has put together, to the handler. */
     @Override
     public void onFragment(DirectBuffer buffer, int offset, int length, Header header) {
         delivered++;
@@ -51,6 +55,7 @@ public final class Inbound implements FragmentHandler {
         handler.onFrame(buffer, offset, length);
     }
 
+    /** Frees the reassembly buffer of a sender that has disconnected. */
     private void onGone(Image image) {
         assembler.freeSessionBuffer(image.sessionId());
     }

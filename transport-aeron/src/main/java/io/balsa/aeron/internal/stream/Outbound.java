@@ -16,13 +16,15 @@ import io.balsa.raft.spi.Transport;
 import org.agrona.DirectBuffer;
 
 /**
- * Frames to one peer on one stream: a publication that is made again whenever Aeron gives it up, the peer has moved, or
- * nobody answers it.
+ * Sends frames to one peer on one stream, through an Aeron publication. The publication is replaced when Aeron closes
+ * it, the peer moves, or it stays unconnected. Only the driver's thread uses this class.
  */
 public final class Outbound {
-    /** Between attempts to make a publication. */
+    /** The pause before another attempt after the driver has refused a publication. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
-    /** ADMIN_ACTION means that a term has just been rotated: the same offer works at once. */
+    /**
+     * How often an offer is repeated after {@code ADMIN_ACTION}, which means that Aeron has just rotated term buffers.
+     */
     private static final int RETRIES = 3;
     private static final long NOT_ASKED = Aeron.NULL_VALUE;
     private static final long ANSWERED = Long.MIN_VALUE;
@@ -38,17 +40,17 @@ public final class Outbound {
     private long registrationId = NOT_ASKED;
     private long nextAtNs;
     private ExclusivePublication publication;
-    /** Null without a publication, and on this host. */
+    /** The publication's flow control, or null if there is no publication or the peer is on this host. */
     private SendFlow flow;
     private long unansweredSinceNs = ANSWERED;
     /** Whether a frame was offered since the last {@link #closeIfIdle()}. */
     private boolean wanted;
 
     /**
-     * Describes a stream; {@link #open} makes its publication.
+     * Creates a stream without a publication; {@link #open} makes one.
      *
-     * @param onDemand make the publication when a frame is offered, which is then refused: one that is open costs a
-     *                 system call in every turn of the loop, and its log takes memory
+     * @param onDemand whether the publication is made only after a frame was offered, and refused. An open publication
+     *     costs memory, and a system call in every turn of the loop
      */
     public Outbound(EmbeddedAeron aeron, int streamId, boolean onDemand, FrameCounters counters) {
         client = aeron.client();
@@ -60,7 +62,10 @@ public final class Outbound {
         this.counters = counters;
     }
 
-    /** Names the peer's channel; until then every frame is refused. Called again when the peer has moved. */
+    /**
+     * Sets the peer's channel, and closes any publication to the former one. Until the first call, every frame is
+     * refused.
+     */
     public void channel(Channel channel, long nowNs) {
         this.channel = channel;
         nextAtNs = nowNs;
@@ -70,7 +75,7 @@ public final class Outbound {
         }
     }
 
-    /** The peer is none any more: gives the buffers back. */
+    /** Closes the publication, or cancels the request for it, and so frees its buffers. */
     public void close() {
         channel = null;
         cancelRequest();
@@ -86,11 +91,12 @@ public final class Outbound {
         }
     }
 
+    /** Returns whether the publication exists, connected or not. */
     public boolean isOpen() {
         return publication != null;
     }
 
-    /** Whether the peer, or whoever has its address now, receives what is offered. */
+    /** Returns whether the publication is connected to a receiver at the peer's address. */
     public boolean isAnswered() {
         return publication != null && publication.isConnected();
     }
@@ -101,8 +107,9 @@ public final class Outbound {
     }
 
     /**
-     * Gives up a publication that stays unanswered for {@link Timeouts#UNANSWERED_NS}; called now and then. A receiver
-     * that had no memory for a new session passes over that session for ever, and takes the next one.
+     * Closes a publication that has been unconnected for {@link Timeouts#UNANSWERED_NS}, so that {@link #open} makes a
+     * new one. It is called periodically. A receiver that lacked memory for an Aeron session ignores that session for
+     * ever, but accepts the next.
      *
      * @param mayRenew false where the peer may be down, and a new publication would be made for nobody
      */
@@ -116,12 +123,12 @@ public final class Outbound {
         }
     }
 
-    /** Whether {@link #open} has something to do. */
+    /** Returns whether a publication is needed and does not exist yet. */
     public boolean isMissing() {
         return publication == null && (wanted || !onDemand);
     }
 
-    /** Gives up a publication made on demand when no frame was offered since the last call. */
+    /** Closes an on-demand publication if no frame was offered since the last call and all frames are delivered. */
     public void closeIfIdle() {
         if (onDemand && publication != null) {
             if (!wanted && undeliveredBytes() == 0) {
@@ -132,9 +139,9 @@ public final class Outbound {
     }
 
     /**
-     * Makes the publication, in several calls; none waits.
+     * Takes one non-blocking step towards a missing publication: requests it, or polls for the driver's answer.
      *
-     * @return how much was done
+     * @return 1 if the publication was requested or obtained in this call, otherwise 0
      * @throws RegistrationException when the driver refused; the next attempt is after a pause
      */
     public int open(long nowNs) {
@@ -164,9 +171,12 @@ public final class Outbound {
     }
 
     /**
-     * Fits the length of the terms to the load, in several calls; see {@link TermChange}.
+     * Takes one step in fitting the length of the term buffers to the load; see {@link TermChange}. It does nothing for
+     * a peer on this host.
      *
-     * @return how much was done
+     * @param expectedBytes the bytes that the caller is about to offer, or 0 if unknown
+     * @param maySwitch false between frames that must go through the same publication
+     * @return 1 if a resize has ended in this call, otherwise 0
      */
     public int resizeTermBuffers(long expectedBytes, boolean maySwitch, long nowNs) {
         if (flow == null) {
@@ -181,6 +191,7 @@ public final class Outbound {
         return termChange.isUnderWay() ? 0 : 1;
     }
 
+    /** Returns whether a publication with resized term buffers is connecting and is not yet overdue. */
     public boolean isResizeImminent(long nowNs) {
         return termChange.isImminent(roundTripNs(), nowNs);
     }
@@ -189,12 +200,15 @@ public final class Outbound {
         return termChange.isUnderWay();
     }
 
-    /** See {@link Transport#roundTripNs}. */
+    /** Returns the smoothed round-trip time, or 0 without a publication to another host. */
     public long roundTripNs() {
         return flow == null ? 0 : flow.roundTrip().smoothedNs();
     }
 
-    /** See {@link Transport#undeliveredBytes}. On this host, what has left has arrived. */
+    /**
+     * Returns the bytes that were accepted and are not known to have arrived, or 0 while unconnected. For a peer on
+     * this host, bytes count as arrived once they are sent.
+     */
     public long undeliveredBytes() {
         if (!isAnswered()) {
             return 0;
@@ -204,6 +218,10 @@ public final class Outbound {
         return Math.max(0, publication.position() - Math.max(0, delivered)) + termChange.undeliveredBytes();
     }
 
+    /**
+     * Copies a frame into the publication without blocking. Returns {@link Transport#ACCEPTED},
+     * {@link Transport#BACK_PRESSURED} or {@link Transport#NOT_CONNECTED}.
+     */
     public int offer(DirectBuffer buffer, int offset, int length) {
         wanted = true;
         if (publication == null) {
@@ -222,6 +240,10 @@ public final class Outbound {
         return Transport.ACCEPTED;
     }
 
+    /**
+     * Counts a refused offer, translates Aeron's {@code cause} to a {@link Transport} code, and closes a dead
+     * publication.
+     */
     private int refused(long cause) {
         if (cause == Publication.BACK_PRESSURED) {
             counters.backPressured++;
@@ -238,7 +260,7 @@ public final class Outbound {
         return Transport.NOT_CONNECTED;
     }
 
-    /** {@link #open} makes another one. */
+    /** Closes the publication, so that later calls of {@link #open} make a new one. */
     private void reopen() {
         release();
         unansweredSinceNs = ANSWERED;
@@ -248,7 +270,7 @@ public final class Outbound {
     private void release() {
         termChange.cancel();
         if (flow != null) {
-            flow.hold(false); // Aeron frees a log only once it has sent all of it
+            flow.hold(false); // Aeron frees term buffers only once it has sent all of their data
         }
         publication.close();
         publication = null;

@@ -15,14 +15,15 @@ import io.balsa.aeron.internal.flow.TermLengths;
 import org.agrona.CloseHelper;
 
 /**
- * Replaces a publication by one with longer terms when its log limits what is in flight, and by a short one when the
- * load is over; Aeron cannot resize a log. The successor connects beside the current publication and then takes the
- * offers. It sends once the peer has read all of its predecessor, so frames keep their order.
+ * Resizes a stream's Aeron term buffers, which have nothing to do with Raft's terms. They grow when they limit the
+ * bytes in flight, and shrink when the load is over. Aeron cannot resize them in place, so a successor publication
+ * connects beside the current one and then takes the offers. It sends once the peer has read all of its predecessor, so
+ * frames keep their order.
  */
 final class TermChange {
-    /** Long terms are given back after a period of this length without need for them. */
+    /** Term buffers shrink after a period of this length in which their size was not needed. */
     static final long UNUSED_NS = TimeUnit.SECONDS.toNanos(30);
-    /** Enough for both ends to make a log. */
+    /** The time allowed for both ends to allocate term buffers. */
     private static final long ALLOCATION_NS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final long NOT_ASKED = Aeron.NULL_VALUE;
 
@@ -60,7 +61,7 @@ final class TermChange {
     }
 
     /**
-     * Asks for a successor if the current terms do not suit the load.
+     * Requests a successor if the current term buffer length, {@code term} bytes, does not suit the load.
      *
      * @param expected bytes that are about to be offered
      */
@@ -82,6 +83,7 @@ final class TermChange {
         }
     }
 
+    /** Requests a successor with longer term buffers, or warns once if a lack of memory limits the rate. */
     private void lengthen(Channel channel, int term, SendFlow flow, long expected, long nowNs) {
         final int wanted = Math.min(Math.max(TermLengths.after(term), TermLengths.holding(expected)),
             Math.min(flows.longestWanted(), TermLengths.usable(flow.roundTrip().baseNs())));
@@ -125,7 +127,7 @@ final class TermChange {
         return current;
     }
 
-    /** Returns what the predecessor has yet to deliver. */
+    /** Returns the bytes that the predecessor has yet to deliver, or 0 if none is connected. */
     long undeliveredBytes() {
         return predecessor == null || !predecessor.isConnected() ? 0
             : Math.max(0, predecessor.position() - flowOf(predecessor).deliveredPosition());
