@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ClusterKey {
     /** The environment variable that holds the text of a key. */
-    public static final String VARIABLE = "BALSA_CLUSTER_KEY";
+    public static final String VARIABLE = KeyFile.CLUSTER_KEY_VARIABLE;
     /** The environment variable that names a key file. */
     public static final String FILE_VARIABLE = "BALSA_CLUSTER_KEY_FILE";
 

@@ -17,13 +17,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-import io.balsa.aeron.ClusterKey;
-
 /** Reads and writes the three kinds of key file, which must be private to their owner. */
 public enum KeyFile {
-    CLUSTER("cluster key", 4096, "that 'keygen' has made", "a file or into " + ClusterKey.VARIABLE),
+    CLUSTER("cluster key", 4096, "that 'keygen' has made", "a file or into " + KeyFile.CLUSTER_KEY_VARIABLE),
     CLIENT("client key", 4096, "that holds one key", "a file"),
     CLIENTS("client keys", 64 << 10, "that lists the keys", "a file");
+
+    /** The environment variable that can hold the cluster key in place of a file. */
+    public static final String CLUSTER_KEY_VARIABLE = "BALSA_CLUSTER_KEY";
 
     /**
      * Detects a Base64 key that was given in place of a file name. It asks for only 36 of a key's 43 characters,
