@@ -187,7 +187,7 @@ public final class LogLength implements AutoCloseable {
     }
 
     /** Names what wakes the caller of {@link #forceWhenDue}. */
-    public void preparer(Runnable wake) {
+    public void setPreparerWake(Runnable wake) {
         wakePreparer = wake;
     }
 

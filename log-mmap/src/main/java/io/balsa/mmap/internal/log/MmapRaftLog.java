@@ -301,17 +301,17 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
             throw new IllegalArgumentException("compaction up to " + index + ", which is not durable");
         }
         if (index == lastIndex && keepBytes == 0) {
-            return announceFront(index, LogFront.OWN_PLACE);
+            return appendCompaction(index, LogFront.OWN_PLACE);
         }
         // The entry that is compacted to the end of, if it is known already where the next one begins.
         final long from = index < lastIndex && isDurable(index + 1) ? index + 1 : index;
         final long end = places.placeBefore(from);
         final long place = segments.walkBack(end, keepBytes);
         final long first = place == end ? from : places.firstAt(place, from);
-        return first <= front.announcedFirstIndex() || announceFront(first - 1, places.placeBefore(first));
+        return first <= front.announcedFirstIndex() || appendCompaction(first - 1, places.placeBefore(first));
     }
 
-    private boolean announceFront(long baseIndex, long neededFrom) {
+    private boolean appendCompaction(long baseIndex, long neededFrom) {
         final long start = tail.start(appended, COMPACTION_LENGTH);
         if (start + Tail.itemLength(COMPACTION_LENGTH) - durable > tail.capacity()) {
             return false; // the disk is far behind
@@ -405,7 +405,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         inBatch = false;
         run.close();
         published = appended;
-        progress.appended(appended);
+        progress.setAppended(appended);
         beforeWait.run();
         // From here on this thread may have lost the loop, and all of this object's state with it.
         if (writer.writeBorrowed()) {
@@ -418,7 +418,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         if (published != appended) {
             run.close();
             published = appended;
-            progress.appended(appended);
+            progress.setAppended(appended);
             wakeWriter();
             if (appended - Math.max(durable, urgent) > tail.capacity() / FILLING_SHARE) {
                 urgent = appended;
@@ -440,7 +440,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private void wakeWriter() {
         if (writerTask != null) {
             writerTask.wake();
-        } else if (progress.unpark()) {
+        } else if (progress.markRunning()) {
             LockSupport.unpark(writerThread);
         }
     }
@@ -657,7 +657,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
 
     @Override
     public boolean onProgress(Runnable wake) {
-        progress.listener(wake);
+        progress.setListener(wake);
         return true;
     }
 

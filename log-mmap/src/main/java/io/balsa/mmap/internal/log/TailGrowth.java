@@ -23,7 +23,7 @@ final class TailGrowth {
 
     private final Tail tail;
     private final EntryPlaces places;
-    private final int mostBytes;
+    private final int maxBytes;
     private final int fullReserve;
     private final BufferGrowth memory;
     private final IntFunction<ByteBuffer> allocator = this::allocate;
@@ -40,10 +40,10 @@ final class TailGrowth {
     TailGrowth(MmapConfig config, Tail tail, EntryPlaces places, BufferGrowth memory) {
         this.tail = tail;
         this.places = places;
-        this.mostBytes = config.tailBytes();
+        this.maxBytes = config.tailBytes();
         // A record does not wrap, so up to one may be lost at the ring's end; the rest is for the records' headers, for
         // no-ops and for truncations.
-        this.fullReserve = Tail.itemLength(MmapRaftLog.maxRecordLength(config)) + mostBytes / 16;
+        this.fullReserve = Tail.itemLength(MmapRaftLog.maxRecordLength(config)) + maxBytes / 16;
         this.memory = memory;
     }
 
@@ -71,19 +71,19 @@ final class TailGrowth {
             return false;
         }
         // A smaller tail keeps room for a batch of empty entries, whose headers are several times their length.
-        while (tail.capacity() < mostBytes && appended - durable + 6 * needed > tail.capacity() / 4L * 3) {
+        while (tail.capacity() < maxBytes && appended - durable + 6 * needed > tail.capacity() / 4L * 3) {
             final boolean isTooLong = needed > tail.capacity() / 3;
             final boolean isEmpty = appended == durable;
             if (!(isTooLong && isEmpty ? take(memory.demand(nextBytes(), allocator), appended) : tryStep(appended))) {
                 return first == null ? isEmpty && !isTooLong : appended - durable + needed <= tail.capacity() / 3;
             }
         }
-        return tail.capacity() < mostBytes || appended + needed + fullReserve - durable <= mostBytes;
+        return tail.capacity() < maxBytes || appended + needed + fullReserve - durable <= maxBytes;
     }
 
     /** Borrows the smallest tail that can hold {@code needed} bytes, and says whether the tail is that long now. */
     private boolean borrowFor(long needed, long appended) {
-        final int minBytes = (int) Math.min(mostBytes, 3 * (needed + SLACK_BYTES));
+        final int minBytes = (int) Math.min(maxBytes, 3 * (needed + SLACK_BYTES));
         isAsked |= minBytes > first.capacity();
         while (tail.capacity() < minBytes) {
             servedAt = Long.MAX_VALUE;
@@ -122,7 +122,7 @@ final class TailGrowth {
 
     /** Grows by a step if the memory is ready, or else asks for it. Says whether it grew. */
     boolean tryStep(long appended) {
-        return tail.capacity() < mostBytes && take(memory.poll(nextBytes(), allocator), appended);
+        return tail.capacity() < maxBytes && take(memory.poll(nextBytes(), allocator), appended);
     }
 
     private boolean take(ByteBuffer larger, long appended) {
@@ -136,7 +136,7 @@ final class TailGrowth {
 
     /** Grows by a step for a record that was appended without room; false at the limit. */
     boolean step(long appended) {
-        if (tail.capacity() == mostBytes) {
+        if (tail.capacity() == maxBytes) {
             return false;
         }
         final ByteBuffer larger = ByteBuffer.allocateDirect(nextBytes());
@@ -147,7 +147,7 @@ final class TailGrowth {
     }
 
     private int nextBytes() {
-        return (int) Math.min(mostBytes, (long) FACTOR * tail.capacity());
+        return (int) Math.min(maxBytes, (long) FACTOR * tail.capacity());
     }
 
     private ByteBuffer allocate(int bytes) {

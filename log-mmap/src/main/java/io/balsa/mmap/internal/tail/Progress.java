@@ -44,7 +44,7 @@ public final class Progress {
     }
 
     /** All items before this position may be written. Set by the loop thread. */
-    public void appended(long position) {
+    public void setAppended(long position) {
         // A full fence: the log thread announces that it parks and then looks here, we publish and then look there.
         fields.putLongVolatile(APPENDED, position);
     }
@@ -57,14 +57,14 @@ public final class Progress {
      * All items before {@code position} are durable; the last entry among them ends the item at
      * {@code lastEntry}, or {@link #NO_ENTRY}. Set by the log thread.
      */
-    public void durable(long position, long lastEntry) {
+    public void setDurable(long position, long lastEntry) {
         fields.putLongRelease(DURABLE_ENTRY, lastEntry);
         fields.putLongRelease(DURABLE, position);
         listener.run();
     }
 
     /** Names what to run whenever there is something new for the loop thread. */
-    public void listener(Runnable wake) {
+    public void setListener(Runnable wake) {
         listener = wake;
     }
 
@@ -87,7 +87,7 @@ public final class Progress {
     }
 
     /** How far the tail may grow so that the disk surely takes it: without and with the next segment prepared. */
-    public void limits(long alone, long withNext) {
+    public void setLimits(long alone, long withNext) {
         fields.putLongRelease(LIMIT_WITH_NEXT, withNext);
         fields.putLongRelease(LIMIT_ALONE, alone);
     }
@@ -101,7 +101,7 @@ public final class Progress {
     }
 
     /** The log thread has nothing to write and is about to park. */
-    public void park() {
+    public void markParked() {
         fields.putIntVolatile(WRITER, PARKED);
     }
 
@@ -110,7 +110,7 @@ public final class Progress {
     }
 
     /** Gives a parked log thread its work back, and returns whether it was parked. Any thread. */
-    public boolean unpark() {
+    public boolean markRunning() {
         return parked() && fields.compareAndSetInt(WRITER, PARKED, RUNNING);
     }
 

@@ -215,7 +215,7 @@ public final class Tail {
         return ring.buffer.getInt(ring.offset(position) + RECORD_LENGTH);
     }
 
-    public void location(long position, long location) {
+    public void setLocation(long position, long location) {
         final Ring ring = ringOf(position);
         ring.buffer.putLong(ring.offset(position) + LOCATION, location);
     }

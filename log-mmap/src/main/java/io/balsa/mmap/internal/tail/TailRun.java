@@ -9,14 +9,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Gathers short entries of one term in the newest item of the {@link Tail}, in the form that they have on disk. So the
  * log thread copies, and the loop gives free, a run at a time. Belongs to the loop thread.
  *
- * <p>The item takes at least {@link #LEAST_BYTES} for each entry, which keeps {@link Tail#maxEntries} true.
+ * <p>The item takes at least {@link #MIN_BYTES} for each entry, which keeps {@link Tail#maxEntries} true.
  */
 public final class TailRun {
     public static final long NONE = -1;
 
     /** Bounds the walk to an entry within its run, and the space that a packed record leaves unused. */
     private static final int MAX_BYTES = 4 << 10;
-    private static final int LEAST_BYTES = Tail.itemLength(Records.ENTRY_OVERHEAD);
+    private static final int MIN_BYTES = Tail.itemLength(Records.ENTRY_OVERHEAD);
 
     private final Tail tail;
     private UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -85,6 +85,6 @@ public final class TailRun {
     }
 
     private static int itemLength(int recordLength, int entries) {
-        return Math.max(Tail.itemLength(recordLength), entries * LEAST_BYTES);
+        return Math.max(Tail.itemLength(recordLength), entries * MIN_BYTES);
     }
 }

@@ -320,11 +320,11 @@ public final class LogWriter implements Runnable {
         rollIfFull(length);
         lastEntry = packer.lastEntry();
         nextIndex = RecordEntries.lastIndex(tail.buffer(lastEntry), tail.record(lastEntry)) + 1;
-        seal(packer.record(), packer.bytes(), 0, length);
+        completeHeader(packer.record(), packer.bytes(), 0, length);
         final long location = IndexMap.location(journal.segment(), batch.add(packer.bytes(), 0, length));
         for (; written != end; written = tail.next(written)) {
             if (tail.recordLength(written) > 0) {
-                tail.location(written, location);
+                tail.setLocation(written, location);
             }
         }
     }
@@ -345,11 +345,11 @@ public final class LogWriter implements Runnable {
                 // a compaction: the next entry is the one it was
             }
         }
-        seal(tailBuffer, tailBytes, record, length);
-        tail.location(written, IndexMap.location(journal.segment(), batch.add(tailBytes, record, length)));
+        completeHeader(tailBuffer, tailBytes, record, length);
+        tail.setLocation(written, IndexMap.location(journal.segment(), batch.add(tailBytes, record, length)));
     }
 
-    private void seal(UnsafeBuffer buffer, ByteBuffer bytes, int record, int length) {
+    private void completeHeader(UnsafeBuffer buffer, ByteBuffer bytes, int record, int length) {
         header.wrap(buffer, record).storeTag(storeTag).prevCrc(prevCrc & 0xFFFF_FFFFL).recordSeq(nextRecordSeq)
             .durableSeq(durableRecordSeq);
         prevCrc = Records.crc(crc, bytes, record, length);
@@ -371,8 +371,8 @@ public final class LogWriter implements Runnable {
         if (progress.poisoned()) { // by who forces zeros in the same file: what it was told of may be ours
             throw new IOException("the log has failed elsewhere");
         }
-        allIsDurable();
-        progress.durable(written, lastEntry);
+        onAllDurable();
+        progress.setDurable(written, lastEntry);
     }
 
     private void rollIfFull(int length) throws IOException {
@@ -413,7 +413,7 @@ public final class LogWriter implements Runnable {
         new SegmentHeaderEncoder().wrapAndApplyHeader(ownRecord, 0, header)
             .clusterId(identity.clusterId()).storeId(identity.storeId()).firstRecordSeq(nextRecordSeq)
             .nextIndex(nextIndex).segment(journal.segment()).nodeId(identity.nodeId());
-        final int length = sealOwn(SegmentHeaderEncoder.BLOCK_LENGTH);
+        final int length = completeOwnHeader(SegmentHeaderEncoder.BLOCK_LENGTH);
         final int payload = batch.begin(ownRecord, length);
         segments.begin(journal.segment(), journal.file());
         final boolean isReused = preparer.isReused(journal.segment());
@@ -424,20 +424,20 @@ public final class LogWriter implements Runnable {
             zeros.begin(journal.file(), batch.position());
         }
         directories.force(runDirectory);
-        allIsDurable();
+        onAllDurable();
         return payload;
     }
 
-    private void allIsDurable() {
+    private void onAllDurable() {
         durableRecordSeq = nextRecordSeq - 1;
         length.reached(durableRecordSeq);
         publishLimits();
     }
 
-    private int sealOwn(int blockLength) {
+    private int completeOwnHeader(int blockLength) {
         header.wrap(ownRecord, 0).bodyLength(blockLength);
         final int length = Records.HEADER + blockLength;
-        seal(ownRecord, ownBytes, 0, length);
+        completeHeader(ownRecord, ownBytes, 0, length);
         return length;
     }
 
@@ -447,13 +447,13 @@ public final class LogWriter implements Runnable {
         // A record that does not fit here leaves up to its own length unused, here and in the next segment.
         final int leftHere = Math.max(0, softEnd - batch.position() - maxRecordLength);
         final int leftNext = SegmentSpace.softEnd(segmentBytes) - SegmentSpace.BEGIN - maxRecordLength;
-        progress.limits(written + left, written + leftHere + leftNext);
+        progress.setLimits(written + left, written + leftHere + leftNext);
     }
 
     /** Marks a clean stop: recovery then knows that nothing is missing. */
     private void close() throws IOException {
         new CloseEncoder().wrapAndApplyHeader(ownRecord, 0, header).lastIndex(nextIndex - 1);
-        batch.add(ownBytes, 0, sealOwn(CloseEncoder.BLOCK_LENGTH));
+        batch.add(ownBytes, 0, completeOwnHeader(CloseEncoder.BLOCK_LENGTH));
         force();
         stale.forceZeros();
     }

@@ -18,9 +18,9 @@ import org.agrona.BitUtil;
  */
 final class PagesAhead {
     /** The number of forces from one look to the next. */
-    static final int LOOK_FORCES = 32;
+    static final int CHECK_FORCES = 32;
     /** As above, where the cache is hidden, or a drop has had no effect: on tmpfs, or on a reader's mapping. */
-    static final int RARE_LOOK_FORCES = 1024;
+    static final int RARE_CHECK_FORCES = 1024;
 
     /** Where pages have 4 KiB. The kernel drops only the folios that lie wholly within a range. */
     private static final int LARGEST_FOLIO = 2 << 20;
@@ -60,12 +60,12 @@ final class PagesAhead {
      * @param lastWord where the last record begins
      * @param storedTo where it ends
      */
-    void look(long mapping, int lastWord, int storedTo) {
+    void check(long mapping, int lastWord, int storedTo) {
         // The library clears 8 bytes behind a record.
         final int ownEnd = Math.max(storedTo + Long.BYTES, zerosEnd.getAsInt());
         final int probe = BitUtil.align(ownEnd, LARGEST_PAGE);
         if (disk.isCacheHidden()) {
-            forcesLeft = RARE_LOOK_FORCES;
+            forcesLeft = RARE_CHECK_FORCES;
             if (ownEnd == storedTo + Long.BYTES) {
                 drop(mapping, lastWord, storedTo, ownEnd);
             } else if (probe < mapped.capacity()) {
@@ -74,11 +74,11 @@ final class PagesAhead {
             return;
         }
         final boolean isRead = isForeign(probe);
-        forcesLeft = LOOK_FORCES;
+        forcesLeft = CHECK_FORCES;
         if (isRead || wasRead) {
             drop(mapping, lastWord, storedTo, ownEnd);
             if (isRead && wasRead && isForeign(probe)) {
-                forcesLeft = RARE_LOOK_FORCES;
+                forcesLeft = RARE_CHECK_FORCES;
             }
         }
         wasRead = isRead;

@@ -87,7 +87,7 @@ final class SegmentByMapping implements ActiveSegment {
         storedTo = SegmentSpace.fileEnd(end);
         forcedTo = storedTo;
         pages.begin(file, mapped);
-        pages.look(journal.address(), lastWord, storedTo);
+        pages.check(journal.address(), lastWord, storedTo);
     }
 
     @Override
@@ -174,7 +174,7 @@ final class SegmentByMapping implements ActiveSegment {
             disk.forcePart(channel, mapped, forcedTo, storedTo);
             forcedTo = storedTo;
             if (pages.countForce()) {
-                pages.look(journal.address(), lastWord, storedTo);
+                pages.check(journal.address(), lastWord, storedTo);
             }
         }
     }

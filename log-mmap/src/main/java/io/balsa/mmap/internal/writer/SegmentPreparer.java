@@ -93,8 +93,8 @@ public final class SegmentPreparer implements Runnable {
         this.watch = watch;
         this.task = pool.map(chores -> new PooledTask(chores, this::doWhatIsDue)).orElse(null);
         this.thread = task == null ? Thread.ofPlatform().name(threadName).daemon().unstarted(this) : null;
-        zeros.preparer(this::wake);
-        length.preparer(this::wake);
+        zeros.setPreparerWake(this::wake);
+        length.setPreparerWake(this::wake);
         disk.renewer(this::wake);
     }
 

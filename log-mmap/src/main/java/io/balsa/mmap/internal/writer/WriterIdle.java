@@ -35,12 +35,12 @@ public final class WriterIdle {
             idleBy(strategy.get(), 0);
             return;
         }
-        progress.park();
+        progress.markParked();
         // Whoever published before it could see that we park does not wake us.
         if (progress.appended() == seen && !progress.closing()) {
             LockSupport.parkNanos(this, parkNanos);
         }
-        while (!progress.unpark() && !progress.isWriterRunning()) { // the loop is forcing a batch itself
+        while (!progress.markRunning() && !progress.isWriterRunning()) { // the loop is forcing a batch itself
             LockSupport.parkNanos(this, parkNanos);
         }
     }

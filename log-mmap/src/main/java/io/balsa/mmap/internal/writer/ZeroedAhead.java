@@ -94,7 +94,7 @@ public final class ZeroedAhead implements AutoCloseable {
     }
 
     /** Names what wakes the caller of {@link #step}. */
-    void preparer(Runnable wake) {
+    void setPreparerWake(Runnable wake) {
         wakePreparer = wake;
     }
 
@@ -114,8 +114,8 @@ public final class ZeroedAhead implements AutoCloseable {
         }
         final int before = segment.reached;
         segment.reached = position;
-        for (int looks = 0; segment.zeroing < position + MARGIN; looks++) {
-            if (looks < SPINS) {
+        for (int polls = 0; segment.zeroing < position + MARGIN; polls++) {
+            if (polls < SPINS) {
                 Thread.onSpinWait();
             } else {
                 LockSupport.parkNanos(this, PARK_NS);

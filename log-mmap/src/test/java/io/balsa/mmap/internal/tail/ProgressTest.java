@@ -18,7 +18,7 @@ class ProgressTest {
         final Progress progress = new Progress();
         final Thread writer = Thread.ofPlatform().start(() -> {
             for (long position = 1; position <= LAST; position++) {
-                progress.durable(position, position - 1);
+                progress.setDurable(position, position - 1);
             }
         });
         long entry = Progress.NO_ENTRY;

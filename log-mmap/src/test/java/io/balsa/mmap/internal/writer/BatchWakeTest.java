@@ -35,13 +35,13 @@ class BatchWakeTest {
             final RaftLog log = storage.log();
             final Progress progress = Directories.partOf(log, Progress.class);
             for (int batch = 0; batch < 3; batch++) {
-                progress.park();
+                progress.markParked();
                 log.beginBatch();
                 Directories.append(log, 1, 8);
                 assertTrue(progress.parked());
                 log.endBatch();
                 assertFalse(progress.parked());
-                progress.park();
+                progress.markParked();
                 Directories.append(log, 1, 8);
                 assertFalse(progress.parked(), "an entry behind the batch wakes it at once");
             }

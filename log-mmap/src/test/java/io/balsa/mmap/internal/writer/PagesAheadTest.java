@@ -75,7 +75,7 @@ class PagesAheadTest {
     }
 
     private static void commitUntilLook(MmapStorage storage, int looks) {
-        for (int i = 0; i < looks * PagesAhead.LOOK_FORCES; i++) {
+        for (int i = 0; i < looks * PagesAhead.CHECK_FORCES; i++) {
             Directories.appendDurably(storage.log(), 1, 1, 64);
         }
     }
@@ -131,7 +131,7 @@ class PagesAheadTest {
         try (MmapStorage storage = open(16 << 20, cache, false)) {
             commitUntilLook(storage, 2);
             assertEquals(1, cache.drops.get());
-            commitUntilLook(storage, PagesAhead.RARE_LOOK_FORCES / PagesAhead.LOOK_FORCES);
+            commitUntilLook(storage, PagesAhead.RARE_CHECK_FORCES / PagesAhead.CHECK_FORCES);
             assertEquals(2, cache.drops.get());
             assertEquals(0, cache.looks.get());
         }
