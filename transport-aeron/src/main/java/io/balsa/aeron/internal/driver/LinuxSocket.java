@@ -19,6 +19,7 @@ record LinuxSocket(DatagramChannel channel) implements SegmentingSocket {
         return "Linux".equals(System.getProperty("os.name"));
     }
 
+    /** Returns whether the JVM has opened {@code sun.nio.ch} to this module. */
     static boolean hasAccess() {
         return DatagramChannel.class.getModule().isOpen(JDK_PACKAGE, LinuxSocket.class.getModule());
     }

@@ -14,13 +14,13 @@ import java.util.concurrent.TimeUnit;
 final class CongestionWindow {
     /** The unit of growth: about one datagram. */
     private static final int UNIT = 1280;
-    /** The least window of entries, snapshots and requests. */
+    /** The minimum window for entries, snapshots and requests, in bytes. */
     static final int BULK_FLOOR = 4 * UNIT;
-    /** The least window of heartbeats, votes and acknowledgements: more than they need to keep a leader. */
+    /** The minimum window for heartbeats, votes and acknowledgements: more than they need to keep a leader. */
     static final int CONTROL_FLOOR = 64 << 10;
     private static final int INITIAL = 32 * UNIT;
     private static final int LEAST_BURST = 10 * UNIT;
-    /** The loop sleeps whole milliseconds, and makes up for that much. */
+    /** The pacing credit that a sender may save up, because the loop sleeps whole milliseconds. */
     private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(2);
     /** Datagrams leave in batches: one by one they would keep the threads of both ends awake. */
     private static final long BATCH_NS = TimeUnit.MICROSECONDS.toNanos(500);
@@ -32,10 +32,11 @@ final class CongestionWindow {
     private final RoundTrip roundTrip;
     private final int floor;
     private double window;
-    /** Growth in one round trip without a queue. */
+    /** The bytes by which {@code window} grows in one round trip without a queue. */
     private double step;
-    /** What the path held, with its queue, at the last congestion. */
+    /** The bytes that the path held, with its queue, at the last congestion. */
     private double ceiling;
+    /** The factor by which the window was last reduced, at {@code cutNs}. */
     private double cut = 1;
     private long cutNs;
     private long inFlight;
@@ -59,6 +60,7 @@ final class CongestionWindow {
         opensNs = nowNs;
     }
 
+    /** Returns whether the bytes in flight are below the window, regardless of pacing. */
     boolean hasRoom() {
         return inFlight < window;
     }
@@ -68,6 +70,7 @@ final class CongestionWindow {
         return opensNs;
     }
 
+    /** Returns whether both the window and the pacing allow a datagram now. */
     boolean isOpen(long nowNs) {
         return hasRoom() && nowNs - opensNs >= 0;
     }
@@ -84,6 +87,7 @@ final class CongestionWindow {
         opensNs = pacedNs - nowNs > 0 ? pacedNs + BATCH_NS : nowNs;
     }
 
+    /** Takes an acknowledged datagram out of flight. The window may grow, or is cut if the queue stays too long. */
     void onDelivered(int length, long sentNs, long nowNs) {
         inFlight -= length;
         queuedAllRound &= roundTrip.hasQueue();
@@ -100,6 +104,7 @@ final class CongestionWindow {
         }
     }
 
+    /** Takes a lost datagram out of flight and out of the window, and cuts the window if the loss means congestion. */
     void onLost(int length, long sentNs, long nowNs) {
         inFlight -= length;
         if (sentNs - cutNs < 0) {
@@ -130,6 +135,7 @@ final class CongestionWindow {
         peakOfRound = inFlight;
     }
 
+    /** Reduces the window multiplicatively after congestion, but not below {@code floor}. */
     private void cut(long nowNs) {
         cut = Math.max(HARDEST_CUT, MILDEST_CUT * roundTrip.travellingShare());
         cutNs = nowNs;
@@ -139,22 +145,29 @@ final class CongestionWindow {
         lostInRound = 0;
     }
 
-    /** Grows less than the window does, so that senders who share a path come to equal shares. */
+    /**
+     * Returns the growth per round trip while the path has a queue, in bytes. It rises with the square root of
+     * {@code window}, so that senders on one path converge to equal shares.
+     */
     private double slowStep() {
         return Math.sqrt(window * UNIT) / 2;
     }
 
-    /** Is careful while the window is near the last congestion. */
+    /**
+     * Returns the growth per round trip without a queue, in bytes. It is smaller until {@code window} is well past
+     * {@code ceiling}.
+     */
     private double fastStep() {
         final double careful = Math.max(slowStep(), Math.max(window / 8, (ceiling - window) / 2));
         return Math.min(step, window > 1.25 * ceiling ? window : careful);
     }
 
-    /** A window that the sender leaves empty is untested, and does not grow. */
+    /** Returns whether at least half of the window was recently in flight. Only then may the window grow. */
     private boolean isUsed() {
         return 2 * peak() >= window;
     }
 
+    /** Returns the most bytes in flight during this round trip and the last. */
     private long peak() {
         return Math.max(peakOfRound, peakOfLastRound);
     }

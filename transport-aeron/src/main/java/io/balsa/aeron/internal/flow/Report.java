@@ -30,11 +30,11 @@ public final class Report {
 
     /** The highest number that has arrived, or 0. */
     public long newest;
-    /** The time from its arrival to this report. */
+    /** The time from the arrival of datagram {@code newest} to this report. */
     public long heldNs;
-    /** The position in the stream before which the receiver needs nothing. */
+    /** The stream position up to which the receiver has all data, without gaps. */
     public long rebuilt;
-    /** The longest term for which the receiver has memory. */
+    /** The maximum term buffer length for which the receiver has memory. */
     public int longestTerm;
     private final long[] bits = new long[SPAN / Long.SIZE];
 
@@ -49,6 +49,7 @@ public final class Report {
         }
     }
 
+    /** Returns whether datagram {@code number} has arrived. It is false for all but the last {@link #SPAN} numbers. */
     public boolean has(long number) {
         return number <= newest && newest - number < SPAN && (bits[word(number)] & (1L << number)) != 0;
     }

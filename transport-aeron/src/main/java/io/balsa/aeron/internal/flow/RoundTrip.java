@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * period in which the sender had next to nothing in flight: then the route has changed, or others fill the queue.
  */
 public final class RoundTrip {
-    /** The queue that bulk may build, and so the delay that it adds to a heartbeat. */
+    /** The queueing delay that bulk data may cause, and so add to a heartbeat. */
     static final long QUEUE_LIMIT_NS = TimeUnit.MILLISECONDS.toNanos(25);
     private static final long QUIET_PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(300);
     /** Threads at both ends are late by this much without any queue. */
@@ -67,11 +67,12 @@ public final class RoundTrip {
         quietLeastNs = Long.MAX_VALUE;
     }
 
-    /** Returns 0 before the first sample, as {@link #baseNs} does. */
+    /** Returns the smoothed round-trip time, or 0 before the first sample. */
     public long smoothedNs() {
         return smoothedNs;
     }
 
+    /** Returns the round-trip time without this sender's queueing delay, or 0 before the first sample. */
     public long baseNs() {
         return baseNs;
     }
@@ -85,6 +86,7 @@ public final class RoundTrip {
         return latestNs - baseNs > Math.max(JITTER_NS, baseNs / 8);
     }
 
+    /** Returns whether the latest sample's queueing delay exceeds {@link #QUEUE_LIMIT_NS}. */
     boolean isOverLimit() {
         return latestNs - baseNs > QUEUE_LIMIT_NS;
     }
@@ -94,7 +96,7 @@ public final class RoundTrip {
         return staysOverLimit;
     }
 
-    /** Returns the share of the bytes in flight that travel; the others wait in queues. */
+    /** Returns the estimated fraction, 0 to 1, of the bytes in flight that are not waiting in a queue. */
     double travellingShare() {
         return Math.min(1, (double) (baseNs + JITTER_NS) / latestNs);
     }
@@ -104,7 +106,7 @@ public final class RoundTrip {
         return latestNs + baseNs / 8;
     }
 
-    /** Returns how long a report may take. */
+    /** Returns the retransmission timeout: how long the sender waits for a report before it probes. */
     long timeoutNs() {
         return smoothedNs == 0 ? FIRST_TIMEOUT_NS : smoothedNs + 4 * deviationNs + Report.INTERVAL_NS;
     }

@@ -1,6 +1,9 @@
 package io.balsa.aeron.internal.flow;
 
-/** Remembers the datagrams of one publication by their numbers, in a ring that grows with what is in flight. */
+/**
+ * Holds the position, length and send time of one publication's datagrams, by sequence number, in a ring buffer that
+ * grows with the datagrams in flight.
+ */
 final class SentDatagrams {
     private static final int POSITION = 0;
     private static final int SENT_NS = 1;
@@ -13,7 +16,7 @@ final class SentDatagrams {
     private long oldest = 1;
     private long next = 1;
 
-    /** Returns the number that {@link #add} gives. */
+    /** Returns the sequence number that the next {@link #add} assigns. */
     long next() {
         return next;
     }
@@ -23,6 +26,7 @@ final class SentDatagrams {
         return oldest;
     }
 
+    /** Returns whether no datagram is in flight. */
     boolean isEmpty() {
         return oldest == next;
     }

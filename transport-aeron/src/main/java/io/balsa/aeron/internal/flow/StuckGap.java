@@ -8,14 +8,14 @@ import io.balsa.aeron.internal.Timeouts;
 import io.balsa.aeron.internal.address.OwnAddress;
 
 /**
- * Logs once that a path drops long datagrams. The sign is a receiver that asks for the same long datagram for longer
- * than its connection would last if the short ones were lost as well.
+ * Warns once if a path drops long datagrams but carries short ones. The sign is a receiver that keeps sending NAKs for
+ * one position, for longer than its connection would survive if all datagrams were lost.
  */
 final class StuckGap {
     static final long STUCK_NS = Timeouts.IMAGE_NS + TimeUnit.SECONDS.toNanos(1);
     /** Every path of IPv4 carries this much in a datagram. */
     private static final int SHORT = 448;
-    /** Fewer than this may be lost by chance, or while a process is stopped. */
+    /** The minimum repeated NAKs for a warning. Fewer can result from random loss or a paused process. */
     private static final int LEAST_NAKS = 10;
 
     private final InetSocketAddress receiver;

@@ -18,9 +18,9 @@ final class Envelope {
     static final int HELLO = 1;
     static final int CHALLENGE = 2;
     static final int CONFIRM = 3;
-    /** From the sending socket of a publication to a listening port. */
+    /** The kind of a datagram from a publication's socket to a listening port. */
     static final int DATA = 4;
-    /** The way back: flow control, requests to send again, and a link's answers. */
+    /** The kind of a datagram in the other direction: status messages, NAKs, and a link's answers. */
     static final int REPLY = 5;
 
     static final int PREFIX = 8;

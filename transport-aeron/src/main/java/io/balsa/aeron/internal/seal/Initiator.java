@@ -8,33 +8,36 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Seals what one socket sends to one listening port. It begins a {@link Handshake} when it has no session, when the
+ * Encrypts what a socket sends to one listening port. It begins a {@link Handshake} when it has no session, when the
  * port is silent, and when the key is half used; the former session serves until the next one is answered. Aeron's
  * heartbeats drive it, so it has no timer.
  */
 final class Initiator implements Gate {
-    /** Shorter than the 100 ms between Aeron's heartbeats, so that each of them repeats an unanswered message. */
+    /**
+     * The minimum time between handshake messages. It is below the 100 ms between Aeron's heartbeats, so each heartbeat
+     * repeats an unanswered message.
+     */
     static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** Aeron answers every 50 ms. A port that is silent for this long may have lost the session in a restart. */
     static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    /** As long as Aeron itself waits for an answer. */
+    /** How long a {@code CONFIRM} is repeated before the handshake starts over. Aeron waits as long for an answer. */
     static final long CONFIRM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
-    /** One for each stream that shares a socket. */
+    /** The capacity of {@code held}: one datagram for each stream that shares a socket. */
     private static final int HELD = 2;
 
     private final SealContext context;
     private final HandshakeKey key;
     private final Wire wire;
     private final Predicate<PortName> isExpected;
-    /** Aeron keeps a socket for a while after its peer has moved or was forgotten. */
+    /** Tells whether the peer is still at this address. Aeron keeps a socket for a while after its peer has gone. */
     private final BooleanSupplier isInUse;
     /** The last datagrams that found no session: Aeron would repeat them only after 100 ms. */
     private final ArrayDeque<ByteBuffer> held = new ArrayDeque<>();
-    /** Waits for its challenge; or null. */
+    /** The handshake whose {@code HELLO} awaits its challenge, or null. */
     private Handshake hello;
-    /** Waits for its first reply; or null. */
+    /** The session whose {@code CONFIRM} awaits its first reply, or null. */
     private Session next;
-    /** Null until the first handshake is complete. */
+    /** The session in use, or null until the first handshake is complete. */
     private Session current;
     private long confirmedNs;
     private long retryNs;
@@ -50,6 +53,10 @@ final class Initiator implements Gate {
         retryNs = context.clock().nanoTime();
     }
 
+    /**
+     * Encrypts and sends {@code datagram}, and advances the handshake if a new session is needed. Without a usable
+     * session, it keeps the datagram in {@code held} and reports it as sent.
+     */
     @Override
     public int send(ByteBuffer datagram, InetSocketAddress to) {
         final long nowNs = context.clock().nanoTime();
@@ -95,6 +102,9 @@ final class Initiator implements Gate {
         return key.isRevoked();
     }
 
+    /**
+     * Sends one handshake message without waiting: {@code CONFIRM} for a recent challenge, and otherwise {@code HELLO}.
+     */
     private void shakeHands(InetSocketAddress to, long nowNs) {
         retryNs = nowNs + RETRY_NS;
         if (next != null && nowNs - confirmedNs < CONFIRM_TIMEOUT_NS) {
@@ -125,6 +135,10 @@ final class Initiator implements Gate {
         }
     }
 
+    /**
+     * Decrypts a reply, and returns whether it holds a datagram for Aeron. The first reply of {@code next} makes that
+     * session current, and sends the datagrams in {@code held}.
+     */
     private boolean onReply(ByteBuffer received, InetSocketAddress from) {
         final int id = Envelope.session(received);
         final boolean isFirst = next != null && next.handshake().session() == id;

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Opens what a listening port receives, and seals all that it sends. It keeps state only for a sender that has answered
- * a fresh challenge with the key, so that neither strangers nor recordings take memory.
+ * Decrypts what a listening port receives, and encrypts its replies. It keeps state only for a sender that has answered
+ * a fresh challenge with the key, so neither strangers nor replayed datagrams take memory.
  */
 final class Responder implements Gate {
     static final long CHALLENGE_LIFE_NS = TimeUnit.SECONDS.toNanos(5);
@@ -20,7 +20,7 @@ final class Responder implements Gate {
 
     private final SealContext context;
     private final Wire wire;
-    /** Carries challenges, and must keep its failures to itself: a recorded HELLO can name any source. */
+    /** Sends challenges without reporting failures, because a replayed {@code HELLO} can name any source. */
     private final Wire quietWire;
     private final PortName name;
     private final boolean acceptsUnsealed;
@@ -53,6 +53,10 @@ final class Responder implements Gate {
         openedNs = context.clock().nanoTime();
     }
 
+    /**
+     * Encrypts and sends {@code datagram} in the session of {@code to}. Without a session it goes unencrypted if
+     * {@code acceptsUnsealed}. A datagram that {@code to} is not entitled to is dropped, and reported as sent.
+     */
     @Override
     public int send(ByteBuffer datagram, InetSocketAddress to) {
         final Sender sender = byAddress.get(to);
@@ -96,6 +100,7 @@ final class Responder implements Gate {
         return bySession.size();
     }
 
+    /** Decrypts a data datagram in place and returns true, or counts it as dropped and returns false. */
     private boolean onData(ByteBuffer received, InetSocketAddress from, long nowNs) {
         final Sender sender = bySession.get(Envelope.session(received));
         if (sender == null || !sender.address.equals(from)) {
@@ -126,6 +131,7 @@ final class Responder implements Gate {
         context.drops().add(received.position() == Handshake.LENGTH ? DropReason.WRONG_KEY : DropReason.DAMAGED, from);
     }
 
+    /** Creates the session that a valid {@code CONFIRM} asks for, unless it exists, and sends an empty reply. */
     private void onConfirm(HandshakeKey key, Handshake handshake, InetSocketAddress from, long nowNs) {
         if (!handshake.responder().equals(incarnation.boundTo(from))
             || nowNs - handshake.issuedNs() > CHALLENGE_LIFE_NS) {
@@ -145,7 +151,10 @@ final class Responder implements Gate {
         }
     }
 
-    /** With its key used up this end falls silent, and the silence makes the initiator begin another session. */
+    /**
+     * Encrypts and sends {@code datagram}, and returns its length. Returns 0 if the socket is full or the session's key
+     * is used up; the silence then makes the initiator begin another session.
+     */
     private int reply(Sender sender, ByteBuffer datagram) {
         final int length = datagram.remaining();
         return sender.session.canSeal() && wire.write(sender.session.seal(datagram), sender.address) > 0 ? length : 0;

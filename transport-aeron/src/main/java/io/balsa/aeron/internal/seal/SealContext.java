@@ -25,7 +25,7 @@ record SealContext(List<HandshakeKey> keys, Drops drops, NanoClock clock, Random
         return new SealContext(List.of(key), drops, clock, random, scratch, keyBudget);
     }
 
-    /** Opens a datagram in its place, or counts why that failed. */
+    /** Decrypts {@code received} in place and returns true, or counts why it is dropped and returns false. */
     boolean open(Session session, ByteBuffer received, InetSocketAddress from) {
         final Optional<DropReason> refusal = session.open(received);
         if (refusal.isPresent()) {
