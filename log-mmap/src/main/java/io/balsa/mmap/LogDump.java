@@ -37,8 +37,8 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Lists the records in a node's directory, damaged ones included. Takes no lock and changes nothing, so it may be
- * used beside a running node; of a log that is being written it sees a moment.
+ * Lists the records in a node's directory, damaged ones included. It takes no lock and changes nothing, so it may be
+ * used beside a running node, whose newest records it may miss.
  */
 @NullMarked
 public final class LogDump {
@@ -49,7 +49,7 @@ public final class LogDump {
     private final Disk disk;
     private final RecordHeaderDecoder header = new RecordHeaderDecoder();
     private final RecordEntries entries = new RecordEntries();
-    /** Whether an entry that is needed was met: what cannot be read before it was given back, and is no damage. */
+    /** Whether a needed entry has been seen. Unreadable bytes before the first one are freed space, and no damage. */
     private boolean needed;
     private long firstNeeded;
     /** The one entry to list, with its whole content. */
@@ -147,7 +147,7 @@ public final class LogDump {
                 return;
             } catch (UnreadableException e) {
                 tell(e.position(), "cannot be read: " + e.why());
-                // in longer and longer steps: a disk may take seconds to say no
+                // The steps double, because a disk may take seconds to fail each read.
                 from = BitUtil.align(e.position() + 1, PAGE) + step;
                 step = 2 * step + PAGE;
             }

@@ -33,11 +33,11 @@ import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Summarises a node's log. Reading it takes no lock and changes nothing, so it may be done beside a running node;
- * of a log that is being written it sees a moment.
+ * Summarises a node's log. Reading takes no lock and changes nothing, so it may be done beside a running node, whose
+ * newest records it may miss.
  *
- * @param firstIndex       of the first entry that is still needed
- * @param lastIndex        of the last entry, {@code firstIndex - 1} when there is none
+ * @param firstIndex       the index of the first entry that is still needed
+ * @param lastIndex        the index of the last entry, or {@code firstIndex - 1} when there is none
  * @param terms            how many entries each term has
  * @param recordsByKind    how many records of each kind are in the segments, whether they still count or not
  * @param bytes            the length of all segments, with what is allocated ahead in them, and with the hole in the
@@ -65,17 +65,17 @@ public record LogStats(long firstIndex, long lastIndex, SortedMap<Long, Long> te
         segments = List.copyOf(segments);
     }
 
-    /** How many entries there are. */
+    /** Returns the number of entries from {@code firstIndex} to {@code lastIndex}. */
     public long entries() {
         return lastIndex - firstIndex + 1;
     }
 
-    /** The segment that was begun first; empty for an empty log. */
+    /** Returns the oldest segment, or empty if there is none. */
     public Optional<Segment> oldest() {
         return segments.stream().findFirst();
     }
 
-    /** The segment that was begun last; empty for an empty log. */
+    /** Returns the newest segment, or empty if there is none. */
     public Optional<Segment> newest() {
         return segments.isEmpty() ? Optional.empty() : Optional.of(segments.getLast());
     }
@@ -144,7 +144,7 @@ public record LogStats(long firstIndex, long lastIndex, SortedMap<Long, Long> te
         };
     }
 
-    /** The figures as lines of text. */
+    /** Returns the figures as lines of text. */
     public List<String> lines() {
         final List<String> lines = new ArrayList<>();
         lines.add("entries: " + entries() + ", from " + firstIndex + " to " + lastIndex);

@@ -35,11 +35,11 @@ public final class LogVerify {
      * @throws RaftException when the directory holds no server or cannot be read at all
      */
     public static List<String> verify(Path dir) {
-        // The log of a running node gives way to a snapshot once that is there: so snapshots are looked at afterwards.
+        // A running node compacts its log only after the snapshot exists, so the snapshots are checked after the log.
         return verify(dir, firstIndex -> missingBefore(dir, firstIndex), RealDisk.REAL);
     }
 
-    /** The same of the log alone, for one that has lost its front to nothing in particular. */
+    /** Verifies the log as {@link #verify} does, but does not require a snapshot for its compacted entries. */
     static List<String> verifyLog(Path dir) {
         return verifyLog(dir, RealDisk.REAL);
     }

@@ -18,6 +18,7 @@ public final class MembershipText {
     private MembershipText() {
     }
 
+    /** Returns {@code membership} as one line of text. */
     public static String of(Membership membership) {
         final String lease = membership.lease().isZero() ? "" : ", lease " + membership.lease().toMillis() + "ms";
         return "level " + membership.level() + lease + ": " + (membership.members().isEmpty() ? "nobody"

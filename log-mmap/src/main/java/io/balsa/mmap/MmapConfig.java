@@ -8,9 +8,9 @@ import io.balsa.raft.spi.RaftLog;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The sizes and the writer of one node's log, and the pace of its snapshots.
+ * Configures one node's log: its sizes, its writer, and the pace of its snapshots.
  *
- * @param segmentBytes one file of the log, allocated ahead: 256 KiB to 1 GiB, a power of two. An entry is at most an
+ * @param segmentBytes the size of each preallocated file: 256 KiB to 1 GiB, a power of two. An entry is at most an
  *                     eighth of it
  * @param tailBytes    memory for entries not yet durable and for the newest durable ones: 256 KiB to 1 GiB, a power of
  *                     two. An entry is at most an eighth of it. The log takes 1 MiB at first, and more under load
@@ -30,14 +30,15 @@ public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotP
     private static final Duration DEFAULT_PAUSE = Duration.ofMillis(5);
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
-    /** How entries reach the files. Both ways write one format, so a node may switch at any start. */
+    /** Selects how entries are written to the files. Both writers use one format, so a node may switch at any start. */
     public enum Writer {
         /**
-         * Chronicle Queue's appender stores them into its mapping, and one {@code msync} forces a batch. Applies on
-         * ext4, XFS and tmpfs; elsewhere a mapped page may find no space, and the log takes {@link #CALLS}.
+         * Stores entries through Chronicle Queue's memory mapping, and forces a batch with one {@code msync}. It
+         * applies on ext4, XFS and tmpfs. Elsewhere a mapped page may find no disk space, so the log falls back to
+         * {@link #CALLS}.
          */
         MAPPED,
-        /** As a rule one system call writes and forces a batch, in Chronicle Queue's framing. */
+        /** Writes and forces a batch by system calls, normally a single one, in Chronicle Queue's framing. */
         CALLS
     }
 
@@ -51,22 +52,22 @@ public record MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotP
         }
     }
 
-    /** With shared documents and the default pause. */
+    /** Creates a configuration in which short entries share documents, with the default {@code forcePause}. */
     public MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotPace, Writer writer) {
         this(segmentBytes, tailBytes, snapshotPace, writer, false, DEFAULT_PAUSE);
     }
 
-    /** With the writer {@link Writer#MAPPED}. */
+    /** Creates a configuration with the writer {@link Writer#MAPPED}. */
     public MmapConfig(int segmentBytes, int tailBytes, SnapshotPace snapshotPace) {
         this(segmentBytes, tailBytes, snapshotPace, Writer.MAPPED);
     }
 
-    /** Of these sizes, with snapshots at the default pace. */
+    /** Creates a configuration with these sizes, and defaults for everything else. */
     public MmapConfig(int segmentBytes, int tailBytes) {
         this(segmentBytes, tailBytes, SnapshotPace.defaults());
     }
 
-    /** Segments of 64 MiB, a tail of 16 MiB: entries of up to 2 MiB. */
+    /** Returns the defaults: segments of 64 MiB and a tail of 16 MiB, which allow entries of up to 2 MiB. */
     public static MmapConfig defaults() {
         return new MmapConfig(64 << 20, 16 << 20);
     }

@@ -54,13 +54,15 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable state of one node in one directory; the package description draws it. {@link #format} makes a directory,
- * {@link #open} opens it for one process at a time.
+ * Stores one node's log, vote and snapshots in one directory, whose layout the package description shows.
+ * {@link #format} creates the directory, and {@link #open} opens it for one process at a time.
  */
 @NullMarked
 public final class MmapStorage implements Storage {
     private static final System.Logger LOGGER = GuardedLogger.of(MmapStorage.class);
-    /** What snapshots leave free for a state on disk, beside two segments for a log on their volume. */
+    /**
+     * The space that snapshots leave free for a state on disk. Two segments are added if the log shares their volume.
+     */
     private static final long STATE_RESERVE_BYTES = 128 << 20;
 
     private final Path dir;
@@ -83,7 +85,7 @@ public final class MmapStorage implements Storage {
         this.group = group;
         this.disk = disk;
         this.identity = votes.identity();
-        // The random half tells two copies of one directory apart, which count alike.
+        // The random half distinguishes two copies of one directory, whose boot counters are equal.
         this.boot = (votes.bootCounter() << 32) | (ThreadLocalRandom.current().nextInt() & 0xFFFF_FFFFL);
         this.votes = votes;
         this.log = log;
@@ -97,21 +99,21 @@ public final class MmapStorage implements Storage {
     /**
      * Checks what {@link #open} needs of the JVM, before any directory is touched.
      *
-     * @throws RaftException on Windows, and when a JVM flag is missing; it names all that are
+     * @throws RaftException on Windows, and when a JVM flag is missing; the message names all missing flags
      */
     public static void requireJvmFlags() {
         JvmFlags.check();
     }
 
     /**
-     * Whether {@code dir} does not exist or holds nothing but what systems and tools leave in any directory, such as
-     * {@code lost+found}: the only directory that may be formatted.
+     * Returns whether {@code dir} may be formatted: it does not exist, or holds only what systems and tools leave in
+     * any directory, such as {@code lost+found}.
      */
     public static boolean isEmpty(Path dir) {
         return NodeFolder.isEmpty(dir);
     }
 
-    /** Whether {@code dir} was formatted for a node. */
+    /** Returns whether {@code dir} was formatted for a node, which its vote file shows. */
     public static boolean isFormatted(Path dir) {
         return Files.exists(VoteFile.path(dir));
     }
@@ -137,7 +139,7 @@ public final class MmapStorage implements Storage {
             final DirectoryLock held = DirectoryLock.acquire(dir, disk);
             try {
                 disk.createDirectories(SegmentFiles.logDirectory(dir));
-                // First: what has a vote file is opened the next time, whatever became of this call.
+                // The vote file is created last, because it makes the directory count as formatted.
                 disk.forceDirectory(dir.toRealPath().getParent());
                 if (identity.voter()) {
                     StoreMark.FOUNDER.write(dir, identity.storeId(), disk);
@@ -172,7 +174,7 @@ public final class MmapStorage implements Storage {
      * Where their folder is a link or a mount point, they stay on its volume, in {@code log/damaged-log/} or
      * {@code snapshots/damaged-snapshots/}.
      *
-     * <p>For a node that is down. May be called again, also after a crash in the middle of it.
+     * <p>The node must be stopped. The call may be repeated, also after a crash in the middle of it.
      *
      * @param clusterId the group that the node belongs to
      * @param nodeId    the node
@@ -188,8 +190,8 @@ public final class MmapStorage implements Storage {
     }
 
     /**
-     * Prepares a rebuild, unless the directory is sound: its log, and its newest snapshot to the end. What
-     * cannot be read counts as damaged, but not what this process has no right to read.
+     * Verifies the log and the whole newest snapshot, and acts as {@link #prepareRebuild} if the directory is damaged.
+     * An unreadable file counts as damage, unless this process merely lacks permission.
      *
      * @return the standing; empty when the directory is sound, and was left as it is
      * @throws RaftException when the node's state is on disk: only with its mark can the directory be judged
@@ -199,7 +201,7 @@ public final class MmapStorage implements Storage {
     }
 
     /**
-     * Prepares the rebuild of a damaged directory whose group has this durability.
+     * Prepares a rebuild if the directory is damaged, and returns the new standing; returns empty if it is sound.
      *
      * @param durability the group's mode, in case the directory has lost it
      */
@@ -208,8 +210,9 @@ public final class MmapStorage implements Storage {
     }
 
     /**
-     * Prepares the rebuild of a damaged directory whose state is on disk. Afterwards the caller clears a state whose
-     * mark is of another store or of a later term.
+     * Prepares a rebuild if the directory of a node with its state on disk is damaged, and returns the new standing;
+     * returns empty if it is sound. The caller must then clear a state whose {@code mark} is of another store or a
+     * later term.
      *
      * @param mark stands for the front of the log, as a snapshot does; the directory counts as damaged, and its votes
      *             as lost, when the mark is of another store or of a later term
@@ -225,7 +228,7 @@ public final class MmapStorage implements Storage {
     }
 
     /**
-     * Locks the directory, looks through the snapshots, reads and verifies the log, forces it, and starts the log's
+     * Locks the directory, checks the snapshots, reads and verifies the log, forces it, and starts the log's
      * threads. A snapshot that was damaged is kept aside as {@code *.damaged}.
      *
      * @throws RaftException       when a JVM flag is missing, the directory is not formatted, or it is in use
@@ -316,7 +319,7 @@ public final class MmapStorage implements Storage {
             throw new StorageException("the log in " + dir + " cannot be opened: " + Causes.of(e)
                 + "; check the disk's space, health and rights", e);
         } catch (InternalError e) {
-            // a page of a mapped file that the disk did not give, or had no space for
+            // The disk could not read a page of a mapped file, or had no space for it.
             release(snapshots, votes, lock);
             throw new StorageException("the log in " + dir + " cannot be read: " + Causes.of(e)
                 + "; check the disk's health and "
@@ -408,7 +411,10 @@ public final class MmapStorage implements Storage {
         return has(StoreMark.NAMED, dir, identity, disk);
     }
 
-    /** Only logs a failure: the mark holds no data, and a full disk must not stop the member. */
+    /**
+     * Records durably that the entry which put this directory in the place of another is committed, or erases that
+     * record if {@code isCommitted} is false. A failure is only logged, because a full disk must not stop the member.
+     */
     @Override
     public void keepNaming(boolean isCommitted) {
         Threads.uninterrupted(() -> {
@@ -484,8 +490,8 @@ public final class MmapStorage implements Storage {
     }
 
     /**
-     * Where the members were, by id, when this directory was last emptied to be rebuilt; empty where it does not know,
-     * or never was. Once log or snapshots name the members, those are right.
+     * Returns the members' addresses, by id, as of the last time that this directory was emptied for a rebuild. The map
+     * is empty if they are unknown or there was no rebuild. A membership in the log or a snapshot takes precedence.
      */
     public SortedMap<Integer, String> formerAddresses() {
         return MembersFile.addresses(dir, disk);
@@ -506,7 +512,7 @@ public final class MmapStorage implements Storage {
     @Override
     public void close() {
         if (closed) {
-            return; // who opened the directory since must not lose the lock on it
+            return; // a second release could take the lock from a later opener of the directory
         }
         closed = true;
         try {

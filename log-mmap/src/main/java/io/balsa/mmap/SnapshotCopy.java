@@ -43,7 +43,7 @@ import org.jspecify.annotations.NullMarked;
 public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members, Snapshot snapshot,
                            Optional<Membership.Entry> membership) {
     private static final String REMEDY = "use another copy";
-    /** By the first bytes of their files, in hexadecimal. */
+    /** Maps the first bytes of a compressed file, in hexadecimal, to the name of its compressor. */
     private static final Map<String, String> COMPRESSORS =
         Map.of("1f8b08", "gzip", "28b52ffd", "zstd", "fd377a585a00", "xz", "425a68", "bzip2", "04224d18", "lz4");
 
@@ -57,7 +57,7 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
     }
 
     /**
-     * Looks at header and footer.
+     * Describes the snapshot in {@code file} from its header and footer, without verifying its content.
      *
      * @throws LogCorruptException when they are not those of a whole snapshot
      */
@@ -88,16 +88,16 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
     }
 
     /**
-     * The state in it, from the first byte to the last. Reading throws {@link LogCorruptException} where a checksum
-     * fails, and comes to the end only where the content hash is right.
+     * Opens a stream of the state machine's bytes. Reading throws {@link LogCorruptException} if a checksum fails, and
+     * reaches the end only if the content hash is right.
      */
     public InputStream open() throws IOException {
         return SnapshotReader.open(file, RealDisk.REAL, REMEDY);
     }
 
     /**
-     * Writes a snapshot and makes it durable, save for its name. It equals what a node took only if all that is given
-     * does: compare {@link #snapshot()}.
+     * Writes a snapshot to {@code file} and forces its content; {@link #publish} gives it a durable name. The result
+     * equals a node's snapshot only if all arguments match, which a comparison of {@link #snapshot()} shows.
      *
      * @param file  is created or overwritten; where this throws, what was written is left there
      * @param about its index, term and hash of the state are written; the rest follows from {@code state}
@@ -127,10 +127,10 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
     }
 
     /**
-     * Durably gives a file from {@link #write} its final name. It may keep the one it had as well, for the caller to
-     * delete.
+     * Durably gives a file from {@link #write} the name {@code target}. The former name may remain too, for the caller
+     * to delete.
      *
-     * @throws FileAlreadyExistsException when another one has it, which stays as it is
+     * @throws FileAlreadyExistsException when {@code target} exists; that file stays unchanged
      * @throws IOException                when it cannot be done: then there is no {@code target}, unless the message
      *                                    says that there is
      */
@@ -149,7 +149,10 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
         return new SnapshotCopy(target, clusterId, members, snapshot, membership);
     }
 
-    /** A rename would replace what has come to be there since somebody looked; a link does not. */
+    /**
+     * Gives the file the name {@code target}. It prefers a hard link, because a rename could replace a file just
+     * created.
+     */
     private void link(Path target) throws IOException {
         try {
             Files.createLink(target, file);

@@ -31,7 +31,7 @@ public final class SnapshotList {
     public sealed interface Item {
         Path file();
 
-        /** How many bytes the file has. */
+        /** Returns the file's length in bytes. */
         long bytes();
     }
 
@@ -54,14 +54,14 @@ public final class SnapshotList {
     }
 
     /**
-     * A snapshot that was finished once and is not whole now, or was kept aside for that.
+     * A finished snapshot that is now damaged, or that a start has set aside as damaged.
      *
      * @param problem what is wrong with it, in one line
      */
     public record Damaged(Path file, long bytes, String problem) implements Item {
     }
 
-    /** One that is being saved or received, or was when its node crashed: the next start deletes it. */
+    /** A snapshot that is being saved or received, or was when its node crashed. The next start deletes it. */
     public record Unfinished(Path file, long bytes) implements Item {
     }
 
@@ -123,13 +123,13 @@ public final class SnapshotList {
         }
     }
 
-    /** What is done with one file. */
+    /** Inspects one file. */
     @FunctionalInterface
     interface Look {
         void look() throws IOException;
     }
 
-    /** A node that runs beside may delete the file in between. */
+    /** Runs an inspection of {@code file}, and tolerates that a running node deletes the file meanwhile. */
     static void ifThere(Path file, Look look) throws IOException {
         try {
             look.look();

@@ -4,12 +4,13 @@ import io.balsa.mmap.snapshot.Pace;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * How fast a snapshot goes to the disk, where the log forces its entries meanwhile. It is written in steps, each forced
- * and followed by a rest. One that a leader sends takes steps of four times the length, with a quarter of the rest.
+ * Throttles the writing of snapshots, so that they delay the log's forces little. A snapshot is written in steps, each
+ * forced and followed by a pause. A snapshot received from a leader takes steps four times as long, with a quarter of
+ * the pause.
  *
- * @param stepBytes      what is forced at once: an entry may have to wait for that long. 4 KiB to 64 MiB
- * @param restFactor     the least rest after a step, in times of how long the step took: a slow disk gets longer rests
- * @param bytesPerSecond steps follow each other no faster than this
+ * @param stepBytes the bytes forced at once, 4 KiB to 64 MiB; an entry's force may have to wait for one step
+ * @param restFactor the minimum pause after a step, as a multiple of the step's duration
+ * @param bytesPerSecond the maximum rate of writing
  */
 @NullMarked
 public record SnapshotPace(int stepBytes, double restFactor, long bytesPerSecond) implements Pace {
@@ -30,12 +31,12 @@ public record SnapshotPace(int stepBytes, double restFactor, long bytesPerSecond
         }
     }
 
-    /** 256 KiB at a time, 64 MiB a second: measured to leave the log's forces nearly as they are. */
+    /** Returns steps of 256 KiB at up to 64 MiB a second, which were measured to barely slow the log's forces. */
     public static SnapshotPace defaults() {
         return new SnapshotPace(256 << 10, 1, 64 << 20);
     }
 
-    /** As fast as the disk takes it, for a node that has nothing else to do. */
+    /** Returns a pace without pauses, for a node that has nothing else to do. */
     public static SnapshotPace unpaced() {
         return new SnapshotPace(4 << 20, 0, Long.MAX_VALUE);
     }

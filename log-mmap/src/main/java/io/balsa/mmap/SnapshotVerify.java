@@ -22,7 +22,7 @@ public final class SnapshotVerify {
     }
 
     /**
-     * Verifies all that was finished.
+     * Verifies every finished snapshot in {@code dir}.
      *
      * @param dir a node's directory
      * @return what is wrong with its snapshots, one line each; empty when all is well
@@ -43,7 +43,7 @@ public final class SnapshotVerify {
     }
 
     /**
-     * What an earlier start found damaged and kept.
+     * Lists the snapshots that an earlier start found damaged and set aside. It changes nothing.
      *
      * @param dir a node's directory
      * @return a line for each, empty when there is none

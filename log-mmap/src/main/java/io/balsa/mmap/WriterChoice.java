@@ -11,9 +11,9 @@ import io.balsa.mmap.internal.disk.FileSpace;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Says which writer a start took. A store into a mapping cannot report that it found no space, so the mapping is taken
- * only where allocating a segment is known to reserve all the space that its records need, and where the kernel
- * makes pages writable by a call that can fail.
+ * Tells which writer the log chose when it was opened, and why. A store into a mapping cannot report a full disk. So
+ * the log uses the mapping only if preallocation is known to reserve a segment's space, and the kernel can make pages
+ * writable by a system call that reports errors.
  *
  * @param writer the one in use
  * @param reason why, in words that follow "because"

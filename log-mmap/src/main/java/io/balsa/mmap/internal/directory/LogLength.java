@@ -20,7 +20,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes outside of the log how many of its records are durable, while it grows: a log that has fewer lost its end.
+ * Records the number of durable records outside the log, so that recovery notices a log that has lost its end. Each
+ * stored count is called a note, and a run lasts from opening the log to closing it.
  *
  * <p>The notes lie behind the two slots of the {@link VoteFile}. A program that does not know them passes over them,
  * and a rebuild, which empties the log, makes the file anew. They speak of one run: once a later one has been counted,
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   page 2     two notes, written in turn by the log thread after each force, before the records count; outlive the
- *              process; behind them the mark of a failed force
+ *              process; after them the flag of a failed force
  *   page 3, 4  written in turn by the preparer, and forced, a second after the log has grown; outlive a power failure
  *
  *   0  crc32c of 4..31     4  version     8  magic     16  run     24  records     little endian
@@ -51,7 +52,7 @@ public final class LogLength implements AutoCloseable {
     private static final System.Logger LOGGER = GuardedLogger.of(LogLength.class);
     private static final int FORCED = FIRST_PAGE + 1;
     private static final int MAPPED = FORCED * VoteFile.SLOT_DISTANCE;
-    /** Between the two notes of the first page. */
+    /** The distance in bytes between the two notes of the first page. */
     private static final int DISTANCE = 64;
     private static final long MARK_PLACE = place(FIRST_PAGE) + 2 * DISTANCE;
     private static final long MARK = 0x44454C49_41464C42L;
@@ -61,13 +62,13 @@ public final class LogLength implements AutoCloseable {
     private static final long FORCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * What was noted last.
+     * Holds what the notes of a run say.
      *
      * @param records     how many the log must have at least
      * @param forceFailed whether a force has failed since the directory was last written anew
      */
     public record Noted(long records, boolean forceFailed) {
-        /** How many records the disk surely has. */
+        /** Returns how many records are surely on disk: {@code records}, or 0 after a failed force. */
         public long proven() {
             return forceFailed ? 0 : records;
         }
@@ -81,17 +82,17 @@ public final class LogLength implements AutoCloseable {
     private final Progress progress;
     private final LongSupplier clock;
 
-    // Of the log thread.
+    // Only the log thread uses these fields.
     private final ByteBuffer note = newBuffer();
     private final CRC32C crc = new CRC32C();
     private final UnsafeBuffer hot = new UnsafeBuffer(0, 0);
     private @Nullable MappedByteBuffer mapped;
     private int turn;
     private boolean refused;
-    // Written by the log thread, read by the preparer; taken back by the preparer.
+    // The log thread sets these fields. The preparer reads them, and clears grown.
     private volatile long records;
     private volatile boolean grown;
-    // Of the preparer.
+    // These fields belong to the preparer.
     private volatile Runnable wakePreparer = () -> {};
     private final ByteBuffer forcedNote = newBuffer();
     private final CRC32C forcedCrc = new CRC32C();
@@ -110,7 +111,10 @@ public final class LogLength implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** Begins the notes of the run that was counted last, and found so many records, all of them durable. */
+    /**
+     * Writes and forces the current run's first notes, with {@code durableRecords}, and clears the flag of a failed
+     * force.
+     */
     public static LogLength begin(Path dir, VoteFile votes, long durableRecords, Disk disk, Progress progress,
                                   LongSupplier clock)
         throws IOException {
@@ -135,9 +139,9 @@ public final class LogLength implements AutoCloseable {
     }
 
     /**
-     * Returns what the last run of a directory noted, no records where there is no note.
+     * Reads the highest count that was noted in {@code run}, or 0 without a valid note, and the flag of a failed force.
      *
-     * @param run the last one that was counted
+     * @param run the vote file's boot counter
      */
     public static Noted noted(Path dir, long run, Disk disk) throws IOException {
         final Path file = VoteFile.path(dir);
@@ -157,6 +161,7 @@ public final class LogLength implements AutoCloseable {
         return (long) page * VoteFile.SLOT_DISTANCE;
     }
 
+    /** Returns the count in the note at the offset {@code place}, or 0 if the note is damaged or of another run. */
     private static long noted(Path file, FileChannel channel, long place, long run, Disk disk) throws IOException {
         final ByteBuffer bytes = newBuffer();
         if (!VoteFile.readAt(file, channel, place, bytes, disk)) {
@@ -168,8 +173,8 @@ public final class LogLength implements AutoCloseable {
     }
 
     /**
-     * Marks a directory in which a force has failed, until a start has written anew what the disk may lack. Like that,
-     * the mark need not outlive the page cache.
+     * Sets the flag of a failed force, which stays until a start has rewritten what the disk may lack. The flag is not
+     * forced, since it matters only while the page cache hides such a loss.
      */
     static void distrust(Path dir, Disk disk) {
         final Path file = VoteFile.path(dir);
@@ -181,17 +186,21 @@ public final class LogLength implements AutoCloseable {
         }
     }
 
+    /** Writes the flag of a failed force: {@link #MARK} sets it, and 0 clears it. */
     private static void mark(FileChannel channel, long mark, Disk disk) throws IOException {
         VoteFile.write(channel, ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(0, mark),
             MARK_PLACE, disk);
     }
 
-    /** Names what wakes the caller of {@link #forceWhenDue}. */
+    /** Sets the callback that wakes the preparer when {@link #forceWhenDue} has work. */
     public void setPreparerWake(Runnable wake) {
         wakePreparer = wake;
     }
 
-    /** Notes that so many records are durable. Called by the log thread, before it tells the loop thread. */
+    /**
+     * Notes {@code durableRecords} without a force. The writer calls it before it reports those records to the loop
+     * thread.
+     */
     public void reached(long durableRecords) {
         records = durableRecords;
         try {
@@ -229,7 +238,7 @@ public final class LogLength implements AutoCloseable {
             return left;
         }
         waiting = false;
-        grown = false; // before the look at how far it has: what comes after that is for the next time
+        grown = false; // cleared before records is read, so that later growth sets it again
         force();
         return NOTHING_DUE;
     }
@@ -249,6 +258,7 @@ public final class LogLength implements AutoCloseable {
         }
     }
 
+    /** Overwrites the older of the two unforced notes, through the mapping if there is one. */
     private void writeHot(long durableRecords) throws IOException {
         final int offset = (turn++ & 1) * DISTANCE;
         if (mapped == null) {
@@ -282,7 +292,7 @@ public final class LogLength implements AutoCloseable {
         return ByteBuffer.allocateDirect(LENGTH).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** To be called when the log thread has ended. */
+    /** Unmaps and closes the file. The log thread must have ended. */
     @Override
     public void close() throws IOException {
         IoUtil.unmap(mapped);

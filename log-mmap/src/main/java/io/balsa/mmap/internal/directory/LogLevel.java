@@ -24,11 +24,12 @@ public final class LogLevel {
         return isDue();
     }
 
+    /** Returns whether the level is committed and {@link #reach} has yet to record it. */
     public boolean isDue() {
         return isCommitted && !isReached;
     }
 
-    /** Marks the directory. Called by the log thread. */
+    /** Records durably in the vote file that the new forms are allowed. The log thread calls it. */
     public void reach() {
         votes.allowBatches();
         isReached = true;

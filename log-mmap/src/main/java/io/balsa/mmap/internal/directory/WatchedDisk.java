@@ -11,8 +11,8 @@ import io.balsa.mmap.internal.disk.ForwardingDisk;
 import io.balsa.raft.spi.Threads;
 
 /**
- * Marks a node's directory as soon as a force fails, whichever file it is for and whatever becomes of the process: it
- * is one disk, and may lack what it called done before as well.
+ * Sets a flag in the node's directory as soon as the force of any file fails, and rethrows the error. The next start
+ * then knows that the disk may also have lost writes which it had reported as durable.
  */
 public final class WatchedDisk extends ForwardingDisk {
     private final Path dir;
@@ -64,6 +64,7 @@ public final class WatchedDisk extends ForwardingDisk {
         }
     }
 
+    /** Sets the flag of a failed force; see {@link LogLength#distrust}. */
     private void failed() {
         Threads.uninterrupted(() -> LogLength.distrust(dir, disk));
     }

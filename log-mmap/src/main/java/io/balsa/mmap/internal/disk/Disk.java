@@ -21,11 +21,11 @@ import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.raft.spi.Trees;
 
 /**
- * Does what may fail on a real disk, so that a test can make it fail. Not among it is what Chronicle Queue does itself:
- * it maps a segment that was allocated here, names it, and stores into it.
+ * Performs the log's file operations, so that tests can make them fail. Chronicle Queue's own operations bypass it:
+ * mapping a segment that was allocated here, naming it, and storing into it.
  */
 public interface Disk {
-    /** File systems that never write over what a file holds. */
+    /** The copy-on-write file systems, which never overwrite a file's blocks in place. */
     Set<String> COPYING = Set.of("btrfs", "zfs", "bcachefs", "f2fs", "nilfs2", "apfs");
 
     void force(FileChannel channel, boolean metaData) throws IOException;
@@ -36,8 +36,8 @@ public interface Disk {
     }
 
     /**
-     * Makes a part of a mapped file durable, and the pages at its ends as a whole, whoever wrote to it and how; as
-     * surely as {@link #force} without metadata does the whole file.
+     * Makes the pages that cover the offsets {@code from} to {@code to} durable, however they were written. The
+     * guarantee is that of {@link #force} without metadata.
      */
     default void forcePart(FileChannel channel, MappedByteBuffer mapped, int from, int to) throws IOException {
         try {
@@ -59,7 +59,7 @@ public interface Disk {
         return false;
     }
 
-    /** Returns whether {@link #dropPages} works although {@link #isCached} must not be called. */
+    /** Returns true if the page cache cannot be queried with {@link #isCached}, although {@link #dropPages} works. */
     default boolean isCacheHidden() {
         return false;
     }
@@ -94,14 +94,14 @@ public interface Disk {
     /** Makes {@code file} occupy {@code bytes} bytes, so that writing to them cannot fail for lack of space. */
     void preallocate(Path file, long bytes) throws IOException;
 
-    /** How many bytes more would fit where {@code file} lies, as far as the file system knows. */
+    /** Returns the usable bytes of the file system that holds {@code file}. */
     default long usableBytes(Path file) throws IOException {
         return Files.getFileStore(file.toAbsolutePath().getParent()).getUsableSpace();
     }
 
     /**
-     * As {@link #preallocate}, but takes nothing where there is not enough: an attempt that fails takes all there is
-     * while it lasts, and so from whoever could make room.
+     * Preallocates {@code bytes} for {@code file}, but throws without trying if fewer are free. A failing attempt would
+     * briefly take all free space, also from work that could make room.
      */
     default void preallocateIfRoom(Path file, long bytes) throws IOException {
         final long usable = usableBytes(file);
@@ -111,7 +111,7 @@ public interface Disk {
         preallocate(file, bytes);
     }
 
-    /** A file that is made by this is its owner's alone, as is a directory that is made here. */
+    /** Opens {@code file}. If that creates the file, only its owner has access. */
     default FileChannel open(Path file, OpenOption... options) throws IOException {
         return OwnerOnly.open(file, options);
     }
@@ -151,7 +151,9 @@ public interface Disk {
         return Mounts.typeOf(directory);
     }
 
-    /** Whether what is written over takes no space: not so where a file system copies on write. */
+    /**
+     * Returns whether overwriting a file in {@code directory} needs no new space, which is false with copy-on-write.
+     */
     default boolean writesInPlace(Path directory) throws IOException {
         return !COPYING.contains(fileSystem(directory));
     }
@@ -166,7 +168,9 @@ public interface Disk {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Lets go of the space of all whole pages between two places in a file, where there are zeros from now on. */
+    /**
+     * Punches a hole: frees the whole pages between the offsets {@code from} and {@code to}, which then read as zeros.
+     */
     void giveBack(Path file, long from, long to) throws IOException;
 
     /** Deletes a file or an empty directory, and returns whether there was one. */
@@ -189,12 +193,12 @@ public interface Disk {
         OwnerOnly.createDirectories(directory);
     }
 
-    /** What lies in a directory under names that match {@code glob}, in no order. */
+    /** Returns the entries of {@code directory} whose names match {@code glob}, in no particular order. */
     default List<Path> list(Path directory, String glob) throws IOException {
         return filesIn(directory, glob);
     }
 
-    /** As {@link #list}, of the file system itself. */
+    /** Lists {@code directory} as {@link #list} does, but always from the real file system. */
     static List<Path> filesIn(Path directory, String glob) throws IOException {
         final List<Path> found = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {

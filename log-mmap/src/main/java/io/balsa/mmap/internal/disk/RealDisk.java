@@ -9,7 +9,7 @@ import java.nio.file.Path;
 
 import io.balsa.mmap.shared.OwnerOnly;
 
-/** Uses the disk of this machine, with the calls that its {@link Platform} needs. */
+/** Uses the disk of this host, with the calls that its {@link Platform} needs. */
 public class RealDisk implements Disk {
     public static final Disk REAL = new RealDisk(Platform.CURRENT);
 
@@ -37,12 +37,17 @@ public class RealDisk implements Disk {
         return written;
     }
 
+    /**
+     * Forces the file on systems other than Linux, where {@code msync} and {@code DSYNC} may leave data in the drive's
+     * cache.
+     */
     private void emptyDriveCache(FileChannel channel) throws IOException {
         if (!linux) {
             force(channel, false);
         }
     }
 
+    /** Replaces {@code file} with a new file of {@code bytes} bytes. Without native allocation, the file is sparse. */
     @Override
     public void preallocate(Path file, long bytes) throws IOException {
         Files.deleteIfExists(file);

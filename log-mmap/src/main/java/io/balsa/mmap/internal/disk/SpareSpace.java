@@ -10,10 +10,10 @@ import java.util.SplittableRandom;
 import io.balsa.raft.spi.GuardedLogger;
 
 /**
- * Keeps some space of a file system that copies on write, for what must be written when others have filled it.
+ * Reserves space on a copy-on-write file system, for the writes that must succeed when the disk is full.
  *
  * <p>There every write takes space, also one over what a file holds already: a vote does, and so does a record that
- * shares a page with the one before. So a file without meaning is kept beside the log. The first write that finds no
+ * shares a page with the one before. So a spare file of filler is kept beside the log. The first write that finds no
  * space deletes it and is done again. From then on the log refuses commands, and the space is left to votes, to what
  * was accepted before, and to what a new leader writes. When there is enough again the file is made anew.
  *
@@ -21,13 +21,13 @@ import io.balsa.raft.spi.GuardedLogger;
  */
 public final class SpareSpace extends ForwardingDisk {
     private static final System.Logger LOGGER = GuardedLogger.of(SpareSpace.class);
-    /** Of the file, in the directory of a run. */
+    /** The name of the spare file, in the directory of a run. */
     public static final String NAME = "spare";
     private static final int BYTES = 8 << 20;
     private static final int STEP = 256 << 10;
     /** More than Chronicle Queue writes through its mappings when it begins, changes or leaves a segment. */
     private static final long ROOM = 1 << 20;
-    /** What is left free beside a segment that is allocated, so that the space that is spared stays spared. */
+    /** The bytes that must be free beyond a new segment, or before the spare file is created again. */
     private static final long MARGIN = 4L * BYTES;
 
     private final long fileBytes;
@@ -40,18 +40,18 @@ public final class SpareSpace extends ForwardingDisk {
         this(disk, BYTES);
     }
 
-    /** Keeps less space for a log that accepts only so many bytes before they are written. */
+    /** Limits the reserve to what a log with at most {@code tailBytes} of unwritten records needs. */
     public SpareSpace(Disk disk, int tailBytes) {
         super(disk);
         fileBytes = Math.min(BYTES, tailBytes + ROOM);
     }
 
-    /** Names what wakes the caller of {@link #renew}. */
+    /** Sets the callback that wakes the thread which calls {@link #renew}, once the reserve is spent. */
     public void renewer(Runnable wake) {
         wakeRenewer = wake;
     }
 
-    /** Makes the file, if this file system needs it. */
+    /** Creates the spare file in {@code runDirectory}, if its file system copies on write. */
     public synchronized void keep(Path runDirectory) throws IOException {
         file = runDirectory.resolve(NAME);
         if (!writesInPlace(runDirectory)) {
@@ -60,19 +60,21 @@ public final class SpareSpace extends ForwardingDisk {
         }
     }
 
-    /** Whether the space was needed, and has not been made up for: the log must take no commands. */
+    /**
+     * Returns whether the spare file was deleted for its space and is not yet renewed. The log then refuses commands.
+     */
     public boolean isSpent() {
         return spent;
     }
 
-    /** With bytes that no file system can compress, or it would keep less. */
+    /** Fills the spare file with random bytes, which a file system cannot compress. */
     private void make() throws IOException {
         final byte[] bytes = new byte[STEP];
         new SplittableRandom(file.hashCode()).nextBytes(bytes);
         try (FileChannel channel = open(file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
             for (int at = 0; at < fileBytes; at += STEP) {
-                bytes[0]++; // nor store a part only once
+                bytes[0]++; // makes the steps differ, against deduplication
                 final ByteBuffer source = ByteBuffer.wrap(bytes);
                 while (source.hasRemaining()) {
                     super.write(channel, source, at + source.position());
@@ -84,6 +86,9 @@ public final class SpareSpace extends ForwardingDisk {
         }
     }
 
+    /**
+     * Writes as {@link Disk#write} does. If that fails on a nearly full disk, it spends the reserve and retries once.
+     */
     @Override
     public int write(FileChannel channel, ByteBuffer source, long position) throws IOException {
         try {
@@ -97,6 +102,7 @@ public final class SpareSpace extends ForwardingDisk {
         }
     }
 
+    /** Deletes the spare file to free its space, and logs a warning, unless it is spent already. */
     private synchronized void spend() throws IOException {
         if (!spent) {
             spent = true;
@@ -107,7 +113,10 @@ public final class SpareSpace extends ForwardingDisk {
         }
     }
 
-    /** To be called before the library writes through a mapping, where a page without space ends the process. */
+    /**
+     * Spends the reserve if fewer than {@link #ROOM} bytes are free, or throws if it is spent already. It must precede
+     * Chronicle's writes through a mapping, where a page without disk space ends the process.
+     */
     public void requireRoom() throws IOException {
         if (!needed || usableBytes(file) >= ROOM) {
             return;
@@ -118,7 +127,7 @@ public final class SpareSpace extends ForwardingDisk {
         spend();
     }
 
-    /** Makes the file anew if there is enough space again; false if not. */
+    /** Creates a spent spare file again if there is enough space. Returns false while the reserve is still spent. */
     public synchronized boolean renew() {
         try {
             if (spent && usableBytes(file) >= MARGIN) {
@@ -127,7 +136,7 @@ public final class SpareSpace extends ForwardingDisk {
                 LOGGER.log(System.Logger.Level.INFO, "there is space for the log again in " + file.getParent());
             }
         } catch (IOException | RuntimeException | Error full) {
-            // it will be tried again; were its thread to end, the log would be full for ever
+            // The caller tries again later. If an error ended its thread, the log would stay full for ever.
         }
         return !spent;
     }
@@ -146,14 +155,17 @@ public final class SpareSpace extends ForwardingDisk {
             + "again, so free space elsewhere");
     }
 
-    /** Gives the space back at the end. */
+    /** Deletes the spare file when the log closes. */
     public synchronized void release() throws IOException {
         if (needed) {
             delete(file);
         }
     }
 
-    /** A segment takes its space twice here: each of its pages is written anew with the next record. */
+    /**
+     * Preallocates a segment. With copy-on-write it requires twice {@code bytes} and {@link #MARGIN} to be free,
+     * because every write of a page takes new space.
+     */
     @Override
     public void preallocateIfRoom(Path segment, long bytes) throws IOException {
         if (!writesInPlace(segment.toAbsolutePath().getParent())) {

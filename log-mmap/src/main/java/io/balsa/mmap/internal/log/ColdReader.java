@@ -47,7 +47,7 @@ public final class ColdReader implements AutoCloseable {
     private final long[] cursorLocation = new long[CURSORS];
     private int nextCursor;
 
-    // Where the walk stands.
+    // These fields hold the current entry of a read; payload and nextWord are offsets in its segment's file.
     private long index;
     private int anchor;
     private int payload;
@@ -55,7 +55,7 @@ public final class ColdReader implements AutoCloseable {
     private final RecordEntries entries = new RecordEntries();
     private SegmentView view;
 
-    /** @param fileOf names the file of a segment */
+    /** Creates a reader. {@code fileOf} maps a segment's number to its file. */
     public ColdReader(IndexMap indexMap, IntFunction<Path> fileOf, long storeId, Disk disk) {
         this.indexMap = indexMap;
         this.fileOf = fileOf;
@@ -65,9 +65,11 @@ public final class ColdReader implements AutoCloseable {
     }
 
     /**
-     * As {@link io.balsa.raft.spi.RaftLog#read}, for entries in the index map.
+     * Passes the entries {@code firstIndex} to {@code lastIndex}, which must be in the index map, to {@code consumer}
+     * until it declines one.
      *
-     * @throws StorageException when the disk does not give one of them
+     * @return the last index that {@code consumer} accepted, or {@code firstIndex - 1}
+     * @throws StorageException when an entry cannot be read
      */
     public long read(long firstIndex, long lastIndex, EntryConsumer consumer) {
         try {
@@ -101,12 +103,15 @@ public final class ColdReader implements AutoCloseable {
         return consumed;
     }
 
-    /** To be called when entries were truncated: what lies behind a cursor may have changed. */
+    /** Forgets where earlier reads ended. A truncation requires this, since it changes what follows those entries. */
     void forgetCursors() {
         Arrays.fill(cursorIndex, NO_INDEX);
     }
 
-    /** Lets go of the segments before this one: a file that is open keeps its space when it is deleted. */
+    /**
+     * Closes the windows into the segments before {@code segment}, because a deleted file keeps its space while it is
+     * open.
+     */
     void dropBefore(int segment) {
         forgetCursors();
         for (int i = 0; i < VIEWS; i++) {
@@ -118,7 +123,7 @@ public final class ColdReader implements AutoCloseable {
         }
     }
 
-    /** Gives the windows and their files back after a second without a read. */
+    /** Closes all windows and their files after a second without a read. */
     void dropUnused(long nowNanos) {
         if (uses != usesSeen) {
             usesSeen = uses;
@@ -137,7 +142,7 @@ public final class ColdReader implements AutoCloseable {
         return bytes;
     }
 
-    /** Gives enlarged windows back, unless there was a read since the last call. */
+    /** Closes all windows if one has been enlarged and there was no read since the last call. */
     void shrink() {
         if (uses == usesAtShrink && grownBytes() > 0) {
             dropAll();
@@ -150,6 +155,7 @@ public final class ColdReader implements AutoCloseable {
         dropBefore(Integer.MAX_VALUE);
     }
 
+    /** Advances to the next entry. */
     private void step() {
         index++;
         if (anchor + 1 < indexMap.size() && indexMap.anchorIndex(anchor + 1) == index) {
@@ -167,7 +173,7 @@ public final class ColdReader implements AutoCloseable {
         enter();
     }
 
-    /** Walks on, with the same window as long as it is the same segment. */
+    /** Moves to the entry {@code index} in the record at {@code location}, and keeps the window within one segment. */
     private void go(long location) {
         if (location == IndexMap.location(view.segment(), payload) && entries.next()) {
             return;
@@ -179,6 +185,10 @@ public final class ColdReader implements AutoCloseable {
         enter();
     }
 
+    /**
+     * Moves to the entry {@code index} in the record at {@code payload}. It rereads the window once before it reports
+     * corruption.
+     */
     private void enter() {
         if (!findEntry()) {
             view.lookAgain(); // what the window holds may be older than the entry
@@ -188,6 +198,7 @@ public final class ColdReader implements AutoCloseable {
         }
     }
 
+    /** Moves to the entry {@code index} in the record that follows the current one. */
     private void enterNext() {
         payload = view.payloadFrom(nextWord);
         if (payload == SegmentView.NONE || !findEntry()) {
@@ -201,7 +212,10 @@ public final class ColdReader implements AutoCloseable {
         }
     }
 
-    /** Verifies the record at {@link #payload}, and goes to the entry {@link #index} if that lies in it. */
+    /**
+     * Verifies the record at {@code payload} and moves to the entry {@code index}. Returns false if the record is bad
+     * or lacks it.
+     */
     private boolean findEntry() {
         if (!view.isRecord(payload) || !isHeaderOfEntries()
             || !RecordBodies.isWellFormed(view.buffer(), view.at(payload))) {
@@ -218,7 +232,10 @@ public final class ColdReader implements AutoCloseable {
         return true;
     }
 
-    /** The tag tells this segment's records from those of the file's former use, which may have the same indexes. */
+    /**
+     * Returns whether the record at {@code payload} holds entries and has this segment's tag. The tag excludes stale
+     * records in a reused file, which may have the same indexes.
+     */
     private boolean isHeaderOfEntries() {
         final int record = view.at(payload);
         return Records.storedTag(view.buffer(), record) == Records.storeTag(storeId, view.segment())
@@ -234,6 +251,7 @@ public final class ColdReader implements AutoCloseable {
             Records.storedCrc(view.buffer(), view.at(payload)), expected);
     }
 
+    /** Returns the slot of a cursor at {@code firstIndex} or at the entry before it, or -1 if there is none. */
     private int cursorBefore(long firstIndex) {
         for (int i = 0; i < CURSORS; i++) {
             if (cursorIndex[i] == firstIndex - 1 || cursorIndex[i] == firstIndex) {
@@ -249,7 +267,10 @@ public final class ColdReader implements AutoCloseable {
         cursorLocation[slot] = location;
     }
 
-    /** The window that holds {@link #payload}, or a new one for the one that was used least recently. */
+    /**
+     * Returns a window into {@code segment} for {@code payload}. If none is open, a new one replaces the least recently
+     * used.
+     */
     private SegmentView viewOf(int segment) {
         uses++;
         int victim = 0;

@@ -5,13 +5,14 @@ import io.balsa.mmap.internal.tail.Tail;
 import org.agrona.BitUtil;
 
 /**
- * Where entries lie: the newest, called hot, in the {@link Tail}, older ones on the disk, where the {@link IndexMap}
- * leads to them. A hot entry that is durable lies in both. Belongs to the loop thread.
+ * Finds entries by index. The newest, called hot, are in the {@link Tail}, at a position. Older ones, called cold, are
+ * only on disk, at a location (or place) that the {@link IndexMap} leads to. A durable hot entry has both. Only the
+ * loop thread uses this class.
  */
 final class EntryPlaces {
     private final Tail tail;
     private final IndexMap indexMap;
-    // Where the items of the hot entries begin in the tail, by the low bits of their index.
+    // This ring buffer holds the tail position of each hot entry's item, at index & positionMask.
     private long[] positions;
     private int positionMask;
     private long firstHot;
@@ -38,7 +39,7 @@ final class EntryPlaces {
         positionMask = wider.length - 1;
     }
 
-    /** Follows a tail that has shrunk, and so has no hot entries. */
+    /** Shrinks the position table to fit a tail that has just shrunk, and so holds no entries. */
     void narrow() {
         positions = positionsFor(tail.capacity());
         positionMask = positions.length - 1;
@@ -48,7 +49,7 @@ final class EntryPlaces {
         return firstHot;
     }
 
-    /** The position in the tail of the item that holds a hot entry. */
+    /** Returns the tail position of the item that holds the entry {@code hotIndex}. */
     long position(long hotIndex) {
         return positions[(int) hotIndex & positionMask];
     }
@@ -57,7 +58,10 @@ final class EntryPlaces {
         positions[(int) index & positionMask] = position;
     }
 
-    /** The tail gives the item at {@code position} free; a truncation or a compaction may have taken its entries. */
+    /**
+     * Moves the entries {@code first} to {@code last} to the index map, because their item at {@code position} leaves
+     * the tail. It skips entries that a truncation or a compaction has removed.
+     */
     void evict(long first, long last, long lastOfLog, long position) {
         final long location = tail.location(position);
         for (long index = first; index <= last; index++) {
@@ -70,7 +74,7 @@ final class EntryPlaces {
         }
     }
 
-    /** The tail gives something else free than an entry of the log. */
+    /** Notes that a record without entries leaves the tail, so that the next entry gets an anchor in the index map. */
     void evictOther() {
         indexMap.breakRun();
     }
@@ -93,26 +97,31 @@ final class EntryPlaces {
         firstHot = index;
     }
 
-    /** Whether an entry of the log lies before a position in the tail up to which all is durable. */
+    /**
+     * Returns whether the entry at {@code index} is on disk, given that the tail is durable up to the position
+     * {@code durable}.
+     */
     boolean isDurable(long index, long durable) {
         return index < firstHot || position(index) < durable;
     }
 
-    /** The place on the disk of a durable entry, or a known one shortly before it. */
+    /** Returns the disk location of a durable hot entry or, for a cold one, of the nearest anchor at or before it. */
     long placeBefore(long index) {
         return index < firstHot ? indexMap.anchorLocation(indexMap.anchorBefore(index)) : location(index);
     }
 
     /**
-     * The last entry that is known to lie at or before a place, or else the next one behind it.
+     * Returns the index with which the log can begin if it is kept from about the disk location {@code place} on. That
+     * is the last hot entry or anchor at or before {@code place}, or else the next one after it.
      *
-     * @param durableIndex an entry that lies behind it
+     * @param durableIndex a durable entry after {@code place}, which bounds the search
      */
     long firstAt(long place, long durableIndex) {
         final boolean hot = firstHot <= durableIndex && (location(firstHot) <= place || indexMap.isEmpty());
         return hot ? firstHotAt(place, durableIndex) : firstColdAt(place);
     }
 
+    /** Returns the index of the last hot entry at or before {@code place}, or {@code firstHot} if there is none. */
     private long firstHotAt(long place, long durableIndex) {
         long low = firstHot;
         long high = durableIndex;
@@ -127,6 +136,10 @@ final class EntryPlaces {
         return low;
     }
 
+    /**
+     * Returns the index of the last anchored entry at or before {@code place} in the same segment. Without one, it
+     * returns that of the next anchor, or {@code firstHot}.
+     */
     private long firstColdAt(long place) {
         final int anchor = indexMap.anchorAt(place);
         final boolean inSegment = anchor >= indexMap.firstAnchor()

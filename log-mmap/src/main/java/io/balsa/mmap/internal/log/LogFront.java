@@ -4,11 +4,11 @@ import io.balsa.mmap.internal.recovery.Recovered;
 import io.balsa.mmap.internal.tail.Tail;
 
 /**
- * Where the log begins, and where it will begin once the record that says so is durable: only then may anything before
- * be missing. Belongs to the loop thread.
+ * Tracks the log's first index, and the one that a pending compaction or reset record announces. Earlier entries may be
+ * deleted from disk only once that record is durable. Only the loop thread uses it.
  */
 final class LogFront {
-    /** The place where the announcing record itself comes to lie. */
+    /** Stands for the disk location of the announcing record itself, which is unknown until it is written. */
     static final long OWN_PLACE = -1;
 
     private static final long NONE = Long.MAX_VALUE;
@@ -16,7 +16,7 @@ final class LogFront {
     private long firstIndex;
     private long baseTerm;
 
-    // What the newest record says, where in the tail it lies, and from which place on files are needed then.
+    // These fields describe the newest compaction or reset record.
     private long announcedFirstIndex;
     private long announcedBaseTerm;
     private long recordPosition;
@@ -36,12 +36,12 @@ final class LogFront {
         return baseTerm;
     }
 
-    /** Where the log begins, or will begin. */
+    /** Returns the first index that the log has once any pending compaction is complete. */
     long announcedFirstIndex() {
         return announcedFirstIndex;
     }
 
-    /** The log begins behind the entry {@code index} now. */
+    /** Makes the log begin after the entry with {@code index} and {@code term}, at once. */
     void moveTo(long index, long term) {
         firstIndex = index + 1;
         baseTerm = term;
@@ -49,7 +49,12 @@ final class LogFront {
         announcedBaseTerm = term;
     }
 
-    /** A record that lies in the tail from {@code position} to {@code end} says that the log begins behind an entry. */
+    /**
+     * Notes a record, in the tail from {@code position} to {@code end}, which makes the log begin after the entry
+     * {@code index}.
+     *
+     * @param needed the disk location from which the segments must be kept, or {@link #OWN_PLACE}
+     */
     void announce(long position, long end, long index, long term, long needed) {
         announcedFirstIndex = index + 1;
         announcedBaseTerm = term;
@@ -59,7 +64,10 @@ final class LogFront {
         due = false;
     }
 
-    /** Must see every advance before the tail gives what is durable free. */
+    /**
+     * Notes that the tail is durable up to the position {@code durable}. It must be called before those items are
+     * evicted.
+     */
     void durable(long durable, Tail tail) {
         if (durable >= recordEnd) {
             recordEnd = NONE;
@@ -70,12 +78,12 @@ final class LogFront {
         }
     }
 
-    /** Whether the log may begin where it was announced. */
+    /** Returns whether the announcing record is durable and {@link #move} has yet to be called. */
     boolean isDue() {
         return due;
     }
 
-    /** Moves the front to where it was announced, and returns the place from which files are still needed. */
+    /** Applies the announced first index, and returns the disk location from which the segments must be kept. */
     long move() {
         due = false;
         moveTo(announcedFirstIndex - 1, announcedBaseTerm);

@@ -37,8 +37,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The loop thread's side of the log: builds records in the {@link Tail}, reads entries from there or, when they have
- * left it, from the segments, and learns from {@link Progress} what the {@link LogWriter} made durable.
+ * Implements the loop thread's side of the log. It builds records in the {@link Tail}, a ring buffer in memory, and
+ * reads entries from there or, once they are evicted, from the segment files. {@link Progress} tells it what the
+ * {@link LogWriter} has forced to disk. The positions keep {@code head <= durable <= published <= appended}.
  *
  * <pre>
  *            head          durable            written           appended      positions in the tail
@@ -50,9 +51,9 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private static final int TRUNCATE_LENGTH = Records.HEADER + TruncateEncoder.BLOCK_LENGTH;
     private static final int COMPACTION_LENGTH = Records.HEADER + CompactionEncoder.BLOCK_LENGTH;
     private static final int RESET_LENGTH = Records.HEADER + ResetEncoder.BLOCK_LENGTH;
-    /** A pause between forces ends when one in so many bytes of the tail wait for it. */
+    /** The pause between forces ends early when more than {@code 1 / FILLING_SHARE} of the tail waits for a force. */
     private static final int FILLING_SHARE = 4;
-    /** Of the tail: a longer batch is worth a thread of its own, while the loop takes the next entries. */
+    /** The most bytes of the tail that the loop forces itself. The log thread takes longer batches. */
     private static final int QUICK_BYTES = 16 << 10;
 
     private final Tail tail;
@@ -72,15 +73,20 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private final LogFront front;
     private final int maxCommandLength;
     private final TailGrowth growth;
+    /** The first index after those that were recovered when the log was opened. */
     private final long firstOfRun;
+    /** Whether entries are reported as persisted before their force, as under {@link Durability#MEMORY_QUORUM}. */
     private final boolean countsInMemory;
-    /** Where entries count in memory: the configurations that do not yet, as they may not be forced. */
+    /** The indexes of configuration entries that await their force. These never count in memory alone. */
     private final Deque<Long> unforcedConfigurations = new ArrayDeque<>();
 
     // One of these two runs the writer, and the other is null.
     private Thread writerThread;
     private PooledTask writerTask;
-    /** Whether the loop may force a batch itself: not where nobody waits for it, or the program chose the thread. */
+    /**
+     * Whether the loop may force a batch itself. It is false for a pooled log, with {@code countsInMemory}, and if the
+     * application supplied the log thread's factory.
+     */
     private boolean isLendable;
     private long lastIndex;
     private long head;
@@ -89,17 +95,20 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private long durableEntry = Progress.NO_ENTRY;
     private long truncationEnd;
     private long resetEnd;
+    /** Whether {@link #pollPersisted} has yet to report {@code persistedIndex}. */
     private boolean unreported;
     private long persistedIndex;
     private long persistedTerm;
+    /** The last index that was reported as persisted, if {@code countsInMemory}. */
     private long countedIndex;
     private long forcedIndex;
     private boolean hasRefused;
     private boolean inBatch;
-    /** Whether commands wait until the tail has gone back to the host. */
+    /** Whether commands get {@code BUSY} until the tail's borrowed memory has been returned to the host. */
     private boolean isDraining;
-    /** How far the log thread was told that the tail reaches, and how far somebody waits for its force. */
+    /** The tail position up to which the writer has been given items. */
     private long published;
+    /** The tail position up to which items are to be forced without a pause. */
     private long urgent;
     private boolean closed;
 
@@ -134,14 +143,16 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return Records.ENTRY_OVERHEAD + config.maxCommandBytes();
     }
 
+    /** Starts the log thread, from {@code factory} if one is given. */
     void start(Optional<ThreadFactory> factory) {
-        // A daemon: a log that a failed start left open must not keep the process.
+        // The thread is a daemon, so that a log left open by a failed start does not keep the process alive.
         writerThread = factory.isPresent() ? Threads.start(factory.get(), name + "-log", this::write)
             : Thread.ofPlatform().name(name + "-log").daemon().start(this::write);
         preparer.waiter(this::unparkWriter);
         isLendable = factory.isEmpty() && !countsInMemory;
     }
 
+    /** Sets the writer up to run as a task on {@code forces}, in place of a thread of its own. */
     void startPooled(Executor forces) {
         writerTask = new PooledTask(forces, writer::writePooled);
         preparer.waiter(() -> {
@@ -150,6 +161,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         });
     }
 
+    /** Runs the writer until the log closes or fails. This is the body of the log thread. */
     private void write() {
         // The JVM throws the fault of a mapped page at a point of its choice, which may lie in the writer's handlers.
         Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> writer.fail(e));
@@ -198,6 +210,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return room;
     }
 
+    /**
+     * Returns whether both the tail and the disk have room for {@code bytes}, and grows the tail if needed.
+     * {@code BUSY} means that the caller should ask again later.
+     */
     private Room room(int bytes) {
         refreshDurable();
         final long needed = (long) bytes + Tail.itemLength(Records.ENTRY_OVERHEAD);
@@ -210,18 +226,19 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         if (preparer.isSpareSpent()) {
             return durable == appended ? Room.DISK_FULL : Room.BUSY;
         }
-        // Once a command has found no room, what is left stays unused. Otherwise a rest that is too short for any
-        // command would hide the full disk from the node, which would go on leading.
+        // Once a command was refused, the segment's remaining space stays unused. Otherwise a remainder too short for
+        // any command would hide the full disk from the node, which would go on leading.
         hasRefused &= preparer.isRefused();
         if (!hasRefused && appended + needed <= progress.limitAlone()) {
             return Room.YES;
         }
-        // The limit first: the writer takes the prepared segment before it publishes limits that count on the next one.
+        // The limit is read before isNextReady, because the writer takes the prepared segment before it publishes
+        // limits that count on the one after it.
         final long limitWithNext = progress.limitWithNext();
         if (preparer.isNextReady()) {
             return appended + needed <= limitWithNext ? Room.YES : Room.BUSY;
         }
-        // What is not written yet is counted generously: only when all is written is it known how little is left.
+        // The size of unwritten records is overestimated, so the disk counts as full only once all are durable.
         final boolean isFull = preparer.isRefused() && durable == appended;
         hasRefused |= isFull;
         return isFull ? Room.DISK_FULL : Room.BUSY;
@@ -254,7 +271,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return index;
     }
 
-    /** Puts an entry into a new item, and returns its position. */
+    /** Puts an entry into a new item of the tail, and returns the item's position. */
     private long appendItem(long index, long term, byte kind, DirectBuffer command, int offset, int length) {
         final boolean beginsRun = inBatch && TailRun.takes(length) && writer.packs();
         final long start = makeRoom(beginsRun ? TailRun.recordLength(length) : Records.ENTRY_OVERHEAD + length);
@@ -303,7 +320,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         if (index == lastIndex && keepBytes == 0) {
             return appendCompaction(index, LogFront.OWN_PLACE);
         }
-        // The entry that is compacted to the end of, if it is known already where the next one begins.
+        // The kept part begins at index + 1 if that entry is durable, and so has a known location; otherwise at index.
         final long from = index < lastIndex && isDurable(index + 1) ? index + 1 : index;
         final long end = places.placeBefore(from);
         final long place = segments.walkBack(end, keepBytes);
@@ -311,6 +328,13 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return first <= front.announcedFirstIndex() || appendCompaction(first - 1, places.placeBefore(first));
     }
 
+    /**
+     * Appends a compaction record for the entries up to {@code baseIndex}. They are dropped once that record is
+     * durable.
+     *
+     * @param neededFrom the disk location from which the segments must be kept
+     * @return false if the tail has no room for the record now
+     */
     private boolean appendCompaction(long baseIndex, long neededFrom) {
         final long start = tail.start(appended, COMPACTION_LENGTH);
         if (start + Tail.itemLength(COMPACTION_LENGTH) - durable > tail.capacity()) {
@@ -336,7 +360,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         tail.putReset(appended, start, index, term);
         lastIndex = index;
         countedIndex = index;
-        forcedIndex = index; // the snapshot that stands for it is
+        forcedIndex = index; // the snapshot that replaces these entries is durable
         terms.truncateFrom(1);
         unforcedConfigurations.clear();
         places.restartAt(index + 1);
@@ -349,6 +373,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         forceSoon();
     }
 
+    /** Advances {@code appended} past the item at {@code start}, and hands it to the writer unless a batch is open. */
     private void publish(long start) {
         appended = tail.next(start);
         if (!inBatch) {
@@ -396,6 +421,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
             && writer.isQuick();
     }
 
+    /**
+     * Ends the batch, and writes and forces it on the calling thread, after running {@code beforeWait}. If the log
+     * thread's work cannot be borrowed, it only calls {@link #endBatch}.
+     */
     @Override
     public void forceBatch(Runnable beforeWait) {
         if (published == appended || !isLendable || !progress.borrow()) {
@@ -407,7 +436,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         published = appended;
         progress.setAppended(appended);
         beforeWait.run();
-        // From here on this thread may have lost the loop, and all of this object's state with it.
+        // Another thread may now have taken over the loop, so this one must not touch the loop's fields any more.
         if (writer.writeBorrowed()) {
             LockSupport.unpark(writerThread);
         }
@@ -429,6 +458,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
+    /** Ends the writer's current wait, such as the pause between forces. It does not schedule a pooled writer. */
     private void unparkWriter() {
         if (writerTask != null) {
             writerTask.unpark();
@@ -437,6 +467,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
+    /** Makes an idle writer check for new work. It does not end the pause between forces. */
     private void wakeWriter() {
         if (writerTask != null) {
             writerTask.wake();
@@ -445,7 +476,12 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
-    /** Frees space behind {@code appended} for a record and says where its item begins. */
+    /**
+     * Evicts durable items, or grows the tail, until a record fits after {@code appended}. Returns the position for its
+     * item.
+     *
+     * @throws IllegalStateException when the tail is full of unforced items and cannot grow
+     */
     private long makeRoom(int recordLength) {
         run.close();
         final long start = tail.start(appended, recordLength);
@@ -504,12 +540,14 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
+    /** Evicts the oldest items until the tail can extend to the position {@code end}. */
     private void evictFor(long end) {
         while (end - head > tail.capacity()) {
             evict();
         }
     }
 
+    /** Drops the durable item at {@code head} from the tail. Its entries are read from disk afterwards. */
     private void evict() {
         if (tail.recordLength(head) > 0) {
             final UnsafeBuffer buffer = tail.buffer(head);
@@ -545,6 +583,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return readHot(next, lastIndex, consumer);
     }
 
+    /**
+     * Passes the entries {@code first} to {@code last} from the tail to {@code consumer}, and returns the last index
+     * that it accepted.
+     */
     private long readHot(long first, long last, EntryConsumer consumer) {
         long next = first;
         while (next <= last) {
@@ -560,7 +602,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
                 next++;
                 continue;
             }
-            // The places say where the run ends: it may still be open, or cut short by a truncation.
+            // The run's own count cannot be used: the run may still be open, or cut short by a truncation.
             int entry = RecordEntries.skip(buffer, record, (int) (next - Records.entryIndex(buffer, record)));
             do {
                 final int offset = entry + RecordEntries.ENTRY_OVERHEAD;
@@ -590,7 +632,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         if (countsInMemory) {
             return pollAppended(consumer);
         }
-        // While a truncation is on its way, an entry before it may equal, in index and term, one appended behind it.
+        // Nothing is reported until a pending truncation is durable: a truncated entry may have the same index and term
+        // as one that was appended after the truncation.
         if (!unreported || durable < truncationEnd) {
             return 0;
         }
@@ -599,6 +642,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return 1;
     }
 
+    /**
+     * Reports appended entries as persisted without waiting for their force, but stops before the first unforced
+     * configuration entry. Returns 1 if it called {@code consumer}, otherwise 0.
+     */
     private int pollAppended(PersistedConsumer consumer) {
         while (!unforcedConfigurations.isEmpty() && isDurable(unforcedConfigurations.getFirst())) {
             unforcedConfigurations.removeFirst();
@@ -628,9 +675,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return forcedIndex;
     }
 
+    /** Completes a compaction or reset whose record is durable: forgets the old entries and has their space freed. */
     private void dropFront() {
         final long announced = front.move();
-        // An entry that left memory since is found from a place shortly before it.
+        // If the first entry has been evicted since, reads start at an anchor before it, which must be kept too.
         final long needed = isDurable(firstIndex()) ? Math.min(announced, places.placeBefore(firstIndex())) : announced;
         terms.dropBefore(firstIndex());
         places.dropBefore(firstIndex());
@@ -639,8 +687,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Takes over what the writer reached. Space is freed only up to {@link #durable}, so the last durable entry is
-     * still in the tail when it is seen here for the first time.
+     * Updates {@code durable}, {@code persistedIndex} and {@code persistedTerm} from the writer's progress. Items are
+     * evicted only up to {@code durable}, so the last durable entry is still in the tail when it is first seen here.
      */
     private void refreshDurable() {
         durable = progress.durable();
@@ -684,17 +732,17 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
-    /** See {@code FileWatch.look}. */
+    /** Checks now that the log's files were not deleted or replaced. If one was, it fails the log and returns false. */
     public boolean areFilesInPlace() {
         return preparer.areFilesInPlace();
     }
 
-    /** Whether everything appended was forced and the stop marked; to be asked after {@link #close()}. */
+    /** Returns whether {@link #close()} has forced all records and written the record of a clean stop. */
     public boolean closedCleanly() {
         return closed && !progress.poisoned();
     }
 
-    /** How many records are durable; to be asked after {@link #close()}. */
+    /** Returns the sequence number of the last durable record. It is valid only after {@link #close()}. */
     public long durableRecords() {
         return writer.durableRecordSeq();
     }

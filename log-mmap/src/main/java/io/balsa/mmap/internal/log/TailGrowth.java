@@ -18,7 +18,7 @@ final class TailGrowth {
     private static final int FIRST_BYTES = 1 << 20;
     private static final int FIRST_POOLED_BYTES = 64 << 10;
     private static final int FACTOR = 4;
-    /** A borrowed tail has room for an entry of the time before the command that it was borrowed for. */
+    /** The extra room in a borrowed tail for a time entry before the command that it was borrowed for. */
     private static final int SLACK_BYTES = 256;
 
     private final Tail tail;
@@ -27,10 +27,10 @@ final class TailGrowth {
     private final int fullReserve;
     private final BufferGrowth memory;
     private final IntFunction<ByteBuffer> allocator = this::allocate;
-    /** Made with the next tail on the thread of {@link #memory}, which publishes both. */
+    /** The position table for the next tail. The thread of {@link #memory} allocates and publishes both together. */
     private long[] nextPositions;
     private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
-    /** The memory that the tail returns to; null unless it borrows. */
+    /** The initial buffer, to which the tail shrinks back. It is null unless the log borrows from a host. */
     private ByteBuffer first;
     /** Whether entries that are too long for {@link #first} have asked for room since the last {@link #isAwaited}. */
     private boolean isAsked;
@@ -62,9 +62,10 @@ final class TailGrowth {
     }
 
     /**
-     * Says whether {@code needed} bytes fit behind {@code appended}, and grows the tail for them. Never waits.
+     * Returns whether {@code needed} bytes fit after {@code appended}, and grows the tail for them if possible. It
+     * never waits.
      *
-     * @throws OutOfMemoryError where they are too long for the empty tail, and a larger one was refused
+     * @throws OutOfMemoryError when the bytes are too long for the empty tail, and a larger one was refused
      */
     boolean makeFit(long needed, long appended, long durable) {
         if (first != null && !borrowFor(needed, appended)) {
@@ -97,7 +98,10 @@ final class TailGrowth {
         return true;
     }
 
-    /** Returns whether the entries for which memory was demanded have asked again, and are yet to be appended. */
+    /**
+     * Returns whether the entries for which memory was demanded are still to be appended, and have asked for room since
+     * the last call. It clears {@code isAsked}.
+     */
     boolean isAwaited(long appended) {
         final boolean isAwaited = isAsked && appended < servedAt;
         isAsked = false;
@@ -108,12 +112,17 @@ final class TailGrowth {
         return share.isWaiting();
     }
 
-    /** Repays the memory as {@link BufferGrowth#giveBack} does. After true, {@link #shrinkAt} must follow. */
+    /**
+     * Repays the borrowed memory, or returns false while an allocation is under way. After true, the caller must call
+     * {@link #shrinkAt}.
+     *
+     * @param keepsTurn whether a demand that waits for the budget will be repeated
+     */
     boolean repay(boolean keepsTurn) {
         return memory.giveBack(keepsTurn);
     }
 
-    /** Returns to the first memory. All items before {@code appended} must be durable and given free. */
+    /** Shrinks the tail to its initial buffer. All items before {@code appended} must be durable and evicted. */
     void shrinkAt(long appended) {
         tail.shrinkAt(appended, first);
         places.narrow();
@@ -125,6 +134,10 @@ final class TailGrowth {
         return tail.capacity() < maxBytes && take(memory.poll(nextBytes(), allocator), appended);
     }
 
+    /**
+     * Switches the tail to {@code larger} at {@code appended}. Returns false if {@code larger} is null or no larger
+     * than the tail.
+     */
     private boolean take(ByteBuffer larger, long appended) {
         if (larger == null || larger.capacity() <= tail.capacity()) { // a forced step may have overtaken it
             return false;
@@ -134,7 +147,10 @@ final class TailGrowth {
         return true;
     }
 
-    /** Grows by a step for a record that was appended without room; false at the limit. */
+    /**
+     * Grows the tail at once, on this thread and regardless of the budget, for a record that has no room. Returns false
+     * if the tail has its maximum size.
+     */
     boolean step(long appended) {
         if (tail.capacity() == maxBytes) {
             return false;

@@ -3,10 +3,10 @@ package io.balsa.mmap.internal.segment;
 import java.util.Arrays;
 
 /**
- * Where entries lie on disk: one anchor for every {@link #SPACING} entries or {@link #SPACING_BYTES} bytes, and one
- * wherever the next entry does not follow the one before in the same segment. Between two anchors the entries lie one
- * behind the other, so a reader walks from the anchor at or before its index. Costs 16 bytes per anchor: 256 KiB of
- * memory for a million entries.
+ * Keeps a sparse index of the entries on disk. An anchor pairs an entry's index with its location. There is one for
+ * every {@link #SPACING} entries or {@link #SPACING_BYTES} bytes, and one wherever an entry does not directly follow
+ * its predecessor in the same segment. A reader scans forward from the anchor at or before its index. An anchor takes
+ * 16 bytes, which makes 256 KiB for a million entries.
  *
  * <p>Belongs to one thread at a time; {@link #provideChunk} alone may be called by another.
  */
@@ -34,12 +34,19 @@ public final class IndexMap {
         chunks[0] = new long[FIRST_ANCHORS * 2];
     }
 
-    /** Takes memory before {@link #add} needs it, from now on. Otherwise that call grows the map. */
+    /**
+     * Allocates the first chunk in full, and lets {@link #provideChunk} allocate later ones before {@link #add} needs
+     * them.
+     */
     public void allocateAhead() {
         allocatesAhead = true;
         chunks[0] = chunks[0] == null ? newChunk() : Arrays.copyOf(chunks[0], CHUNK * 2);
     }
 
+    /**
+     * Packs a segment's number and a record's file offset, {@code payload}, into a location. Locations sort in log
+     * order.
+     */
     public static long location(int segment, int payload) {
         return (long) segment << 32 | payload;
     }
@@ -48,6 +55,7 @@ public final class IndexMap {
         return (int) (location >>> 32);
     }
 
+    /** Returns the file offset of the record at {@code location}. */
     public static int payload(long location) {
         return (int) location;
     }
@@ -64,7 +72,7 @@ public final class IndexMap {
         lastSegment = segment(location);
     }
 
-    /** Notes that something else than the next entry lies behind the last one added. */
+    /** Makes the next added entry an anchor, because it does not directly follow the last one on disk. */
     public void breakRun() {
         broken = true;
     }
@@ -77,7 +85,7 @@ public final class IndexMap {
         broken = true;
     }
 
-    /** Forgets what is before {@code index}; at most a few entries less. */
+    /** Drops the anchors that are not needed to find the entries from {@code index} on. */
     public void dropBefore(long index) {
         if (index > lastIndex) {
             first = size;
@@ -100,7 +108,10 @@ public final class IndexMap {
         return first == size;
     }
 
-    /** The last anchor at or before a place in the log, one less than {@link #firstAnchor()} when there is none. */
+    /**
+     * Returns the number of the last anchor at or before the location {@code place}, or {@code firstAnchor() - 1} if
+     * there is none.
+     */
     public int anchorAt(long place) {
         int low = first - 1;
         int high = size - 1;
@@ -115,12 +126,12 @@ public final class IndexMap {
         return low;
     }
 
-    /** The first anchor. */
+    /** Returns the number of the first anchor that has not been dropped. */
     public int firstAnchor() {
         return first;
     }
 
-    /** The position of the anchor at or before {@code index}, which was added. */
+    /** Returns the number of the last anchor at or before the entry {@code index}, which must be in the map. */
     public int anchorBefore(long index) {
         int low = first;
         int high = size - 1;
@@ -143,7 +154,7 @@ public final class IndexMap {
         return chunks[anchor >>> CHUNK_BITS][(anchor & (CHUNK - 1)) * 2 + 1];
     }
 
-    /** The anchor behind the last one. */
+    /** Returns the last anchor's number plus one. That includes the dropped anchors before {@link #firstAnchor()}. */
     public int size() {
         return size;
     }

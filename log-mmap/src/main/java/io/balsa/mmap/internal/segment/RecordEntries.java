@@ -15,9 +15,9 @@ public final class RecordEntries {
     private static final int COUNT = GROUP + GroupSizeEncodingDecoder.numInGroupEncodingOffset();
     private static final int KIND_LENGTH = EntriesDecoder.EntryDecoder.sbeBlockLength();
 
-    /** A record of a run without its entries. */
+    /** The length of a run's record without its entries. */
     public static final int RUN_OVERHEAD = GROUP + GroupSizeEncodingDecoder.ENCODED_LENGTH;
-    /** What an entry of a run takes beside its command: its kind and its length. */
+    /** The bytes that precede each command in a run: the entry's kind and length. */
     public static final int ENTRY_OVERHEAD = KIND_LENGTH + EntriesDecoder.EntryDecoder.commandHeaderLength();
 
     private DirectBuffer buffer;
@@ -56,7 +56,10 @@ public final class RecordEntries {
         return Records.entryIndex(buffer, record) + (Records.isEntry(buffer, record) ? 0 : count(buffer, record) - 1);
     }
 
-    /** Returns where the entry of a run begins that has so many before it. */
+    /**
+     * Returns the buffer offset of the entry that follows the first {@code entries} entries of the run at
+     * {@code record}.
+     */
     public static int skip(DirectBuffer buffer, int record, int entries) {
         int entry = record + RUN_OVERHEAD;
         for (int i = 0; i < entries; i++) {
@@ -93,7 +96,7 @@ public final class RecordEntries {
         return Short.toUnsignedInt(buffer.getShort(at, LITTLE_ENDIAN));
     }
 
-    /** Goes to the first entry of a well-formed record that holds some. */
+    /** Positions this flyweight at the first entry of {@code record}, which must be well-formed and hold entries. */
     public RecordEntries wrap(DirectBuffer bytes, int record) {
         buffer = bytes;
         index = Records.entryIndex(bytes, record);
@@ -152,6 +155,7 @@ public final class RecordEntries {
         return offset;
     }
 
+    /** Returns the length of the current entry's command. */
     public int length() {
         return length;
     }

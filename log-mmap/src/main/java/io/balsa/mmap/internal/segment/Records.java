@@ -15,16 +15,17 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Where the fields of a record lie, and its checksum. The generated codecs write and read records; the offsets here
- * serve the places that look at one field of many records.
+ * Reads single fields of a log record, and computes its checksum. The generated codecs handle whole records; these
+ * methods serve code that needs one field of many records. The parameter {@code record} is the record's offset in
+ * {@code buffer}.
  */
 public final class Records {
     public static final int HEADER = RecordHeaderEncoder.ENCODED_LENGTH;
-    /** A record of an entry without its command. */
+    /** The length of a single-entry record without its command. */
     public static final int ENTRY_OVERHEAD = HEADER + EntryEncoder.BLOCK_LENGTH + EntryEncoder.commandHeaderLength();
     /**
-     * The version in the header of an entry that is neither command nor no-op. Records that older programs
-     * can read go on with the schema's: a program that knows no members in its log reads one that has none.
+     * The header version of an entry that is neither a command nor a no-op. Commands and no-ops keep the schema's
+     * version, so that older programs can read a log without configuration entries.
      */
     public static final int CONFIGURATION_VERSION = 3;
     /** The version in the header of a record of several entries, and the newest that is read. */
@@ -52,17 +53,17 @@ public final class Records {
     }
 
     /**
-     * Marks every record of one segment of one store. A log may hold anything, a copy of its own segments too; when
-     * recovery searches bytes for records, what a client stored must not look like one of ours.
+     * Computes the tag that every record of one segment of one store carries. When recovery scans for records, the tag
+     * tells them from a command that contains a copy of other records.
      */
     public static int storeTag(long storeId, int segment) {
         long mixed = (storeId ^ segment * 0x9E37_79B9_7F4A_7C15L) * 0xBF58_476D_1CE4_E5B9L;
         mixed = (mixed ^ mixed >>> 29) * 0x94D0_49BB_1331_11EBL;
-        // never 0: a blank page must not match
+        // The tag is never 0, so a blank page cannot match.
         return (int) (mixed >>> 32) | 1;
     }
 
-    /** The checksum a record should carry; {@code view} is a duplicate of its memory that this call may move. */
+    /** Computes the checksum that the record should carry. It changes the position and limit of {@code view}. */
     public static int crc(CRC32C crc, ByteBuffer view, int record, int recordLength) {
         view.limit(record + recordLength).position(record + SUMMED_FROM);
         crc.reset();
@@ -78,7 +79,7 @@ public final class Records {
         return buffer.getInt(record + CRC, ORDER);
     }
 
-    /** Header and body; not to be trusted before the checksum is verified. */
+    /** Returns the length of header and body, which cannot be trusted until the checksum is verified. */
     public static long recordLength(DirectBuffer buffer, int record) {
         return HEADER + (buffer.getInt(record + BODY_LENGTH, ORDER) & 0xFFFF_FFFFL);
     }
@@ -99,11 +100,12 @@ public final class Records {
         return buffer.getLong(record + RECORD_SEQ, ORDER);
     }
 
+    /** Returns whether the record has the single-entry form. It is false for a packed run of entries. */
     public static boolean isEntry(DirectBuffer buffer, int record) {
         return templateId(buffer, record) == EntryDecoder.TEMPLATE_ID;
     }
 
-    /** Of the record's first entry: both forms begin with index and term. */
+    /** Returns the index of the record's first entry, for a single entry as for a run. */
     public static long entryIndex(DirectBuffer buffer, int record) {
         return buffer.getLong(record + INDEX, ORDER);
     }
@@ -112,10 +114,12 @@ public final class Records {
         return buffer.getLong(record + TERM, ORDER);
     }
 
+    /** Returns the first index that a truncation record removes. */
     public static long truncatedFrom(DirectBuffer buffer, int record) {
         return buffer.getLong(record + FROM_INDEX, ORDER);
     }
 
+    /** Returns the last index that a compaction record drops. */
     public static long compactedTo(DirectBuffer buffer, int record) {
         return buffer.getLong(record + COMPACTED_TO, ORDER);
     }
@@ -124,11 +128,12 @@ public final class Records {
         return buffer.getLong(record + COMPACTED_TERM, ORDER);
     }
 
-    /** The last entry of the log when it was compacted. */
+    /** Returns the log's last index at the time of a compaction record. */
     public static long compactedLast(DirectBuffer buffer, int record) {
         return buffer.getLong(record + COMPACTED_LAST, ORDER);
     }
 
+    /** Returns the base index of a reset record. The log continues with the index after it. */
     public static long resetTo(DirectBuffer buffer, int record) {
         return buffer.getLong(record + RESET_TO, ORDER);
     }

@@ -6,7 +6,7 @@ import io.balsa.mmap.internal.disk.FileSpace;
 import org.agrona.BitUtil;
 
 /**
- * How a segment's bytes are used.
+ * Defines the layout of a segment file. Chronicle Queue, the library, uses both of its ends.
  *
  * <pre>
  *  0          BEGIN                                  softEnd         hardEnd   segmentBytes
@@ -20,7 +20,7 @@ import org.agrona.BitUtil;
 public final class SegmentSpace {
     /** At most this much is used by Chronicle Queue's header and index before the first record. */
     public static final int BEGIN = 48 << 10;
-    /** How long the writer sleeps between looks for the next segment. */
+    /** How long the writer sleeps between checks for the next segment. */
     public static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     /** The unit of the layout and of zeros ahead. The kernel's page may be a multiple of it. */
     public static final int PAGE = FileSpace.PAGE;
@@ -28,38 +28,43 @@ public final class SegmentSpace {
     private static final int LIBRARY_END = 24 << 10;
     private static final int WORD = 4;
     private static final int TURNS = 8;
-    /** Smaller segments are not made for speed. */
+    /** The minimum segment size for which {@link #firstSoftEnd} differs between members. */
     private static final int SMALLEST_STAGGERED = 16 << 20;
 
     private SegmentSpace() {
     }
 
+    /** Returns the bytes that a record takes in a segment, with its length word and alignment. */
     public static int footprint(int recordLength) {
         return BitUtil.align(recordLength, WORD) + WORD;
     }
 
-    /** Where a file may be cut off whose last record ends at {@code position}. */
+    /**
+     * Rounds {@code position}, the end of a record, up to the offset at which the next frame begins or the file may
+     * end.
+     */
     public static int fileEnd(int position) {
         return BitUtil.align(position, WORD);
     }
 
-    /** What a file of this length takes at most: whole pages, and one to say where they are. */
+    /** Returns the most disk space that a file of {@code fileLength} takes: whole pages, and one more for metadata. */
     static int onDisk(int fileLength) {
         return BitUtil.align(fileLength, PAGE) + PAGE;
     }
 
+    /** Returns the offset at which the reserve ends. */
     public static int hardEnd(int segmentBytes) {
         return segmentBytes - LIBRARY_END;
     }
 
+    /** Returns the offset at which the writer moves on to the next segment, if that is ready. */
     public static int softEnd(int segmentBytes) {
         return hardEnd(segmentBytes) - segmentBytes / 16;
     }
 
     /**
-     * Returns where a member leaves the first segment of a run, which is earlier the higher its id. Members write the
-     * same records, and would otherwise all begin each new segment at the same entry: a commit would wait for that,
-     * where it can do without any one member.
+     * Returns the soft end of the first segment after a start, staggered by {@code nodeId}. Members write the same
+     * records, so they would otherwise all change segments at the same entry, and a commit would have to wait for that.
      */
     public static int firstSoftEnd(int segmentBytes, int nodeId) {
         final int turn = segmentBytes < SMALLEST_STAGGERED ? 0 : Math.floorMod(nodeId, TURNS);

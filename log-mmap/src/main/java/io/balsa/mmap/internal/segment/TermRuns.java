@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 import io.balsa.raft.spi.RaftLog;
 
-/** The terms of a log's entries as runs of equal terms. */
+/** Maps a log's indexes to their Raft terms, stored as runs of equal terms. */
 public final class TermRuns {
     private long[] terms = new long[16];
     private long[] firstIndexes = new long[16];
@@ -54,7 +54,7 @@ public final class TermRuns {
         }
     }
 
-    /** The term of an entry that was added and is still there. */
+    /** Returns the term of the entry at {@code index}, which must have been added and not removed since. */
     public long termOf(long index) {
         int low = 0;
         int high = size - 1;

@@ -10,7 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** Packs a run of short entries from the {@link Tail} into one record. Belongs to the log thread. */
 public final class EntryPacker {
-    /** The longest record. A cold read of one entry reads and verifies that much at most. */
+    /** The maximum length of a packed record, which bounds the bytes verified to read one of its entries from disk. */
     public static final int MAX_BYTES = 16 << 10;
 
     private final Tail tail;
@@ -28,11 +28,11 @@ public final class EntryPacker {
     }
 
     /**
-     * Packs the entries from an item on, as long as they have its term and fit.
+     * Copies consecutive entries, from the item at {@code from} on, into one record, while they share a term and fit.
      *
      * @param from  the position of an item that is no padding
      * @param until the position before which items may be read
-     * @return the position behind what was packed: {@code from} if that item needs a record of its own
+     * @return the position after the last packed item, or {@code from} if that item needs a record of its own
      */
     public long pack(long from, long until) {
         final UnsafeBuffer first = tail.buffer(from);
@@ -53,7 +53,10 @@ public final class EntryPacker {
         return position;
     }
 
-    /** Adds all entries of an item, or none. Behind the first entry's kind and length, its bytes are copied as is. */
+    /**
+     * Copies all entries of the item at {@code position} into the record. Returns false, and copies nothing, if the
+     * item holds no entries, has another term or does not fit.
+     */
     private boolean add(long position, long term) {
         final UnsafeBuffer buffer = tail.buffer(position);
         final int item = tail.record(position);
@@ -73,12 +76,12 @@ public final class EntryPacker {
         return true;
     }
 
-    /** Returns the buffer that begins with the record. */
+    /** Returns the buffer that holds the last packed record at offset 0. */
     public UnsafeBuffer record() {
         return record;
     }
 
-    /** Returns a view of that buffer whose limits the caller may move. */
+    /** Returns a view of {@link #record()} whose position and limit the caller may move. */
     public ByteBuffer bytes() {
         return bytes;
     }

@@ -6,11 +6,11 @@ import io.balsa.raft.spi.StorageException;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What the loop thread and the log thread tell each other: positions in the {@link Tail}, each with one writer and a
- * pair of cache lines of its own.
+ * Holds the state that the loop thread and the log thread share: positions in the {@link Tail}, which thread may write
+ * to disk, and the first failure. Each position has one writer, and a pair of cache lines of its own.
  */
 public final class Progress {
-    /** In place of the position of an entry; positions begin at 0. */
+    /** Stands for the position of an entry when there is none. Real positions begin at 0. */
     public static final long NO_ENTRY = -1;
 
     private static final int APPENDED = 128;
@@ -20,12 +20,12 @@ public final class Progress {
     private static final int LIMIT_WITH_NEXT = 640;
     private static final int WRITER = 768;
     private static final int LENGTH = 896;
-    // Who may write: the log thread, nobody, or the thread that borrowed its work.
+    // The field WRITER says who may write to disk: the log thread, nobody, or a thread that borrowed its work.
     private static final int RUNNING = 0;
     private static final int PARKED = 1;
     private static final int LENT = 2;
 
-    /** Where the poisoned log failed. */
+    /** Describes the failure that has poisoned the log. */
     public record Failure(String message, Throwable cause) {
         StorageException toException() {
             return new StorageException(message, cause);
@@ -34,7 +34,7 @@ public final class Progress {
 
     private final UnsafeBuffer fields = new UnsafeBuffer(ByteBuffer.allocateDirect(LENGTH));
     private volatile Failure failure;
-    // Of the loop thread.
+    // Only the loop thread uses failureTold.
     private boolean failureTold;
     private volatile boolean closing;
     private volatile Runnable listener = () -> {};
@@ -43,9 +43,10 @@ public final class Progress {
         fields.putLong(DURABLE_ENTRY, NO_ENTRY);
     }
 
-    /** All items before this position may be written. Set by the loop thread. */
+    /** Publishes that the writer may take all items before {@code position}. The loop thread calls it. */
     public void setAppended(long position) {
-        // A full fence: the log thread announces that it parks and then looks here, we publish and then look there.
+        // This needs a full fence. The log thread stores WRITER and then loads APPENDED, and this thread does the
+        // reverse, so at least one sees the other's store.
         fields.putLongVolatile(APPENDED, position);
     }
 
@@ -54,8 +55,9 @@ public final class Progress {
     }
 
     /**
-     * All items before {@code position} are durable; the last entry among them ends the item at
-     * {@code lastEntry}, or {@link #NO_ENTRY}. Set by the log thread.
+     * Publishes that all items before {@code position} are durable, and runs the listener. The writer calls it.
+     *
+     * @param lastEntry the position of the last of those items that holds entries, or {@link #NO_ENTRY}
      */
     public void setDurable(long position, long lastEntry) {
         fields.putLongRelease(DURABLE_ENTRY, lastEntry);
@@ -63,7 +65,7 @@ public final class Progress {
         listener.run();
     }
 
-    /** Names what to run whenever there is something new for the loop thread. */
+    /** Sets the callback that wakes the loop thread after a force, a failure or {@link #announceRoom}. */
     public void setListener(Runnable wake) {
         listener = wake;
     }
@@ -73,20 +75,25 @@ public final class Progress {
         listener.run();
     }
 
+    /** Returns the position before which all items are durable. */
     public long durable() {
         return fields.getLongAcquire(DURABLE);
     }
 
     /**
-     * Returns the last entry before a position that {@link #durable()} has returned. If the log thread has named a
-     * later one since, it returns {@link #NO_ENTRY}, and the listener is about to run.
+     * Returns the position of the last item with entries before {@code durable}, a result of {@link #durable()}.
+     * Returns {@link #NO_ENTRY} if there is none, or if the writer has since published a later one, for which it runs
+     * the listener.
      */
     public long entryBefore(long durable) {
         final long entry = fields.getLongAcquire(DURABLE_ENTRY);
         return entry < durable ? entry : NO_ENTRY;
     }
 
-    /** How far the tail may grow so that the disk surely takes it: without and with the next segment prepared. */
+    /**
+     * Publishes the tail positions up to which records surely fit on disk: {@code alone} in the current segment, and
+     * {@code withNext} if the next segment is prepared too.
+     */
     public void setLimits(long alone, long withNext) {
         fields.putLongRelease(LIMIT_WITH_NEXT, withNext);
         fields.putLongRelease(LIMIT_ALONE, alone);
@@ -100,7 +107,7 @@ public final class Progress {
         return fields.getLongAcquire(LIMIT_WITH_NEXT);
     }
 
-    /** The log thread has nothing to write and is about to park. */
+    /** Marks the log thread as parked, so that its work can be borrowed. It does not block. */
     public void markParked() {
         fields.putIntVolatile(WRITER, PARKED);
     }
@@ -109,31 +116,35 @@ public final class Progress {
         return fields.getIntVolatile(WRITER) == PARKED;
     }
 
-    /** Gives a parked log thread its work back, and returns whether it was parked. Any thread. */
+    /**
+     * Changes the log thread's state from parked to running, and returns whether it did. It does not wake the thread.
+     * Any thread may call this.
+     */
     public boolean markRunning() {
         return parked() && fields.compareAndSetInt(WRITER, PARKED, RUNNING);
     }
 
-    /** Takes over the work of a parked log thread, with all its state, until {@link #giveBack}. */
+    /** Takes over the work and state of the log thread until {@link #giveBack}. Returns false if that is not parked. */
     public boolean borrow() {
         return fields.compareAndSetInt(WRITER, PARKED, LENT);
     }
 
+    /** Ends a {@link #borrow}, and leaves the log thread marked as parked. */
     public void giveBack() {
         fields.compareAndSetInt(WRITER, LENT, PARKED);
     }
 
-    /** Whether the log thread may touch its state. */
+    /** Returns whether the log thread owns the writer's state: it is neither parked nor has lent its work. */
     public boolean isWriterRunning() {
         return fields.getIntVolatile(WRITER) == RUNNING;
     }
 
-    /** The first failure stays, whichever thread meets it. */
+    /** Fails the log for good and wakes the loop thread. Only the first failure is kept. Any thread may call this. */
     public void poison(String message, Throwable cause) {
         poison(new Failure(message, cause));
     }
 
-    /** As above, without taking memory. */
+    /** Fails the log with a preallocated failure, unless it has failed already. It works when the heap is full. */
     public synchronized void poison(Failure first) {
         if (failure == null) {
             failure = first;
@@ -145,7 +156,7 @@ public final class Progress {
         return failure != null;
     }
 
-    /** Tells the loop thread of a failure, each time it asks. */
+    /** Throws a {@link StorageException} if the log has failed, on every call. The loop thread calls it. */
     public void checkHealthy() {
         final Failure found = failure;
         if (found != null) {
@@ -154,11 +165,12 @@ public final class Progress {
         }
     }
 
-    /** Whether the loop thread has been told of a failure. */
+    /** Returns whether {@link #checkHealthy} has thrown. */
     public boolean failureTold() {
         return failureTold;
     }
 
+    /** Asks the writer to finish its work and stop. It neither wakes the writer nor waits for it. */
     public void close() {
         closing = true;
     }

@@ -21,7 +21,9 @@ public final class SpareBuffers {
     private SpareBuffers() {
     }
 
-    /** Returns a buffer as {@link ByteBuffer#allocateDirect} does. */
+    /**
+     * Returns a zeroed direct buffer of exactly {@code bytes} bytes: a released one if there is one, or else a new one.
+     */
     public static ByteBuffer allocate(int bytes) {
         final ByteBuffer spare = take(bytes);
         if (spare == null) {
@@ -42,7 +44,7 @@ public final class SpareBuffers {
         return null;
     }
 
-    /** Takes a buffer that no thread will touch again. */
+    /** Offers {@code buffer} for reuse, if it is direct. No thread may touch it afterwards. */
     public static synchronized void release(ByteBuffer buffer) {
         if (buffer.isDirect()) {
             SPARES.addFirst(new WeakReference<>(buffer));

@@ -16,21 +16,21 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The newest records in memory, as a ring of items. The loop thread builds records here, entries are replicated and
- * applied from here, and the log thread seals and copies them to disk.
+ * Holds the newest records in memory, in a ring buffer of items. The loop thread builds records here, and entries are
+ * replicated and applied from here. The log thread completes their headers and copies them to disk.
  *
  * <pre>
  *   0            4              8           16
  *  +------------+--------------+-----------+----------------------------+
  *  | item bytes | record bytes | location  | record: header, body ...   |   aligned to 8; record bytes 0: padding
  *  +------------+--------------+-----------+----------------------------+
- *   loop         loop           log thread  loop; header sealed by the log thread
+ *   loop         loop           log thread  loop; header completed by the log thread
  * </pre>
  *
  * <p>An item holds one entry, a {@link TailRun run} of short ones, or another record.
  *
  * <p>A position counts bytes since the log was opened; its low bits are the offset in the ring. The loop thread alone
- * gives space free, and only behind what is durable, so what the log thread reads stays where it is. The ring
+ * evicts items, and only durable ones, so what the log thread reads stays where it is. The ring
  * starts small; {@code TailGrowth} replaces it.
  */
 public final class Tail {
@@ -39,7 +39,10 @@ public final class Tail {
     private static final int RECORD_LENGTH = 4;
     private static final int LOCATION = 8;
 
-    /** Holds the items from a position on; earlier ones are in the ring that it replaced. */
+    /**
+     * Holds the items from the position {@code from} on. Earlier items are in {@code older}, the ring that this one
+     * replaced.
+     */
     private static final class Ring {
         final long from;
         final int capacity;
@@ -76,7 +79,9 @@ public final class Tail {
         return newest.capacity;
     }
 
-    /** Puts the items from {@code position} on into a larger ring. Earlier ones stay where the log thread has them. */
+    /**
+     * Switches to the buffer {@code larger} for the items from {@code position} on. Earlier items stay in the old ring.
+     */
     public void growAt(long position, ByteBuffer larger) {
         newest = new Ring(position, larger, newest);
     }
@@ -86,7 +91,10 @@ public final class Tail {
         return newest.buffer.byteBuffer();
     }
 
-    /** Goes on at {@code position} in the {@code first} memory. All earlier items must be durable and given free. */
+    /**
+     * Switches back to the initial buffer {@code first} at {@code position}, and releases the larger ones. All earlier
+     * items must be durable and evicted.
+     */
     public void shrinkAt(long position, ByteBuffer first) {
         final Ring grown = newest;
         newest = new Ring(position, first, null);
@@ -97,12 +105,12 @@ public final class Tail {
         }
     }
 
-    /** Whether items of the newest ring have been given free already. */
+    /** Returns whether {@code head}, the position of the oldest item kept, has passed the start of the newest ring. */
     public boolean hasLapped(long head) {
         return head > newest.from;
     }
 
-    /** Lets go of the smaller rings once {@code head} is a lap beyond them. */
+    /** Drops the older rings once {@code head} is more than the newest ring's capacity beyond them. */
     public void dropRingsBefore(long head) {
         final Ring ring = newest;
         if (ring.older != null && head - ring.from > ring.capacity) {
@@ -123,21 +131,25 @@ public final class Tail {
         return ringOf(position).buffer;
     }
 
-    /** Returns a view of that buffer whose limits belong to the log thread. */
+    /** Returns a view of the buffer that holds {@code position}. Only the writer may move its position and limit. */
     public ByteBuffer bytes(long position) {
         return ringOf(position).bytes;
     }
 
-    /** The most entries the ring can hold. */
+    /** Returns the maximum number of entries in a ring of {@code capacity} bytes. */
     public static int maxEntries(int capacity) {
         return capacity / itemLength(Records.ENTRY_OVERHEAD);
     }
 
+    /** Returns the bytes that a record takes in the ring, with its item header and alignment. */
     public static int itemLength(int recordLength) {
         return BitUtil.align(ITEM_HEADER + recordLength, ALIGNMENT);
     }
 
-    /** Where an item of a record of this length begins if it goes behind {@code position}: records never wrap. */
+    /**
+     * Returns where an item for a record of {@code recordLength} would begin: at {@code position}, or at the ring's
+     * next wrap if it does not fit before the end. It changes nothing.
+     */
     public long start(long position, int recordLength) {
         final int toEnd = newest.capacity - newest.offset(position);
         return itemLength(recordLength) <= toEnd ? position : position + toEnd;
@@ -189,6 +201,10 @@ public final class Tail {
         header.bodyLength(ResetEncoder.BLOCK_LENGTH);
     }
 
+    /**
+     * Writes an item's header at {@code start}, pads any gap from {@code position}, and returns the record's buffer
+     * offset.
+     */
     private int claim(long position, long start, int recordLength) {
         if (start != position) {
             resize(newest.buffer, record(position), (int) (start - position), 0);
@@ -198,29 +214,30 @@ public final class Tail {
         return record;
     }
 
-    /** The position behind the item at {@code position}. */
+    /** Returns the position that follows the item at {@code position}. */
     public long next(long position) {
         final Ring ring = ringOf(position);
         return position + ring.buffer.getInt(ring.offset(position));
     }
 
-    /** The offset in {@link #buffer} of the item's record. */
+    /** Returns the offset in {@link #buffer} of the record of the item at {@code position}. */
     public int record(long position) {
         return ringOf(position).offset(position) + ITEM_HEADER;
     }
 
-    /** 0 when the item is padding. */
+    /** Returns the length of the record in the item at {@code position}, or 0 if the item is padding. */
     public int recordLength(long position) {
         final Ring ring = ringOf(position);
         return ring.buffer.getInt(ring.offset(position) + RECORD_LENGTH);
     }
 
+    /** Stores the disk location of the item's record. The writer calls it before it reports the item as durable. */
     public void setLocation(long position, long location) {
         final Ring ring = ringOf(position);
         ring.buffer.putLong(ring.offset(position) + LOCATION, location);
     }
 
-    /** Where the record lies on disk; to be asked for durable items only. */
+    /** Returns the disk location (segment and offset) of the item's record. The item must be durable. */
     public long location(long position) {
         final Ring ring = ringOf(position);
         return ring.buffer.getLong(ring.offset(position) + LOCATION);

@@ -6,8 +6,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Gathers short entries of one term in the newest item of the {@link Tail}, in the form that they have on disk. So the
- * log thread copies, and the loop gives free, a run at a time. Belongs to the loop thread.
+ * Gathers consecutive short entries of one term, a run, in the newest item of the {@link Tail}, in their disk format.
+ * The log thread can then copy, and the loop evict, a whole run at a time. Only the loop thread uses it.
  *
  * <p>The item takes at least {@link #MIN_BYTES} for each entry, which keeps {@link Tail#maxEntries} true.
  */
@@ -24,9 +24,9 @@ public final class TailRun {
     private long term;
     private int record;
     private int recordLength;
-    /** 0 once the run is closed. */
+    /** The number of entries in the open run, or 0 if no run is open. */
     private int count;
-    /** How long the item may become. */
+    /** The maximum length of the open run's item, in bytes. */
     private int room;
 
     public TailRun(Tail tail) {

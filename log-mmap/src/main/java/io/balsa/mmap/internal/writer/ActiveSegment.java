@@ -6,31 +6,33 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Brings framed records into the segment in use and forces them, in one of the ways of {@code MmapConfig.Writer}. Both
- * put the same bytes at the same places. Belongs to the log thread.
+ * Writes framed records into the current segment and forces them. Each {@code MmapConfig.Writer} has an implementation,
+ * and both produce the same records at the same offsets. Only the writer uses it.
  */
 interface ActiveSegment extends Closeable {
-    /** How many bytes are written at once, as a rule. */
+    /** The usual maximum length of one write, in bytes. */
     int STEP_BYTES = 256 << 10;
 
     /** Returns how many bytes the caller is to gather for one write. Only a longer record may come in parts. */
     int stepBytes();
 
     /**
-     * Goes over to another segment and forces all of it, the library's header and the file's size too.
+     * Switches to the segment {@code file} and forces all of it, including Chronicle's header and the file's size.
      *
-     * @param payload where its first record lies
-     * @param end     where that record ends
+     * @param payload the offset of the segment's first record, which is already written
+     * @param end the offset at which that record ends
      */
     void begin(Path file, int payload, int end) throws IOException;
 
-    /** Writes bytes to a place in the file; they are durable after the next {@link #writeAndForce}. */
+    /**
+     * Writes {@code bytes} at the file offset {@code position}. They are durable after the next {@link #writeAndForce}.
+     */
     void write(ByteBuffer bytes, int position) throws IOException;
 
-    /** Writes bytes to a place in the file, and makes them durable and all that was written before. */
+    /** Writes {@code bytes} at the file offset {@code position}, and makes them and all earlier writes durable. */
     void writeAndForce(ByteBuffer bytes, int position) throws IOException;
 
-    /** Checks the place behind the records, which are all durable, before the library marks the segment's end there. */
+    /** Checks that Chronicle can write the segment's end marker after the last record. All records must be durable. */
     default void prepareEnd() throws IOException {
     }
 }

@@ -6,8 +6,9 @@ import java.util.function.LongSupplier;
 import io.balsa.mmap.internal.tail.Progress;
 
 /**
- * Keeps the starts of two forces apart where entries count in memory. Nobody waits for such a force as a rule, and one
- * after the other they would take the processors from the commands. The loop thread ends the pause for what does wait.
+ * Keeps a minimum time between the starts of two forces under {@code MEMORY_QUORUM}. Commits do not normally wait for
+ * those forces, which would take processor time from the commands if they ran back to back. The loop thread ends the
+ * pause when a force is needed soon.
  */
 public final class ForcePause {
     private final Progress progress;
@@ -24,7 +25,10 @@ public final class ForcePause {
         this.endNs = clock.getAsLong();
     }
 
-    /** Lets no item before a position wait, and returns whether the log thread must be woken for that. */
+    /**
+     * Exempts the items before the tail position {@code position} from the pause. Returns whether the caller must wake
+     * the writer for that.
+     */
     public boolean endBefore(long position) {
         if (pauseNs == 0 || position <= urgent) {
             return false;

@@ -22,8 +22,8 @@ import net.openhft.posix.MAdviseFlag;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Holds the Chronicle Queue of one run. The queue begins empty in a directory of its own: the library never meets a
- * file of a former run, which it might repair, rename or go on writing to.
+ * Holds the Chronicle Queue of one run, which lasts from opening the log to closing it. The queue begins empty in a
+ * directory of its own, so Chronicle never meets a former run's file, which it might repair, rename or append to.
  *
  * <p>A cycle is a segment: the queue's clock is our segment number. The block size is the segment size, so a segment
  * is one mapping. The queue never syncs; {@link ActiveSegment} forces the file itself, because the library's own sync
@@ -35,7 +35,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>All methods belong to one thread at a time.
  */
 public final class Journal implements AutoCloseable {
-    // Its index has an entry for every 2^20 documents only: we keep our own.
+    // This cycle indexes only every 2^20th document, which suffices because the log keeps an index of its own.
     private static final SparseRollCycles CYCLE = SparseRollCycles.LARGE_HOURLY_XSPARSE;
     private static final long CYCLE_MILLIS = TimeUnit.HOURS.toMillis(1);
     private static final long TABLE_BYTES = 128 << 10;
@@ -55,8 +55,8 @@ public final class Journal implements AutoCloseable {
     private long mapping;
 
     /**
-     * Opens the queue; {@code firstSegment} is created by the first write. The library maps a table of its own as well,
-     * which must have its space before: a page of a mapping that finds none ends the process.
+     * Opens the queue; the first write creates {@code firstSegment}. Chronicle's table file is allocated beforehand,
+     * because a mapped page that finds no disk space ends the process.
      */
     public Journal(Path runDirectory, int firstSegment, int segmentBytes, SpareSpace disk) throws IOException {
         disk.preallocateIfRoom(runDirectory.resolve(SegmentFiles.TABLE), TABLE_BYTES);
@@ -79,8 +79,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Begins the current segment with a record. Others follow by {@link #append}, or are all put behind it without the
-     * library's doing; it passes over those as over another appender's.
+     * Writes the first record of the current segment. Later records either all go through {@link #append}, or are all
+     * written directly to the file, where Chronicle skips them like those of another appender.
      *
      * @return where in the segment's file the record lies
      */
@@ -130,27 +130,27 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Takes the pages of a range out of the mapping, which keeps what was stored. A force would protect each by itself,
-     * and interrupt the other processors each time. Best effort.
+     * Removes the pages between two file offsets from the mapping, as a best effort; their data stays in the page
+     * cache. A force would otherwise write-protect each page separately, and interrupt the other processors each time.
      */
     void unmapPages(int from, int to) {
         ChronicleLibrary.advise(mapping, from, to, MAdviseFlag.MADV_DONTNEED.value());
     }
 
     /**
-     * Read-ahead would fill the page cache with large folios, and a force writes each folio it finds dirty as a whole:
-     * hundreds of kilobytes for one small record. Without read-ahead a page is brought in alone. Best effort: what is
-     * durable does not depend on it.
+     * Turns read-ahead off for the segment's mapping. Read-ahead would fill the page cache with large folios, and a
+     * force writes a dirty folio as a whole: hundreds of kilobytes for one small record. Durability does not depend on
+     * this advice.
      */
     private void adviseSmallPages() {
         ChronicleLibrary.advise(mapping, 0, segmentBytes, MAdviseFlag.MADV_RANDOM.value());
     }
 
     /**
-     * The next write goes to a new segment. With it the library marks the end of this one, which it would look for from
-     * the last record on that it wrote itself: behind {@link SegmentByCalls} the first, for up to 160 ms.
+     * Makes the next write begin a new segment. Chronicle then writes an end marker into the current one.
      *
-     * @param end where the next record would belong
+     * @param end the file offset after the last record. Without it Chronicle would scan from the last record that it
+     *     wrote itself, which takes up to 160 ms with {@link SegmentByCalls}
      */
     void roll(int end) {
         appender.wire().bytes().writePosition(end);
@@ -161,7 +161,7 @@ public final class Journal implements AutoCloseable {
         return segment;
     }
 
-    /** The file the last write went to. */
+    /** Returns the current segment's file, and throws if Chronicle's last write went to another. */
     Path file() {
         final Path expected = SegmentFiles.segmentFile(runDirectory, segment);
         final Path actual = appender.currentFile().toPath();
@@ -172,7 +172,7 @@ public final class Journal implements AutoCloseable {
         return expected;
     }
 
-    /** The current segment's file by its name; for messages. */
+    /** Returns the path that the current segment should have, without a check, for error messages. */
     Path namedFile() {
         return SegmentFiles.segmentFile(runDirectory, segment);
     }
@@ -181,7 +181,8 @@ public final class Journal implements AutoCloseable {
     public void close() {
         appender.close();
         queue.close();
-        // The library lets go of the files on a thread of its own: whoever closed the log may unmount the disk.
+        // Chronicle releases files in the background. That is finished here, since the caller may unmount the disk
+        // next.
         BackgroundResourceReleaser.releasePendingResources();
     }
 }

@@ -37,16 +37,18 @@ import io.balsa.raft.spi.TimerSlack;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The log thread: brings records from the tail to the segment, forces, says so. Group commit needs no timer: the next
- * batch is whatever came in during the last force. While it sleeps, the loop may {@link #writeBorrowed borrow} its
- * work, and with it all that belongs to the log thread. A pooled log has {@link #writePooled tasks} in its place.
+ * Copies records from the tail to the current segment, forces them, and publishes the durable position. Group commit
+ * needs no timer: the next batch is whatever was appended during the last force.
+ *
+ * <p>It runs on the log thread. While that thread is parked, the loop may borrow its work and all of its state; see
+ * {@link #writeBorrowed}. A pooled log has no log thread, and calls {@link #writePooled} from a task.
  */
 public final class LogWriter implements Runnable {
     // Bounds how long the first entry of a batch waits for the last.
     private static final int BATCH_BYTES = 4 << 20;
     /**
-     * The disk counts as quick after so many forces in a row that took this long at most. So fewer than one force in a
-     * hundred is slow on the loop of a leader, where it delays commits that the other disks could have made.
+     * The disk counts as quick after this many forces in a row of at most {@link #QUICK_NS}. So fewer than one force in
+     * a hundred is slow on a leader's loop, where it would delay commits that the followers' disks could have made.
      */
     private static final int QUICK_FORCES = 100;
     private static final long QUICK_NS = 1_000_000;
@@ -135,11 +137,12 @@ public final class LogWriter implements Runnable {
         this.prevCrc = recovered.lastCrc();
     }
 
-    /** The record sequence up to which everything is durable; for the thread that waited for this one to end. */
+    /** Returns the sequence number of the last durable record. Other threads may call it once the writer has ended. */
     public long durableRecordSeq() {
         return durableRecordSeq;
     }
 
+    /** Returns the object that spaces the forces. It does not pause the writer. */
     public ForcePause pause() {
         return pause;
     }
@@ -148,7 +151,9 @@ public final class LogWriter implements Runnable {
         return level;
     }
 
-    /** Returns whether entries are packed, as they then are for good. Any thread. */
+    /**
+     * Returns whether short entries are packed into shared records. Once true, it stays true. Any thread may call this.
+     */
     public boolean packs() {
         return level.isReached() && !documentPerEntry;
     }
@@ -161,7 +166,7 @@ public final class LogWriter implements Runnable {
     /** Begins the first segment of this run, on the opener's thread, before the log thread starts. */
     public void begin() throws IOException {
         final int payload = beginSegment();
-        // The library's framing is an assumption of ours: see that we can read what it wrote before relying on it.
+        // Balsa's reader assumes Chronicle Queue's framing, so the first record is read back to check that.
         try (SegmentView view = SegmentView.open(journal.file(), journal.segment(), disk)) {
             if (view.firstPayload() != payload || !view.isRecord(payload)) {
                 throw new RaftException("a record written to " + journal.file() + " cannot be read back; "
@@ -186,6 +191,12 @@ public final class LogWriter implements Runnable {
         }
     }
 
+    /**
+     * Writes and forces batches, and returns whether the log is still open. When the log closes or fails, it releases
+     * the files.
+     *
+     * @param waitsForMore whether to wait for further records, or to return once all are durable
+     */
     private boolean write(boolean waitsForMore) {
         boolean goesOn = false;
         try {
@@ -214,10 +225,13 @@ public final class LogWriter implements Runnable {
             + "; nothing since counts as durable, stop this node and check the disk", cause);
     }
 
-    /** Returns false when the log is closing and all is durable, or when it has failed. */
+    /**
+     * Writes and forces batches. Returns true when no work is left and {@code waitsForMore} is false. Returns false
+     * when the log is closing and all is durable, or when it has failed.
+     */
     private boolean writeBatches(boolean waitsForMore) throws IOException {
         while (!progress.poisoned()) {
-            final boolean isClosing = progress.closing(); // first: all that was handed over before it is seen below
+            final boolean isClosing = progress.closing(); // read first, so that appended covers all earlier items
             final long appended = progress.appended();
             if (level.isDue()) {
                 reachLevel();
@@ -247,7 +261,9 @@ public final class LogWriter implements Runnable {
         return batch.grownBytes();
     }
 
-    /** Has the writer give that memory back before its next batch. Any thread. */
+    /**
+     * Asks the writer to shrink its write buffer to the initial size before its next batch. Any thread may call this.
+     */
     public void shrinkSoon() {
         isShrinkDue = true;
     }
@@ -285,10 +301,11 @@ public final class LogWriter implements Runnable {
         }
         final long reached = written;
         progress.giveBack();
-        // Whoever found the work lent has woken nobody.
+        // A thread that published work while the writer was lent has woken nobody, so this one checks for such work.
         return progress.appended() != reached || progress.closing() || progress.poisoned() || level.isDue();
     }
 
+    /** Records in the vote file that the log may use the newer formats, or fails the log if that write fails. */
     private void reachLevel() {
         try {
             level.reach();
@@ -297,6 +314,10 @@ public final class LogWriter implements Runnable {
         }
     }
 
+    /**
+     * Adds the items from {@code written} up to {@code appended} to {@code batch}, and stops after about
+     * {@link #BATCH_BYTES}. The caller forces them.
+     */
     private void writeBatch(long appended) throws IOException {
         final long enough = written + BATCH_BYTES;
         final boolean packs = packs();
@@ -314,7 +335,10 @@ public final class LogWriter implements Runnable {
         }
     }
 
-    /** Writes the record that holds the entries of the tail up to a position. */
+    /**
+     * Adds the packer's record to {@code batch}, stores its location in the items that it covers, and moves
+     * {@code written} to {@code end}.
+     */
     private void writePacked(long end) throws IOException {
         final int length = packer.length();
         rollIfFull(length);
@@ -329,6 +353,10 @@ public final class LogWriter implements Runnable {
         }
     }
 
+    /**
+     * Adds the record of the item at {@code written} to {@code batch}, and stores its location. The caller advances
+     * {@code written}.
+     */
     private void writeItem(int length) throws IOException {
         rollIfFull(length);
         final UnsafeBuffer tailBuffer = tail.buffer(written);
@@ -342,13 +370,16 @@ public final class LogWriter implements Runnable {
             case TruncateDecoder.TEMPLATE_ID -> nextIndex = Records.truncatedFrom(tailBuffer, record);
             case ResetDecoder.TEMPLATE_ID -> nextIndex = Records.resetTo(tailBuffer, record) + 1;
             default -> {
-                // a compaction: the next entry is the one it was
+                // A compaction record leaves nextIndex unchanged.
             }
         }
         completeHeader(tailBuffer, tailBytes, record, length);
         tail.setLocation(written, IndexMap.location(journal.segment(), batch.add(tailBytes, record, length)));
     }
 
+    /**
+     * Gives a record its store tag, the next sequence number, and a checksum that is chained to the previous record.
+     */
     private void completeHeader(UnsafeBuffer buffer, ByteBuffer bytes, int record, int length) {
         header.wrap(buffer, record).storeTag(storeTag).prevCrc(prevCrc & 0xFFFF_FFFFL).recordSeq(nextRecordSeq)
             .durableSeq(durableRecordSeq);
@@ -357,7 +388,7 @@ public final class LogWriter implements Runnable {
         nextRecordSeq++;
     }
 
-    /** Writes what is still to be written, makes it durable, and only then says so. */
+    /** Writes the rest of {@code batch}, forces it to disk, and only then publishes {@code written} as durable. */
     private void force() throws IOException {
         final long beganNs = clock.getAsLong();
         meter.begin(beganNs);
@@ -368,13 +399,17 @@ public final class LogWriter implements Runnable {
         if (isQuick != (quickForces == QUICK_FORCES)) {
             isQuick = quickForces == QUICK_FORCES;
         }
-        if (progress.poisoned()) { // by who forces zeros in the same file: what it was told of may be ours
+        if (progress.poisoned()) { // the preparer forces this file too, and may have got this batch's error
             throw new IOException("the log has failed elsewhere");
         }
         onAllDurable();
         progress.setDurable(written, lastEntry);
     }
 
+    /**
+     * Forces the current segment and begins the next, if a record of {@code length} would pass {@code softEnd}. While
+     * the next segment is not ready, it uses this one's reserve, and blocks once that is used up.
+     */
     private void rollIfFull(int length) throws IOException {
         final int end = batch.position() + SegmentSpace.footprint(length);
         if (end <= softEnd) {
@@ -385,8 +420,8 @@ public final class LogWriter implements Runnable {
         if (!preparer.claim(next) && end <= SegmentSpace.hardEnd(segmentBytes)) {
             return;
         }
-        // The new segment's header says that everything before it is durable, so that must be true first; nor shall
-        // what is written wait for space that only its successors need.
+        // The new segment's header declares all earlier records durable, so they are forced first. This also keeps them
+        // from waiting for space that only later records need.
         force();
         while (!preparer.claim(next)) {
             preparer.wakeIfDue(System.nanoTime()); // the loop stops polling when it closes the log
@@ -408,6 +443,9 @@ public final class LogWriter implements Runnable {
         beginSegment();
     }
 
+    /**
+     * Writes and forces a new segment's header record, requests the next segment, and returns the record's file offset.
+     */
     private int beginSegment() throws IOException {
         storeTag = Records.storeTag(identity.storeId(), journal.segment());
         new SegmentHeaderEncoder().wrapAndApplyHeader(ownRecord, 0, header)
@@ -428,12 +466,14 @@ public final class LogWriter implements Runnable {
         return payload;
     }
 
+    /** Records that all records so far are durable, and publishes the space that is left. */
     private void onAllDurable() {
         durableRecordSeq = nextRecordSeq - 1;
         length.reached(durableRecordSeq);
         publishLimits();
     }
 
+    /** Completes the header of {@code ownRecord}, a segment header or close record, and returns the record's length. */
     private int completeOwnHeader(int blockLength) {
         header.wrap(ownRecord, 0).bodyLength(blockLength);
         final int length = Records.HEADER + blockLength;
@@ -441,6 +481,7 @@ public final class LogWriter implements Runnable {
         return length;
     }
 
+    /** Tells the loop thread up to which tail positions records surely fit on disk. */
     private void publishLimits() {
         // A staggered end holds only when the next segment is ready: without one, this segment is used in full.
         final int left = Math.max(0, SegmentSpace.softEnd(segmentBytes) - batch.position());
@@ -450,7 +491,7 @@ public final class LogWriter implements Runnable {
         progress.setLimits(written + left, written + leftHere + leftNext);
     }
 
-    /** Marks a clean stop: recovery then knows that nothing is missing. */
+    /** Writes and forces a close record, from which recovery knows that nothing is missing. The files stay open. */
     private void close() throws IOException {
         new CloseEncoder().wrapAndApplyHeader(ownRecord, 0, header).lastIndex(nextIndex - 1);
         batch.add(ownBytes, 0, completeOwnHeader(CloseEncoder.BLOCK_LENGTH));
@@ -458,7 +499,7 @@ public final class LogWriter implements Runnable {
         stale.forceZeros();
     }
 
-    /** Lets go of the files, also when the log failed. */
+    /** Closes the files, also after a failure. An error in closing fails the log. */
     public void release() {
         isReleased = true;
         zeros.leave();

@@ -12,17 +12,17 @@ import org.agrona.BitUtil;
  * Drops the pages that a reader, such as a backup tool, has cached ahead of the mapped writer. Read-ahead brings them
  * in as large folios, and a force writes a dirty folio as a whole.
  *
- * <p>A look asks whether one page beyond the log's own is cached, so a log that nobody reads keeps its cache. All of
+ * <p>A check asks whether one page beyond the log's own is cached, so a log that nobody reads keeps its cache. All of
  * this is advice: it changes no byte, and a page that it drops is as one that the kernel has evicted. Belongs to the
  * log thread.
  */
 final class PagesAhead {
-    /** The number of forces from one look to the next. */
+    /** The number of forces between two checks. */
     static final int CHECK_FORCES = 32;
-    /** As above, where the cache is hidden, or a drop has had no effect: on tmpfs, or on a reader's mapping. */
+    /** The forces between two checks if the cache cannot be queried, or a drop had no effect, as on tmpfs. */
     static final int RARE_CHECK_FORCES = 1024;
 
-    /** Where pages have 4 KiB. The kernel drops only the folios that lie wholly within a range. */
+    /** The largest folio with pages of 4 KiB. The kernel drops only folios that lie wholly within a range. */
     private static final int LARGEST_FOLIO = 2 << 20;
     private static final int LARGEST_PAGE = 64 << 10;
 
@@ -31,10 +31,10 @@ final class PagesAhead {
     private Path file;
     private MappedByteBuffer mapped;
     private int forcesLeft;
-    /** Whether the last look found a reader's page. Its drop passed over folios that were being read or zeroed. */
+    /** Whether the last check found a reader's page. Its drop skipped folios that were being read or zeroed. */
     private boolean wasRead;
 
-    /** @param zerosEnd tells where the zeros ahead end; 0 without any */
+    /** Creates the check. {@code zerosEnd} supplies the offset at which the log's own zeros end, or 0 without any. */
     PagesAhead(Disk disk, IntSupplier zerosEnd) {
         this.disk = disk;
         this.zerosEnd = zerosEnd;
@@ -47,14 +47,14 @@ final class PagesAhead {
         wasRead = false;
     }
 
-    /** Counts a force, and returns whether a look is due. */
+    /** Counts a force, and returns whether a {@link #check} is due. */
     boolean countForce() {
         return --forcesLeft <= 0;
     }
 
     /**
-     * Drops the cache from the folio in which the records end, if a reader has been there. Where the cache is hidden,
-     * one may always have been. All records are durable.
+     * Drops the cached pages from the last record's folio on, if another reader has cached pages ahead. If the cache
+     * cannot be queried, it assumes such a reader. All records must be durable.
      *
      * @param mapping  the address of the appender's mapping
      * @param lastWord where the last record begins
@@ -84,6 +84,9 @@ final class PagesAhead {
         wasRead = isRead;
     }
 
+    /**
+     * Drops the cache from the last record's folio to the file's end, and reloads the pages that the log itself needs.
+     */
     private void drop(long mapping, int lastWord, int storedTo, int ownEnd) {
         final int from = Math.max(SegmentSpace.BEGIN, storedTo / LARGEST_FOLIO * LARGEST_FOLIO);
         disk.dropPages(file, mapping, from, mapped.capacity());
@@ -91,8 +94,11 @@ final class PagesAhead {
         disk.loadPages(mapping, lastWord, ownEnd);
     }
 
+    /**
+     * Returns whether the page at the offset {@code page} is cached although the log's own zeros have not reached it.
+     */
     private boolean isForeign(int page) {
-        // The zeros come last, since the preparer may reach the page meanwhile.
+        // zerosEnd is read last, since the preparer may reach the page meanwhile.
         return page < mapped.capacity() && disk.isCached(mapped, page) && zerosEnd.getAsInt() <= page;
     }
 }

@@ -7,8 +7,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Does the work of one of a log's threads on a pool. The work runs on one thread at a time, sees all that it did on the
- * thread before, and begins anew after every {@link #wake}. Any thread.
+ * Runs the work of one of a log's threads on a pool. Runs never overlap, each sees the effects of the one before, and a
+ * run begins after every {@link #wake} until the work has ended. Any thread may call the methods.
  */
 public final class PooledTask {
     private static final int IDLE = 0;
@@ -32,19 +32,19 @@ public final class PooledTask {
         this.work = work;
     }
 
-    /** Has the work look at what the caller has published in volatile fields. */
+    /** Schedules a run of the work, or another run if one is under way. Wake-ups before a run are merged. */
     public void wake() {
         if (state.get() != WOKEN && state.getAndSet(WOKEN) == IDLE) {
             pool.execute(task);
         }
     }
 
-    /** Ends a park within the work, if that is running. */
+    /** Unparks the thread that is running the work, if any. It does not schedule a run. */
     public void unpark() {
         LockSupport.unpark(runner);
     }
 
-    /** Wakes the work, which has been told to end, and waits until it has. An interrupt stays set. */
+    /** Wakes the work, which must have been told to end, and waits until it has. The interrupt flag is preserved. */
     public void awaitEnd() {
         wake();
         unpark();
@@ -57,6 +57,7 @@ public final class PooledTask {
         } while (workOnce() && !state.compareAndSet(RUNNING, IDLE));
     }
 
+    /** Runs the work once, and returns false if it has ended for good. */
     private boolean workOnce() {
         boolean goesOn = false;
         try {

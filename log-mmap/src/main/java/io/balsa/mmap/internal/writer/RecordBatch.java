@@ -11,9 +11,8 @@ import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Records on their way into a segment, framed as Chronicle Queue frames its documents. Those of a batch go there
- * together, and are durable when the call returns that writes them; only if they are too long for that are some written
- * before. Belongs to the log thread.
+ * Stages records in a buffer, framed as Chronicle Queue frames its documents, until {@link #force} writes them together
+ * and makes them durable. If the buffer fills, its records are written earlier. Only the writer uses it.
  */
 final class RecordBatch {
     private static final int WORD = SegmentView.WORD;
@@ -26,7 +25,7 @@ final class RecordBatch {
     private volatile int grownBytes;
     private boolean mayGrow;
 
-    // Where the first word that is staged belongs.
+    // The first byte of staged belongs at the file offset stagedFrom.
     private int stagedFrom;
     private int position;
 
@@ -55,10 +54,10 @@ final class RecordBatch {
     }
 
     /**
-     * Adds a record.
+     * Stages a record, and first writes out the buffer if the record does not fit. It forces nothing.
      *
-     * @param bytes holds it; its limits are moved
-     * @return where in the segment's file the record comes to lie
+     * @param bytes holds the record; its position and limit are changed
+     * @return the record's offset in the segment's file
      */
     int add(ByteBuffer bytes, int offset, int length) throws IOException {
         final int footprint = SegmentSpace.footprint(length);
@@ -85,20 +84,24 @@ final class RecordBatch {
         return payload;
     }
 
-    /** The records are accepted, so they are written even when other groups have used up the direct memory. */
+    /**
+     * Enlarges the staging buffer to {@code bytes}. If direct memory is used up, it goes on with a heap buffer or the
+     * old buffer, because accepted records must be written.
+     */
     private void grow(int bytes) {
         try {
             moveTo(allocate(bytes));
             mayGrow = bytes < active.stepBytes();
         } catch (OutOfMemoryError refused) {
             mayGrow = false; // each refusal takes half a second
-            // The appender needs whole records. Calls take parts, and would copy the heap to direct memory.
+            // The appender needs whole records. System calls take parts, and would copy a heap buffer to direct memory.
             if (active instanceof SegmentByMapping) {
                 moveTo(ByteBuffer.allocate(active.stepBytes()).order(staged.order()));
             }
         }
     }
 
+    /** Makes {@code next} the staging buffer, and copies the staged bytes into it. */
     private void moveTo(ByteBuffer next) {
         next.put(staged.flip());
         if (grownBytes > 0) {
@@ -108,12 +111,12 @@ final class RecordBatch {
         grownBytes = next.capacity() - first.capacity();
     }
 
-    /** Returns by how much the buffer exceeds the first one. Any thread. */
+    /** Returns the bytes by which the staging buffer exceeds its initial size. Any thread may call this. */
     int grownBytes() {
         return grownBytes;
     }
 
-    /** Returns to the first buffer, between two batches. */
+    /** Switches back to the initial staging buffer. It must be called between batches. */
     void shrink() {
         if (grownBytes > 0) {
             moveTo(first.clear());
@@ -132,12 +135,13 @@ final class RecordBatch {
         advance();
     }
 
+    /** Empties the staging buffer after a write, and moves {@code stagedFrom} past the written bytes. */
     private void advance() {
         stagedFrom += staged.limit();
         staged.clear();
     }
 
-    /** Where the last record ends in the segment's file, written or not. */
+    /** Returns the file offset at which the last added record ends, whether it is written or still staged. */
     int position() {
         return position;
     }

@@ -9,7 +9,8 @@ import java.nio.file.StandardOpenOption;
 import io.balsa.mmap.internal.disk.Disk;
 
 /**
- * Writes a batch and forces it with one call, past Chronicle Queue, whose mappings of the file show the bytes at once.
+ * Writes and forces a batch with one system call where it can, bypassing Chronicle Queue's appender. Chronicle's
+ * mappings of the file show the bytes at once.
  *
  * <p>A page that is written through a mapping costs a fault when it is written to again after a force, and each force
  * of it an interrupt of all processors that run this process, while a page written by a call costs neither.
@@ -19,8 +20,12 @@ final class SegmentByCalls implements ActiveSegment {
     private final ZeroedAhead zeros;
     private final StaleBytes stale;
     private FileChannel channel;
-    /** What is written here is durable when the call returns; null where a write may have to be done again. */
+    /**
+     * The file opened with {@code DSYNC}. It is null on a copy-on-write file system, where a write may have to be
+     * repeated.
+     */
     private FileChannel forced;
+    /** Whether {@code channel} has writes that are not forced yet. */
     private boolean written;
 
     SegmentByCalls(Disk disk, ZeroedAhead zeros, StaleBytes stale) {
@@ -71,6 +76,9 @@ final class SegmentByCalls implements ActiveSegment {
         }
     }
 
+    /**
+     * Prepares a write up to the offset {@code end}: keeps the preparer's zeros away, and clears stale bytes after it.
+     */
     private void reach(int end) throws IOException {
         zeros.reach(end);
         stale.blankBehind(end);

@@ -23,15 +23,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  * writes; recovery walks the records and ignores what changes there.
  *
  * <p>A page of a mapping may be evicted, and the disk may fail to give it back. The JVM then skips the load or store,
- * goes on, and throws an {@link InternalError} at some later point. Calls report such a page at once, so they stand on
+ * goes on, and throws an {@link InternalError} at some later point. System calls report such a page at once, and run on
  * both sides of the stores:
  * <ul>
  * <li>before, they fetch the pages from which the library computes where to write, so that it cannot compute a place
  * among the durable records. The advice that makes a page writable does that too, so only other pages are read;
  * <li>afterwards, they read the records back, so that a skipped store is never reported as durable.
  * </ul>
- * If any of this fails, the file is cut off behind the durable records. The next start would otherwise meet the page,
- * and have to assume that it hides some.
+ * If any of this fails, the file is truncated after the durable records. The next start would otherwise meet the page,
+ * and have to assume that it hides durable records.
  */
 final class SegmentByMapping implements ActiveSegment {
     private static final int WORD = SegmentView.WORD;
@@ -52,7 +52,7 @@ final class SegmentByMapping implements ActiveSegment {
     private final UnsafeBuffer frames = new UnsafeBuffer(0, 0);
     private final ByteBuffer found = ByteBuffer.allocateDirect(READ_BYTES);
     private FileChannel channel;
-    /** Serves to force a range, and is never read or written: the library's own sync reports no errors. */
+    /** A mapping used to force ranges, because Chronicle's own sync reports no errors. It is never read or written. */
     private MappedByteBuffer mapped;
     private int lastWord;
     private int storedTo;
@@ -101,8 +101,8 @@ final class SegmentByMapping implements ActiveSegment {
         if (stale.arePresent()) {
             stale.blankUpTo(end);
         } else if (end - position >= BULK_BYTES) {
-            // A call takes many pages at once, where the mapping would take each by itself. The pages at the ends stay
-            // apart: later batches force them again, and the kernel writes what it has taken at once as a whole.
+            // One system call brings in many pages, which the mapping would fault in one by one. The first and last
+            // pages are left out: other batches force them too, and the kernel writes a large folio as a whole.
             stale.zeroPages(channel, BitUtil.align(position, PAGE), end / PAGE * PAGE);
         }
         fetchPages(position, end);
@@ -116,7 +116,7 @@ final class SegmentByMapping implements ActiveSegment {
         storedTo = end;
     }
 
-    /** Brings in the pages that the library is about to touch, or fails where the disk does not give one. */
+    /** Loads the pages that Chronicle is about to touch, and throws if the disk cannot supply one. */
     private void fetchPages(int position, int end) throws IOException {
         if (!mapPages(0, WORD)) {
             read(0, WORD);
@@ -127,6 +127,7 @@ final class SegmentByMapping implements ActiveSegment {
         }
     }
 
+    /** Makes the pages between two offsets writable. Returns false if the kernel has no call for that. */
     private boolean mapPages(int from, int to) throws IOException {
         return disk.mapPages(channel, journal.address(), from, to);
     }
@@ -142,6 +143,7 @@ final class SegmentByMapping implements ActiveSegment {
         }
     }
 
+    /** Reads the file back from {@code position}, and throws unless it equals {@code bytes}. */
     private void requireStored(ByteBuffer bytes, int position) throws IOException {
         final int limit = bytes.limit();
         int at = position;
@@ -157,6 +159,7 @@ final class SegmentByMapping implements ActiveSegment {
         }
     }
 
+    /** Reads {@code length} bytes at the file offset {@code position} into {@code found}. */
     private void read(int position, int length) throws IOException {
         found.clear().limit(length);
         while (found.hasRemaining()) {
@@ -187,7 +190,10 @@ final class SegmentByMapping implements ActiveSegment {
         storing = false;
     }
 
-    /** To be called when the library has left the segment. */
+    /**
+     * Closes the file, which Chronicle must have left. After a failed store, it first truncates the file after the last
+     * page with durable records.
+     */
     @Override
     public void close() throws IOException {
         IoUtil.unmap(mapped);
@@ -196,7 +202,7 @@ final class SegmentByMapping implements ActiveSegment {
             channel = null;
             if (storing) {
                 storing = false;
-                // At the end of a page: within one, the file system would have to read it.
+                // The cut is at a page boundary, because the file system would have to read a page to cut within it.
                 disk.truncate(open, BitUtil.align(forcedTo, SegmentSpace.PAGE));
                 disk.force(open, true);
             }

@@ -18,7 +18,9 @@ import org.agrona.BitUtil;
  * the log thread.
  */
 final class StaleBytes implements Closeable {
-    /** So much of a reused file is blank before the library gets it: its header and index, and the first record. */
+    /**
+     * The bytes at the start of a reused file that are zeroed beforehand, for Chronicle's header and the first record.
+     */
     static final int BLANK_HEAD = SegmentSpace.BEGIN + SegmentSpace.PAGE;
 
     private static final int PAGE = SegmentSpace.PAGE;
@@ -28,16 +30,16 @@ final class StaleBytes implements Closeable {
 
     private final Disk disk;
     private final ByteBuffer blank = ZEROS.duplicate();
-    /** Of the segment in use, if that was used before; else null. */
+    /** The current segment's file if it is a reused one, and otherwise null. */
     private FileChannel channel;
-    /** Where the stale bytes begin: always at a page, and behind the word that follows the records. */
+    /** The offset at which the stale bytes begin: a page boundary beyond the word that follows the last record. */
     private int staleFrom;
 
     StaleBytes(Disk disk) {
         this.disk = disk;
     }
 
-    /** Goes over to another segment, which holds its first record. */
+    /** Switches to the segment {@code file}, whose first record is already written. */
     void begin(Path file, boolean isReused) throws IOException {
         close();
         if (isReused) {
@@ -46,12 +48,14 @@ final class StaleBytes implements Closeable {
         }
     }
 
-    /** Returns whether the segment in use has any. */
+    /** Returns whether the current segment is a reused file, and so may hold stale bytes. */
     boolean arePresent() {
         return channel != null;
     }
 
-    /** Blanks all new pages of records that are about to be stored through a mapping, up to {@code end}. */
+    /**
+     * Zeroes all stale pages that records up to the offset {@code end} will touch, before a store through the mapping.
+     */
     void blankUpTo(int end) throws IOException {
         if (channel != null) {
             zeroPages(channel, staleFrom, end / PAGE * PAGE);
@@ -59,10 +63,14 @@ final class StaleBytes implements Closeable {
         }
     }
 
-    /** Blanks only the page in which records will end, for a call that replaces the pages before it as a whole. */
+    /**
+     * Zeroes only the stale pages that hold the 8 bytes at the offset {@code end}. The caller overwrites the earlier
+     * ones.
+     */
     void blankBehind(int end) throws IOException {
         if (channel != null) {
-            // The library clears 8 bytes behind a record. Each page stays apart, since later batches force it again.
+            // Chronicle clears 8 bytes after a record. Each page gets a call, and so a folio, of its own, since later
+            // batches force it again.
             final int to = BitUtil.align(end + Long.BYTES, PAGE);
             for (int page = Math.max(staleFrom, end / PAGE * PAGE); page < to; page += PAGE) {
                 zeroPages(channel, page, page + PAGE);

@@ -8,8 +8,8 @@ import io.balsa.raft.spi.RaftException;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
- * How the log thread waits: it parks at once, unless the program has named a strategy. Without a core to spare, one
- * that yielded until the next record came would take the processor from whoever makes that record.
+ * Makes the log thread wait for work. It parks at once, unless the application has chosen an idle strategy. Without a
+ * spare core, a yielding thread would take processor time from the thread that produces the next record.
  */
 public final class WriterIdle {
     private final Progress progress;
@@ -22,21 +22,24 @@ public final class WriterIdle {
         this.parkNanos = parkNanos;
     }
 
-    /** A batch is durable. */
+    /** Tells the idle strategy, if there is one, that a batch was written, which resets its backoff. */
     void worked() {
         if (strategy.isPresent()) {
             idleBy(strategy.get(), 1);
         }
     }
 
-    /** Waits a little unless something lies beyond {@code seen}. */
+    /**
+     * Runs the idle strategy once, if there is one. Otherwise it parks for up to {@code parkNanos}, unless items were
+     * published beyond the position {@code seen}, and then waits for as long as the loop has borrowed the writer.
+     */
     void idle(long seen) {
         if (strategy.isPresent()) {
             idleBy(strategy.get(), 0);
             return;
         }
         progress.markParked();
-        // Whoever published before it could see that we park does not wake us.
+        // A thread that published before it could see the parked state sends no wake-up, so this one checks again.
         if (progress.appended() == seen && !progress.closing()) {
             LockSupport.parkNanos(this, parkNanos);
         }

@@ -16,44 +16,43 @@ import org.agrona.BitUtil;
 import org.agrona.IoUtil;
 
 /**
- * Writes zeros into the segment in use, ahead of its records, and forces them.
+ * Writes and forces zeros in the current segment, ahead of its records, to make the records' forces cheaper.
  *
- * <p>Space that was allocated and never written is kept apart by the file system: the first write to each block of it
- * changes the file's metadata, and a force has to write those as well, one after the other. Over zeros a record is
- * written in place, and its force is a write and a flush. A log that grows fast has long batches, for which that
- * matters little, and needs the disk for itself: it is left alone until it grows more slowly.
+ * <p>The first write to an allocated but unwritten block changes the file's metadata, which a force must then write
+ * too. Over zeros a record is written in place, and its force is one write and a flush. A log that grows fast has long
+ * batches and needs the disk's bandwidth, so it gets no zeros until it slows down.
  *
- * <p>Two threads write to one file, the log thread behind and the preparer ahead of it, and a byte of a record must
- * never become zero again. So each announces where it is going to write before it looks at what the other announced;
- * one of them then sees the other. The preparer gives way. The log thread waits, for one page.
+ * <p>The log thread and the preparer thread write to the same file, and a record must never be zeroed. Each therefore
+ * publishes where it will write ({@code reached}, {@code zeroing}) before it reads the other's field, so at least one
+ * sees a conflict. The preparer then skips ahead; the log thread waits for one page.
  */
 public final class ZeroedAhead implements AutoCloseable {
     private static final int PAGE = 4096;
-    /** What is forced at once: an entry may have to wait for that long. */
+    /** The bytes of zeros in one force. An entry's force may have to wait for that many. */
     private static final int STEP = 256 << 10;
     private static final int AHEAD = 16 * STEP;
-    /** Smaller segments are left alone: they are not made for speed, and are full before this could help. */
+    /** The minimum size of a segment that gets zeros. Smaller ones fill before zeros could help. */
     private static final int SMALLEST_SEGMENT = 4 * AHEAD;
-    /** More than the library writes behind a record, or before the first one of a segment. */
+    /** The gap between records and new zeros. It exceeds what Chronicle writes after a record or before the first. */
     private static final int MARGIN = 64 << 10;
     private static final double FASTEST_BYTES_A_NANO = (8 << 20) / 1e9;
     private static final int NOTHING = Integer.MAX_VALUE;
     private static final int SPINS = 1_000;
     private static final long PARK_NS = 50_000;
 
-    /** What both threads know of the segment in use. Once left, it is never written to from here again. */
+    /** Holds both threads' state for the current segment. A segment that was left gets no more zeros. */
     private static final class Segment {
         private final Path file;
-        /** Of the log thread: it writes before this place, give or take {@link #MARGIN}. */
+        /** The offset up to which the log thread writes, apart from {@link #MARGIN}. The log thread sets it. */
         private volatile int reached;
-        /** Of the preparer: the page that it is writing now, or {@link #NOTHING}. */
+        /** The offset of the page that the preparer is zeroing now, or {@link #NOTHING}. */
         private volatile int zeroing = NOTHING;
-        /** Of the preparer: it wants to go on when the records reach this place. */
+        /** The value of {@code reached} at which the preparer wants to be woken for its next step. */
         private volatile int goOnAt;
-        /** Of the preparer: where the zeros of its latest step end, said before it writes them. */
+        /** The offset at which the zeros of the latest step end. The preparer sets it before it writes them. */
         private volatile int stepEnd;
         private int zeroedTo;
-        /** How far the records had come when it last looked how fast the log grows. */
+        /** The value of {@code reached} when the preparer last measured the log's growth, at {@code seenNs}. */
         private int seen;
         private long seenNs;
 
@@ -75,7 +74,7 @@ public final class ZeroedAhead implements AutoCloseable {
     private volatile Runnable wakePreparer = () -> {};
     private Segment opened;
     private FileChannel channel;
-    /** To force zeros alone: what the log thread has written is for its own force, which is told of a failure. */
+    /** A mapping used to force only the zeros. An error in writing records must reach the log thread's own force. */
     private MappedByteBuffer mapped;
     private int writtenFrom;
     private int writtenTo;
@@ -93,20 +92,23 @@ public final class ZeroedAhead implements AutoCloseable {
         end = inPlace && segmentBytes >= SMALLEST_SEGMENT ? segmentBytes - MARGIN : 0;
     }
 
-    /** Names what wakes the caller of {@link #step}. */
+    /** Sets the callback that wakes the preparer when a {@link #step} is due. */
     void setPreparerWake(Runnable wake) {
         wakePreparer = wake;
     }
 
     // ---- the log thread --------------------------------------------------------------------------------------------
 
-    /** This segment is written to from now on; its records reach up to {@code position}. */
+    /** Makes {@code file} the current segment, whose records end at {@code position}, and wakes the preparer. */
     void begin(Path file, int position) {
         inUse = new Segment(file, position, clock.getAsLong());
         wakePreparer.run();
     }
 
-    /** To be called before anything is written, with the place where it ends. */
+    /**
+     * Announces a write that ends at the offset {@code position}, and waits while the preparer zeroes a page in its
+     * way. The writer must call it before each write.
+     */
     void reach(int position) {
         final Segment segment = inUse;
         if (segment == null) {
@@ -133,7 +135,7 @@ public final class ZeroedAhead implements AutoCloseable {
         return Math.max(Math.min(2 * STEP, end), segment == null ? 0 : segment.stepEnd);
     }
 
-    /** The segment in use becomes one of the others: no zeros go there after this. */
+    /** Stops the zeroing of the current segment, and waits for a page that is being zeroed. */
     void leave() {
         reach(end);
         inUse = null;
@@ -141,7 +143,7 @@ public final class ZeroedAhead implements AutoCloseable {
 
     // ---- the preparer ----------------------------------------------------------------------------------------------
 
-    /** Whether the zeros do not reach as far ahead of the records as they should. */
+    /** Returns whether the records have come close enough to the end of the zeros for another {@link #step}. */
     boolean isDue() {
         final Segment segment = inUse;
         return segment != null && segment.zeroedTo < end && segment.reached >= segment.goOnAt && !progress.poisoned();
@@ -154,7 +156,7 @@ public final class ZeroedAhead implements AutoCloseable {
         }
     }
 
-    /** The beginning of a segment that is not in use yet: its records are to find zeros from the first on. */
+    /** Zeroes the beginning of a segment that is not yet in use, without forcing it. */
     void prepare(FileChannel prepared) throws IOException {
         for (int at = 0; at < Math.min(2 * STEP, end); at += PAGE) {
             disk.zero(prepared, zeros.clear(), at);
@@ -162,7 +164,8 @@ public final class ZeroedAhead implements AutoCloseable {
     }
 
     /**
-     * Goes one step ahead.
+     * Writes and forces up to {@link #STEP} bytes of zeros, unless the log grows fast. A failed write only ends the
+     * zeroing of this segment; a failed force fails the log.
      *
      * @return how long to rest, in nanoseconds, so that the log's own forces find the disk free meanwhile
      */
@@ -199,7 +202,10 @@ public final class ZeroedAhead implements AutoCloseable {
         return clock.getAsLong() - startNs;
     }
 
-    /** Since the last look. */
+    /**
+     * Returns whether the log has grown by over 8 MiB a second since the last measurement, and begins a new one. Growth
+     * of less than {@link #STEP} returns false and is left for the next call.
+     */
     private static boolean growsFast(Segment segment, long nowNs) {
         final int grown = segment.reached - segment.seen;
         if (grown < STEP) {
@@ -218,7 +224,7 @@ public final class ZeroedAhead implements AutoCloseable {
         segment.zeroedTo = 2 * STEP;
     }
 
-    /** @return whether there is something to force */
+    /** Writes the next step's zeros, and returns whether it wrote any. */
     private boolean writeZeros(Segment segment) throws IOException {
         final int from = Math.max(segment.zeroedTo, BitUtil.align(segment.reached + MARGIN, PAGE));
         final int to = Math.min(from + STEP, end);
@@ -227,7 +233,7 @@ public final class ZeroedAhead implements AutoCloseable {
         while (at < to && zeroPage(segment, at)) {
             at += PAGE;
         }
-        // Where the records were faster, they get a head start that they do not catch up with at once.
+        // If the records have caught up, the zeros skip far enough ahead not to be caught again at once.
         final int next = at < to ? BitUtil.align(segment.reached + AHEAD / 2, PAGE) : at;
         segment.zeroedTo = Math.min(Math.max(next, segment.zeroedTo), end);
         segment.goOnAt = segment.zeroedTo - AHEAD + STEP;
@@ -236,7 +242,9 @@ public final class ZeroedAhead implements AutoCloseable {
         return at > from;
     }
 
-    /** @return whether it was still far enough ahead of the records */
+    /**
+     * Zeroes the page at the offset {@code at}. Returns false, and writes nothing, if the records are too close to it.
+     */
     private boolean zeroPage(Segment segment, int at) throws IOException {
         segment.zeroing = at;
         try {
