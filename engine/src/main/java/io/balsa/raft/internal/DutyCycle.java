@@ -14,25 +14,28 @@ import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
 
 /**
- * Runs a member's parts in turn, one cycle at a time, and ends them. Belongs to the loop.
+ * Runs a member's parts in turn, one cycle at a time, and closes them. Only the loop thread uses this class.
+ * {@link #doWork} has a method for each step:
  *
  * <pre>{@code
- *   1  entries that are durable now      RaftLog -> RaftCore
- *   2  finished work on snapshots        OffLoop -> Snapshots, SnapshotSender, SnapshotReceiver
- *   3  messages from the peers           Transport -> Inbox -> RaftCore
- *   4  commands and reads from callers   Proposals, Submissions -> RaftCore, RaftLog, Reads
- *   5  elections, heartbeats, new        RaftCore.onTime -> NodeEffects -> Outbox -> Transport
- *      entries for the followers
- *   6  committed entries and looks,      RaftLog, Looks -> Applier -> StateMachine -> Completion
- *      or the result of a call that
- *      was away
- *   7  reads that are linearizable now   Reads -> ReadCompletion
- *   8  applied entries for consumers     RaftLog -> Feeds
- *   9  a short batch, if nothing waits   LoopForces -> RaftLog; by the thread that runs the cycle
+ *   1  pollStorage           newly durable entries       RaftLog -> RaftCore
+ *                            finished snapshot work      OffLoop -> Snapshots, SnapshotSender, SnapshotReceiver
+ *   2  onTick                periodic checks, once in a heartbeat interval
+ *   3  receiveMessages       messages from the peers     Transport -> Inbox -> RaftCore
+ *   4  takeCalls             callers' commands, reads    Proposals, Submissions -> RaftCore, RaftLog, Reads
+ *   5  pollAdministration    handshakes, membership changes, leadership transfers, an orderly stop
+ *   6  sendMessages          elections, heartbeats,      RaftCore.onTime -> NodeEffects -> Outbox -> Transport
+ *                            replication
+ *   7  endLogBatch           the appended entries        RaftLog, or LoopForces after the cycle
+ *   8  applyCommitted        committed entries, queries  RaftLog, Looks -> Applier -> StateMachine -> Completion
+ *   9  serveReadsAndFeeds    reads that may run now      Reads -> ReadCompletion
+ *                            applied entries             RaftLog -> Feeds
  * }</pre>
  *
- * <p>A cycle in which step 6 picks up a call begins no other. So each step runs once between two slow calls, with the
- * state machine at rest: step 4 needs that for timers and a new leader's first command, step 8 for the sessions.
+ * <p>During a slow call of the state machine, another thread takes over the loop (see {@link LoopOwner}). A cycle in
+ * which step 8 collects the result of such a call begins no other call. So each step runs once between two slow calls,
+ * while the state machine is idle: step 4 needs that for timers and a new leader's first command, and step 9 for the
+ * session table.
  */
 public final class DutyCycle {
     /** {@link #doWork}: the calling thread has lost the node, see {@link LoopOwner}, and must not touch it any more. */
@@ -107,8 +110,37 @@ public final class DutyCycle {
         }
     }
 
-    /** Runs one cycle. Returns how much was done, or {@link #LOOP_IS_GONE}. */
+    /**
+     * Runs one cycle at the monotonic time {@code nowNs}. Returns the number of work items, which is 0 for an idle
+     * cycle, or {@link #LOOP_IS_GONE}.
+     */
     public int doWork(long nowNs) {
+        int work = beginCycle(nowNs);
+        work += pollStorage(nowNs);
+        if (nowNs - lastTickNs >= heartbeatNs) {
+            onTick(nowNs);
+        }
+
+        beginLogBatch();
+        work += receiveMessages(nowNs);
+        work += takeCalls(nowNs);
+        pollAdministration(nowNs);
+        work += sendMessages(nowNs);
+        endLogBatch(nowNs);
+
+        final int applied = applyCommitted();
+        if (applied == LOOP_IS_GONE) {
+            return LOOP_IS_GONE;
+        }
+        work += applied + serveReadsAndFeeds(nowNs);
+        if (memory != null) {
+            memory.poll(nowNs);
+        }
+        return work;
+    }
+
+    /** Gives the parts this cycle's time and applied index, and runs the transport. Returns the work count. */
+    private int beginCycle(long nowNs) {
         parts.nowNs = nowNs;
         parts.events.at(nowNs);
         parts.inbox.at(nowNs);
@@ -117,21 +149,97 @@ public final class DutyCycle {
         parts.reads.at(nowNs, applier.appliedIndex());
         peers.outbox.setAppliedIndex(applier.appliedIndex());
         peers.outbox.setReadyToLead(core.isReadyToLead(nowNs) && !parts.drain.hasBegun());
-        int work = parts.transport.doWork();
-        work += log.pollPersisted(onPersisted);
+        return parts.transport.doWork();
+    }
+
+    /** Collects finished log writes and snapshot work, and compacts the log if it may. Returns the work count. */
+    private int pollStorage(long nowNs) {
+        int work = log.pollPersisted(onPersisted);
         work += parts.state.offLoop.deliver();
-        pollDisk(nowNs);
+        followCompaction();
+        parts.snapshots.poll(nowNs);
+        parts.snapshots.compactLog(forcedIndex());
+        return work;
+    }
+
+    /** Runs the checks that are due once in a heartbeat interval. The core times the heartbeats itself. */
+    private void onTick(long nowNs) {
+        lastTickNs = nowNs;
+        parts.stages.roll(nowNs);
+        checkDisk(nowNs);
+        checkSnapshots(nowNs);
+        checkPeers(nowNs);
+        if (sessions != null) {
+            sessions.submissions.checkTimers(nowNs, applier.appliedIndex());
+        }
+        if (core.belonging().isOut()) {
+            peers.trouble.onOut(core.belonging().isSecondFounding());
+        } else {
+            peers.trouble.poll(!core.isVoter() && core.leaderId() == Outcome.Rejected.NO_LEADER, nowNs);
+        }
+    }
+
+    /** Reports whether the disk is full or lags, and asks for a snapshot if it is full. */
+    private void checkDisk(long nowNs) {
+        final RaftLog.Room room = log.roomFor(0);
+        final boolean full = room == RaftLog.Room.DISK_FULL;
+        core.onDiskFull(full, nowNs);
+        core.onDiskBehind(countsInMemory && room == RaftLog.Room.BUSY);
+        peers.outbox.setDiskFull(full);
+        parts.events.disk(full, log);
+        if (full) {
+            parts.snapshots.writeNow(); // only a snapshot allows the log to be compacted
+        }
+    }
+
+    /** Replaces a missing snapshot, drops an obsolete incoming one, and polls the checkpoints of a state on disk. */
+    private void checkSnapshots(long nowNs) {
+        parts.snapshots.replaceMissing();
+        parts.receiver.dropWhatIsOvertaken();
+        if (parts.state.checkpoints != null) {
+            parts.state.checkpoints.poll(nowNs);
+            parts.snapshots.meetDemand(parts.state.sender.needsFiles(nowNs));
+        }
+    }
+
+    /** Refreshes the round-trip times, and checks for silent peers, pending registrations and missing founders. */
+    private void checkPeers(long nowNs) {
+        parts.identity.timers.readRoundTrips();
+        parts.identity.timers.pollSilentPeers(nowNs);
+        parts.identity.registrar.poll(nowNs);
+        if (parts.identity.missingFounders.isPresent()) {
+            parts.identity.missingFounders.get().poll(nowNs);
+        }
+    }
+
+    /** Opens the batch that collects this cycle's entries, unless {@code interval} holds an earlier batch open. */
+    private void beginLogBatch() {
         if (!interval.isHolding()) {
             log.beginBatch();
         }
-        // more than arrive, so that the queue empties
-        work += peers.deferred.replay(parts.inbox, 2 * FRAMES_PER_CYCLE, nowNs);
+    }
+
+    /**
+     * Passes deferred and new frames to the inbox, and stores what they proved about this directory's identity.
+     * Returns the number of frames.
+     */
+    private int receiveMessages(long nowNs) {
+        // Replaying more frames than arrive in a cycle lets the deferred queue empty.
+        int work = peers.deferred.replay(parts.inbox, 2 * FRAMES_PER_CYCLE, nowNs);
         do {
             work += parts.transport.poll(parts.inbox, FRAMES_PER_CYCLE);
         } while (sessions != null && sessions.forwarded.expectsMore(FRAMES_PER_CYCLE));
         markSecondFounding();
         keepNaming();
-        work += parts.levels.doWork(nowNs);
+        return work;
+    }
+
+    /**
+     * Takes the callers' commands, reads and waits for a level. A leader appends the commands, including forwarded
+     * ones; a follower forwards its submissions. Returns the work count.
+     */
+    private int takeCalls(long nowNs) {
+        int work = parts.levels.doWork(nowNs);
         work += parts.proposals.drain(PROPOSALS_PER_CYCLE);
         parts.proposals.publishWait(parts.calls.backlog.entryNs());
         if (sessions != null) {
@@ -140,46 +248,78 @@ public final class DutyCycle {
         if (countsInMemory) {
             work += countWhatWasAppended();
         }
+        return work;
+    }
+
+    /** Sends the due handshakes, and advances membership changes, leadership transfers and an orderly stop. */
+    private void pollAdministration(long nowNs) {
         parts.identity.timers.sendDue(nowNs);
         parts.changes.poll(nowNs);
         parts.calls.peerChanges.tell();
         parts.handOvers.poll(nowNs);
         parts.drain.poll();
+    }
+
+    /**
+     * Lets the core start an election, or send heartbeats and entries, and flushes the transport. The messages of
+     * ReadIndex leave with them. Returns the work count.
+     */
+    private int sendMessages(long nowNs) {
         parts.reads.poll();
         interval.poll(nowNs);
         core.onTime(nowNs);
         parts.inbox.meters().publishContact(nowNs);
         parts.reads.tell();
-        if (lastTickNs == nowNs) { // once in a heartbeat interval
-            // A group that waits for a founder has a warning of its own.
-            final boolean watchesFollowers = core.role() == Role.LEADER && peers.trouble.foundingTrouble().isEmpty();
-            parts.attendance.poll(watchesFollowers, parts.newestMembers(), nowNs);
-        }
-        work += core.hasForced() ? 1 : 0; // the next cycle sees at once how long that took
+        checkFollowersAfterTick(nowNs);
+        int work = core.hasForced() ? 1 : 0; // the next cycle then runs at once, and sees how long the force took
         if (peers.outbox.hasSpoken()) {
-            work += parts.transport.doWork(); // messages leave before the state machine takes its time
+            work += parts.transport.doWork(); // messages leave before the state machine can delay them
             parts.stages.sent();
-        }
-        passLevelToLog();
-        forces.noteReads(parts.reads.count(), parts.inbox.heartbeats(), nowNs);
-        // Each cycle plans anew: one that lost the loop in a slow call has left its plan behind.
-        if (!forces.plan(isIdle() && !interval.isHolding(), nowNs) && !interval.isHolding()) {
-            log.endBatch(); // behind the messages: waking the log thread takes time, and may take this core
-        }
-        parts.events.members(parts.configurations, core.commitIndex());
-        final int applied = applier.doWork();
-        if (applied == LOOP_IS_GONE) {
-            return LOOP_IS_GONE;
-        }
-        parts.events.ready(applier.appliedTerm());
-        work += applied + parts.reads.serve(applier.appliedIndex()) + parts.feeds.doWork(nowNs);
-        if (memory != null) {
-            memory.poll(nowNs);
         }
         return work;
     }
 
-    /** Answers to a leader's earlier entries must not wait for the force of later ones. */
+    /**
+     * Checks for absent followers, if the last tick was at {@code nowNs}. It runs later than {@link #onTick}, so that
+     * this cycle's messages count.
+     */
+    private void checkFollowersAfterTick(long nowNs) {
+        if (lastTickNs == nowNs) {
+            // A group that waits for a founder has a warning of its own.
+            final boolean watchesFollowers = core.role() == Role.LEADER && peers.trouble.foundingTrouble().isEmpty();
+            parts.attendance.poll(watchesFollowers, parts.newestMembers(), nowNs);
+        }
+    }
+
+    /**
+     * Hands the batch to the log's thread, unless {@code interval} holds it or the loop will force it after the cycle.
+     * This step follows the messages, since waking the log's thread takes time and may preempt the loop.
+     */
+    private void endLogBatch(long nowNs) {
+        passLevelToLog();
+        forces.noteReads(parts.reads.count(), parts.inbox.heartbeats(), nowNs);
+        // Each cycle plans anew: a cycle that lost the loop in a slow call has left its plan behind.
+        if (!forces.plan(isIdle() && !interval.isHolding(), nowNs) && !interval.isHolding()) {
+            log.endBatch();
+        }
+    }
+
+    /** Publishes membership events and applies committed entries. Returns the work count or {@link #LOOP_IS_GONE}. */
+    private int applyCommitted() {
+        parts.events.members(parts.configurations, core.commitIndex());
+        return applier.doWork();
+    }
+
+    /** Publishes readiness, and serves the reads and feeds that the applied index allows. Returns the work count. */
+    private int serveReadsAndFeeds(long nowNs) {
+        parts.events.ready(applier.appliedTerm());
+        return parts.reads.serve(applier.appliedIndex()) + parts.feeds.doWork(nowNs);
+    }
+
+    /**
+     * Returns whether the loop can afford to block in a force: little is left to apply, and a leader has committed all
+     * its durable entries. Acknowledgements of earlier entries must not wait for the force of later ones.
+     */
     private boolean isIdle() {
         return core.commitIndex() - applier.appliedIndex() <= FEW_ENTRIES
             && (core.role() != Role.LEADER || core.commitIndex() >= core.persistedIndex());
@@ -233,45 +373,6 @@ public final class DutyCycle {
     /** Up to where this node's log would survive a crash. */
     private long forcedIndex() {
         return countsInMemory ? log.forcedIndex() : core.persistedIndex();
-    }
-
-    private void pollDisk(long nowNs) {
-        followCompaction();
-        parts.snapshots.poll(nowNs);
-        parts.snapshots.compactLog(forcedIndex());
-        if (nowNs - lastTickNs >= heartbeatNs) {
-            lastTickNs = nowNs;
-            parts.stages.roll(nowNs);
-            final RaftLog.Room room = log.roomFor(0);
-            final boolean full = room == RaftLog.Room.DISK_FULL;
-            core.onDiskFull(full, nowNs);
-            core.onDiskBehind(countsInMemory && room == RaftLog.Room.BUSY);
-            peers.outbox.setDiskFull(full);
-            parts.events.disk(full, log);
-            if (full) {
-                parts.snapshots.writeNow(); // only a snapshot lets the log go
-            }
-            parts.snapshots.replaceMissing();
-            parts.receiver.dropWhatIsOvertaken();
-            if (parts.state.checkpoints != null) {
-                parts.state.checkpoints.poll(nowNs);
-                parts.snapshots.meetDemand(parts.state.sender.needsFiles(nowNs));
-            }
-            parts.identity.timers.readRoundTrips();
-            parts.identity.timers.pollSilentPeers(nowNs);
-            parts.identity.registrar.poll(nowNs);
-            if (parts.identity.missingFounders.isPresent()) {
-                parts.identity.missingFounders.get().poll(nowNs);
-            }
-            if (sessions != null) {
-                sessions.submissions.checkTimers(nowNs, applier.appliedIndex());
-            }
-            if (core.belonging().isOut()) {
-                peers.trouble.onOut(core.belonging().isSecondFounding());
-            } else {
-                peers.trouble.poll(!core.isVoter() && core.leaderId() == Outcome.Rejected.NO_LEADER, nowNs);
-            }
-        }
     }
 
     /** Has the next cycle do what is done once in a heartbeat interval: the heartbeats, and the periodic checks. */

@@ -22,6 +22,10 @@ final class PendingSubmissions {
     private Submission<?> first;
     private Submission<?> last;
 
+    int size() {
+        return size;
+    }
+
     boolean isEmpty() {
         return first == null;
     }
@@ -157,6 +161,15 @@ final class PendingSubmissions {
         for (Submission<?> submission = first; submission != null; submission = submission.later) {
             action.accept(submission);
         }
+    }
+
+    /** Returns how many submissions satisfy {@code condition}, in linear time. */
+    int count(Predicate<Submission<?>> condition) {
+        int count = 0;
+        for (Submission<?> submission = first; submission != null; submission = submission.later) {
+            count += condition.test(submission) ? 1 : 0;
+        }
+        return count;
     }
 
     void removeIf(Predicate<Submission<?>> isOver) {

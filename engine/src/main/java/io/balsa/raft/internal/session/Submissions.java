@@ -19,10 +19,39 @@ import io.balsa.raft.spi.Levels;
 import org.agrona.collections.LongArrayQueue;
 
 /**
- * Sends this member's submissions to the leader until they are applied here. The leader sends no answer: the member
+ * Sends this member's submissions to the leader until they are applied here. The leader sends no reply: the member
  * recognises its entries in the log, and its own state machine computes the reply. Repeating an entry is always safe,
- * so each is sent again to a new leader, and after a silence. While the machine lags, the {@link Backlog} says how many
- * are sent, and who is refused. Belongs to the loop, except where it says otherwise.
+ * so each is sent again to a new leader, and when it is overdue. While the state machine lags, the {@link Backlog}
+ * limits the entries in flight and decides which callers are rejected. Only the loop thread calls a method, unless its
+ * comment says otherwise.
+ *
+ * <pre>
+ *   state    kept in           waits for                            next state
+ *   queued   queue             the loop                             early, held or unsent (admit)
+ *   early    early             its level to be committed            unsent (begin)
+ *   held     held              ownSession to open or to have room   unsent (releaseHeld)
+ *   unsent   pending, unsent   a leader, and room to send           sent (send)
+ *   sent     pending           its entry to be applied here         done (deliver, refused)
+ *                                                                   unsent, if overdue or the route changes (schedule)
+ *                                                                   held, if ownSession has expired (expired)
+ *   done     nowhere           nothing; a stream's attempt may go to blanks, to be used again
+ * </pre>
+ *
+ * <p>An unsent submission is delivered like a sent one if an earlier copy of its entry is applied. A rejection, a
+ * timeout, an interrupt or a stop can end a submission early. A done submission may stay in its collections until the
+ * next {@link #checkTimers}, but is never sent again.
+ *
+ * <p>With assertions enabled, each cycle checks the first three invariants, and {@link #checkTimers} checks the rest:
+ * <ol>
+ *   <li>{@code pending.sent()} lies between 0 and {@code pending.size()}.
+ *   <li>While {@code opening} is set, it is pending and there is no {@code ownSession}.
+ *   <li>{@code ownTickets} stays within one session's share of the replies.
+ *   <li>No submission in {@code early} or {@code held} is pending.
+ *   <li>Each submission in {@code unsent} is done, or is pending and not counted as sent.
+ *   <li>A pending submission counts as sent exactly if the route has taken its whole entry.
+ *   <li>{@code unsent} is long enough to hold all pending submissions that are neither sent nor done.
+ *   <li>{@code queue} still counts each early, held or pending submission that came through it.
+ * </ol>
  */
 public final class Submissions {
     private static final long NO_SESSION = 0;
@@ -138,7 +167,7 @@ public final class Submissions {
         if (ownSession != NO_SESSION && known.level() >= Levels.CLOSED_SESSIONS && known.hasLeader()
             && !known.leads()) {
             final Submission<Long> close = Submission.ofClose(ownSession, ChronoUnit.FOREVER.getDuration());
-            close.bypassesQueue = true; // it has not passed the queue
+            close.bypassesQueue = true;
             admit(close, cycleNs);
             ownSession = NO_SESSION;
             doWork(cycleNs); // this may be the last cycle
@@ -156,6 +185,7 @@ public final class Submissions {
 
     /** Takes new submissions and sends what is due. Returns how much was done. */
     public int doWork(long nowNs) {
+        assert checkCounts();
         cycleNs = nowNs;
         route.poll();
         backlog.follow(route.leaderIndex());
@@ -380,6 +410,7 @@ public final class Submissions {
         if (pending.isEmpty() && held.isEmpty() && early.isEmpty()) {
             return;
         }
+        assert checkStates();
         early.removeIf(submission -> endIfOver(submission, nowNs));
         held.removeIf(submission -> endIfOver(submission, nowNs));
         if (opening != null && held.isEmpty()) {
@@ -502,5 +533,42 @@ public final class Submissions {
         held.forEach(abandon);
         pending.forEach(abandon);
         alarm.close();
+    }
+
+    /** Asserts invariants 1 to 3 in constant time. Returns true, so that the call can stand in an assertion. */
+    private boolean checkCounts() {
+        assert pending.sent() >= 0 && pending.sent() <= pending.size() : "only pending submissions count as sent";
+        assert opening == null || isPending(opening) : "the request for the own session is pending";
+        assert opening == null || ownSession == NO_SESSION : "a member opens a session only while it has none";
+        assert ownTickets.size() <= Math.max(1, shareOfReplies()) : "the own session keeps to its share of replies";
+        return true;
+    }
+
+    /** Asserts invariants 4 to 8 in linear time. Returns true, so that the call can stand in an assertion. */
+    private boolean checkStates() {
+        int fromQueue = pending.count(submission -> !submission.bypassesQueue && submission != opening);
+        for (final Submission<?> submission : early) {
+            assert !isPending(submission) : "an early submission is not pending";
+            fromQueue += submission.bypassesQueue ? 0 : 1;
+        }
+        for (final Submission<?> submission : held) {
+            assert !isPending(submission) : "a held submission is not pending";
+            fromQueue++;
+        }
+        for (final Submission<?> submission : unsent) {
+            assert submission.isDone() || (isPending(submission) && !submission.isCountedAsSent)
+                : "an unsent submission is pending, and does not count as sent";
+        }
+        assert pending.count(one -> one.isCountedAsSent != (one.sentBytes == one.entryLength())) == 0
+            : "a submission counts as sent once the route has its whole entry";
+        assert pending.count(one -> one.isCountedAsSent) == pending.sent() : "the count of sent submissions is exact";
+        assert pending.count(one -> !one.isCountedAsSent && !one.isDone()) <= unsent.size()
+            : "a pending submission is sent, or waits to be sent";
+        assert fromQueue <= queue.size() : "a submission keeps its room in the queue until it leaves";
+        return true;
+    }
+
+    private boolean isPending(Submission<?> submission) {
+        return pending.get(submission.ticket) == submission;
     }
 }
