@@ -5,8 +5,8 @@ import io.balsa.raft.core.RaftCore;
 
 /**
  * Keeps {@link RaftConfig#batchInterval()} between a leader's batches, so that every member forces less often. Commands
- * enter the log at once, since reads queue behind them; only their write and their replication wait. Belongs to the
- * loop.
+ * enter the log at once, since reads queue behind them; only their write and their replication wait. Only the loop
+ * thread uses it.
  */
 final class BatchInterval {
     private final RaftCore core;
@@ -22,7 +22,7 @@ final class BatchInterval {
         this.intervalNs = intervalNs;
     }
 
-    /** Holds or releases the entries since the last batch. Called in each cycle, before the core sends. */
+    /** Holds or releases the entries since the last batch. It is called in each cycle, before the core sends. */
     void poll(long nowNs) {
         if (intervalNs == 0) {
             return;
@@ -37,7 +37,10 @@ final class BatchInterval {
         core.streamUpTo(isHolding ? releasedIndex : Long.MAX_VALUE);
     }
 
-    /** Returns false for a follower's entries, a hand-over and the first entry of a term. */
+    /**
+     * Returns whether new entries may be held. They may not at a follower, during a leadership transfer, or in the
+     * first batch of a term.
+     */
     private boolean mayWait() {
         return core.takesCommands() && core.administration().successor() < 0 && core.currentTerm() == releasedTerm;
     }

@@ -41,7 +41,7 @@ final class CallParts<R> {
     final Changes changes;
     final PeerChanges peerChanges;
 
-    /** Takes as {@code cycleNs} the time at which the present cycle began. */
+    /** Builds the parts. {@code cycleNs} supplies the time at which the current cycle began. */
     CallParts(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine, RaftCore core,
               Configurations configurations, PeerParts peers, StateParts<R> state, IdentityParts identity,
               LongSupplier cycleNs, Resources resources) {

@@ -7,17 +7,20 @@ import io.balsa.raft.internal.call.Proposals;
 import io.balsa.raft.internal.session.Streams;
 import io.balsa.raft.internal.session.Submissions;
 
-/** Begins an orderly stop: refuses new commands and changes, and tells when all earlier ones have their outcomes. */
+/**
+ * Runs the first phase of an orderly stop: refuses new commands and membership changes, and reports when all earlier
+ * ones have their outcomes.
+ */
 public final class Drain {
     private final Proposals<?> proposals;
-    /** Both null where the state machine has no sessions. */
+    /** This field and {@code streams} are null if the state machine has no sessions. */
     private final Submissions submissions;
     private final Streams streams;
     private final Changes changes;
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
     private volatile boolean begun;
 
-    /** Takes null as {@code sessions} where the state machine has none. */
+    /** Creates the drain. {@code sessions} is null if the state machine has no sessions. */
     Drain(CallParts<?> calls, SessionParts<?> sessions) {
         proposals = calls.proposals;
         changes = calls.changes;
@@ -25,7 +28,10 @@ public final class Drain {
         streams = sessions == null ? null : sessions.streams;
     }
 
-    /** Returns a future of the caller's own, which also completes when the node ends. Any thread. */
+    /**
+     * Refuses new commands and changes. Returns a new future, which completes with true once the earlier ones have
+     * their outcomes or the node ends. Any thread may call it.
+     */
     public CompletableFuture<Boolean> begin() {
         proposals.refuseCommands();
         changes.refuseMore();
@@ -41,7 +47,10 @@ public final class Drain {
         return begun;
     }
 
-    /** Called by the loop in every cycle. */
+    /**
+     * Completes a drain that has begun once nothing is outstanding, and then closes the member's own session. The loop
+     * calls it in every cycle.
+     */
     void poll() {
         if (begun && !over.isDone() && proposals.finishCommands()
             && (submissions == null || (submissions.size() == 0 && streams.haveEnded())) && changes.areSettled()) {
@@ -52,6 +61,7 @@ public final class Drain {
         }
     }
 
+    /** Completes the futures of {@link #begin} at once, because the node ends. */
     void stop() {
         over.complete(true);
     }

@@ -38,13 +38,16 @@ import io.balsa.raft.spi.Storage;
  * session table.
  */
 public final class DutyCycle {
-    /** {@link #doWork}: the calling thread has lost the node, see {@link LoopOwner}, and must not touch it any more. */
+    /**
+     * {@link #doWork} returns this if another thread has taken over the loop (see {@link LoopOwner}). The calling
+     * thread must not touch the node any more.
+     */
     static final int LOOP_IS_GONE = Applier.LOOP_IS_GONE;
 
     private static final int FRAMES_PER_CYCLE = 64;
     private static final int PROPOSALS_PER_CYCLE = 1024;
     private static final int FEW_ENTRIES = 128;
-    /** Between two attempts at what the log or the transport has no room for now. */
+    /** The shortest rest of the loop, and the pause before it retries work that had to wait. */
     private static final long BUSY_NS = 1_000_000;
 
     private final Wiring<?> parts;
@@ -59,6 +62,7 @@ public final class DutyCycle {
     private final LoopForces forces;
     private final BatchInterval interval;
     private final long heartbeatNs;
+    /** True if entries count towards a quorum before they are forced to disk. */
     private final boolean countsInMemory;
     private final RaftLog.PersistedConsumer onPersisted;
 
@@ -66,6 +70,7 @@ public final class DutyCycle {
     private int level;
     private boolean isSecondFoundingMarked;
     private boolean isNamingKept;
+    /** The time from which the interval to the next {@link #onTick} counts. */
     private long lastTickNs;
     private boolean closed;
     private Optional<String> failure = Optional.empty();
@@ -95,13 +100,17 @@ public final class DutyCycle {
         passLevelToLog();
     }
 
-    /** Returns how long the log grows between two compactions: what is kept, and what calls for the next one. */
+    /**
+     * Returns the log's expected size before a compaction: the retained bytes plus those that trigger the next snapshot
+     * or checkpoint.
+     */
     private long expectedLogBytes() {
         final long everyBytes =
             parts.state.checkpoints == null ? parts.config.snapshotEveryBytes() : parts.state.checkpoints.everyBytes();
         return everyBytes + Math.min(parts.config.keepLogBytes(), Long.MAX_VALUE - everyBytes);
     }
 
+    /** Passes a newly committed feature level to the log, which chooses its format by that level. */
     private void passLevelToLog() {
         final int committed = parts.leadership.get().level();
         if (committed != level) {
@@ -341,8 +350,8 @@ public final class DutyCycle {
     }
 
     /**
-     * Stores that the naming of this directory is committed. A crash loses the commit index, so without the mark a
-     * replaced directory could think that the entry with its storage id was truncated.
+     * Stores whether the configuration entry that names this directory's storage id is committed. A crash loses the
+     * commit index, so without this record a replaced directory could conclude that the entry was truncated.
      */
     private void keepNaming() {
         final boolean isToBeKept = core.belonging().isNamingToBeKept();
@@ -354,7 +363,10 @@ public final class DutyCycle {
         core.belonging().onNamingKept(isNamingKept);
     }
 
-    /** Lets this cycle's answers acknowledge what it appended, though no disk has it yet. */
+    /**
+     * Polls the log again under a memory quorum, so that this cycle's messages acknowledge the entries that it
+     * appended, before any disk has them. Returns the work count.
+     */
     private int countWhatWasAppended() {
         parts.stages.forced(log.forcedIndex());
         final int work = log.pollPersisted(onPersisted);
@@ -362,7 +374,10 @@ public final class DutyCycle {
         return work;
     }
 
-    /** To be called after each poll of the log, in which its front may go: what is gone cannot be sent. */
+    /**
+     * Tells the core if the log's first index has moved, since compacted entries cannot be sent. It must follow each
+     * poll of the log.
+     */
     private void followCompaction() {
         if (log.firstIndex() != firstIndex) {
             firstIndex = log.firstIndex();
@@ -370,12 +385,12 @@ public final class DutyCycle {
         }
     }
 
-    /** Up to where this node's log would survive a crash. */
+    /** Returns the highest index of this node's log that would survive a power cut. */
     private long forcedIndex() {
         return countsInMemory ? log.forcedIndex() : core.persistedIndex();
     }
 
-    /** Has the next cycle do what is done once in a heartbeat interval: the heartbeats, and the periodic checks. */
+    /** Makes the heartbeats and {@link #onTick} due in the next cycle. */
     void hastenPeriodicWork() {
         lastTickNs -= heartbeatNs;
         core.administration().hastenHeartbeats();
@@ -387,7 +402,10 @@ public final class DutyCycle {
             ? Math.min(interval.restNs(parts.nowNs), BUSY_NS) : restWithoutCommandsNs();
     }
 
-    /** Returns {@link #restNs} for a member that is woken when it may append the commands that wait. */
+    /**
+     * Returns how long the loop may sleep if waiting commands are ignored. It serves a member that is woken once it may
+     * append them.
+     */
     long restWithoutCommandsNs() {
         return Math.min(interval.restNs(parts.nowNs), restOfPartsNs(parts.nowNs));
     }
@@ -413,12 +431,15 @@ public final class DutyCycle {
         return NodeReports.status(parts, forcedIndex(), closed, failure);
     }
 
-    /** Keeps why this node has stopped by itself; the first reason counts. */
+    /** Records why this node has failed, for its status. Only the first reason is kept. */
     public void keepReason(String reason) {
         failure = failure.or(() -> Optional.of(reason));
     }
 
-    /** Ends the member on the calling thread. Idempotent. */
+    /**
+     * Answers all callers, and closes the transport, the state and the storage on the calling thread. Later calls do
+     * nothing.
+     */
     public void close() {
         if (closed) {
             return;
@@ -437,7 +458,10 @@ public final class DutyCycle {
         }
     }
 
-    /** Lets the next start show this state without a leader. A member that has failed leaves the earlier note. */
+    /**
+     * Stores the commit index, so that the next start can apply up to it without a leader. A member that has failed
+     * stores nothing.
+     */
     void keepCommitted() {
         final long index = core.commitIndex();
         if (failure.isEmpty() && index > 0) {
@@ -450,14 +474,17 @@ public final class DutyCycle {
         applier.close(failure.isEmpty());
     }
 
-    /** Shows the member as a follower without a leader from now on. */
+    /** Publishes the member as closed and without a leader, and wakes waiting callers. It sends no message. */
     void resign() {
         closed = true;
         parts.leadership.end();
         applier.wakeCallers();
     }
 
-    /** Takes nothing more and answers everything under way as stopped. The ports may be closed meanwhile. */
+    /**
+     * Refuses new calls, and answers all outstanding ones as stopped. The storage and the transport may be closed
+     * meanwhile.
+     */
     void answerAll() {
         try {
             parts.proposals.stop();

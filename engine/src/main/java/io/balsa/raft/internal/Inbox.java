@@ -108,14 +108,14 @@ public final class Inbox implements Transport.FrameHandler {
     private final ReceivedRuns runs = new ReceivedRuns();
     private final PartAssembly assembly = new PartAssembly();
 
-    /** Of the sender of the frame now being handled. */
+    /** The row, in the peer tables, of the current frame's sender. */
     private int row;
     private long nowNs;
     private long dropped;
     private long heartbeats;
     private volatile String otherCluster;
 
-    /** Takes null as {@code sessions} where the state machine has none. */
+    /** Creates the inbox. {@code sessions} is null if the state machine has no sessions. */
     Inbox(RaftCore core, Storage storage, PeerParts peers, StateParts<?> state, CallParts<?> calls,
           SessionParts<?> sessions, HandshakeReceiver handshakes, SnapshotReceiver receiver,
           PublishedLeadership leadership) {
@@ -143,12 +143,13 @@ public final class Inbox implements Transport.FrameHandler {
         selfId = storage.identity().nodeId();
     }
 
-    /** A cycle begins. */
+    /** Sets the time of the cycle that begins, here and in the core. */
     void at(long cycleNowNs) {
         nowNs = cycleNowNs;
         core.onCycle(cycleNowNs);
     }
 
+    /** Returns the buffer that reassembles an entry which the leader sends in fragments. */
     PartAssembly assembly() {
         return assembly;
     }
@@ -157,7 +158,7 @@ public final class Inbox implements Transport.FrameHandler {
         return meters;
     }
 
-    /** Frames dropped so far. */
+    /** Returns the number of frames dropped so far. */
     long dropped() {
         return dropped;
     }
@@ -210,7 +211,10 @@ public final class Inbox implements Transport.FrameHandler {
         }
     }
 
-    /** Returns whether this frame is a candidate's or a leader's, from a peer that may be neither. */
+    /**
+     * Returns whether only a candidate or a leader sends the current frame, and {@code fence} bars its sender from
+     * leading.
+     */
     private boolean leadsWithoutRight(StorageFence fence) {
         return switch (header.templateId()) {
             case AppendEntriesDecoder.TEMPLATE_ID -> fence.mayNotLead(row) && !fence.mayProveAnotherFounding(row);
@@ -220,7 +224,10 @@ public final class Inbox implements Transport.FrameHandler {
         };
     }
 
-    /** Shows the frame of a leader or a candidate to the fence between foundings, and returns whether it passes. */
+    /**
+     * Returns whether the current frame passes the {@link FoundingFence}, which keeps separately founded groups of one
+     * name apart. Only the frames of leaders and candidates are checked.
+     */
     private boolean admitByFounding() {
         return switch (header.templateId()) {
             case RequestVoteDecoder.TEMPLATE_ID -> founding.admitLeader(row, core.isVoter() || admitsUs());
@@ -231,6 +238,7 @@ public final class Inbox implements Transport.FrameHandler {
         };
     }
 
+    /** Records a warning if the current frame is the first from another cluster. */
     private void noteOtherCluster() {
         if (otherCluster == null && header.schemaId() == MessageHeaderDecoder.SCHEMA_ID
             && envelope.clusterId() != clusterId) {
@@ -240,12 +248,15 @@ public final class Inbox implements Transport.FrameHandler {
         }
     }
 
-    /** Describes the first sender of another cluster, or is null. Any thread. */
+    /** Returns the warning about the first frame from another cluster, or null if none came. Any thread may call it. */
     public String otherCluster() {
         return otherCluster;
     }
 
-    /** A shorter block has no room for the fields that are read; an unknown message is never long enough. */
+    /**
+     * Returns the minimum SBE block length that holds the fields which are read. Returns {@code Integer.MAX_VALUE} for
+     * an unknown message, so that it is dropped.
+     */
     private static int leastBlockLength(int templateId, int version) {
         return switch (templateId) {
             case HelloDecoder.TEMPLATE_ID -> HandshakeReceiver.leastBlockLength(version);
@@ -271,7 +282,10 @@ public final class Inbox implements Transport.FrameHandler {
         };
     }
 
-    /** Wraps the decoder of a message that has {@link FieldRanges}, and returns whether they hold. */
+    /**
+     * Wraps the decoder of a message that has {@link FieldRanges}, and returns whether its fields are in range. Returns
+     * true for other messages.
+     */
     private boolean wrapAndCheck(DirectBuffer buffer, int at) {
         return switch (header.templateId()) {
             case AppendEntriesDecoder.TEMPLATE_ID ->
@@ -296,7 +310,7 @@ public final class Inbox implements Transport.FrameHandler {
             case AppendResultDecoder.TEMPLATE_ID -> onAppendResult(end);
             case AppendPartDecoder.TEMPLATE_ID -> onAppendPart(buffer, offset, end);
             case RequestVoteDecoder.TEMPLATE_ID -> {
-                if (requestVote.preVote() == BooleanType.NO) { // else the term is one that it is not in
+                if (requestVote.preVote() == BooleanType.NO) { // a pre-vote names a term that is yet to begin
                     links.recordPromise(row, requestVote.term(), 0);
                 }
                 core.onRequestVote(envelope.from(), requestVote.term(), requestVote.lastLogIndex(),
@@ -365,11 +379,13 @@ public final class Inbox implements Transport.FrameHandler {
         }
     }
 
+    /** Returns whether the current RequestVote is part of a leadership transfer. */
     private boolean isHandOver() {
         return header.version() >= RequestVoteDecoder.handOverSinceVersion()
             && requestVote.handOver() == BooleanType.YES;
     }
 
+    /** Returns whether the current RequestVote names this directory's storage id as that of a voter. */
     private boolean admitsUs() {
         return header.version() >= RequestVoteDecoder.admitsSinceVersion()
             && requestVote.admits() == storage.identity().storeId();
@@ -388,12 +404,14 @@ public final class Inbox implements Transport.FrameHandler {
             length, nowNs);
     }
 
+    /** Sends a handshake to the current frame's sender, as far as the rate limit allows. */
     private void sendHandshake() {
         if (links.mayHandshake(row, nowNs)) {
             outbox.hello(row, false);
         }
     }
 
+    /** Validates and decodes an AppendEntries, and then defers it or passes it to the core. */
     private void onAppendEntries(DirectBuffer buffer, int offset, int end) {
         received.clear(buffer);
         if (appendEntries.limit() + AppendEntriesDecoder.EntriesDecoder.HEADER_SIZE > end) {
@@ -443,6 +461,7 @@ public final class Inbox implements Transport.FrameHandler {
             appendEntries.leaderCommit());
     }
 
+    /** Defers or adds one fragment of a long entry, and passes the entry to the core once it is complete. */
     private void onAppendPart(DirectBuffer buffer, int offset, int end) {
         final int partOffset = appendPart.limit() + AppendPartDecoder.partHeaderLength();
         final int partLength = partOffset <= end ? appendPart.partLength() : -1;
@@ -464,6 +483,9 @@ public final class Inbox implements Transport.FrameHandler {
         }
     }
 
+    /**
+     * Passes an AppendEntries with the entries in {@code received} to the core; without them if the log has no room.
+     */
     private void append(long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         EntryBatch entries = received;
         if (received.count() > 0 && log.roomFor(received.totalBytes()) != RaftLog.Room.YES) {
@@ -508,7 +530,7 @@ public final class Inbox implements Transport.FrameHandler {
             appendResult.prevLogIndex(), appendResult.lastLogIndex(), runs, voter, nowNs);
     }
 
-    /** Returns false where the frame ends before its runs do. */
+    /** Decodes the term runs of the current AppendResult into {@code runs}. Returns false if they are malformed. */
     private boolean readRuns(int end) {
         if (appendResult.limit() + AppendResultDecoder.RunsDecoder.HEADER_SIZE > end) {
             return false;
@@ -522,9 +544,9 @@ public final class Inbox implements Transport.FrameHandler {
         return true;
     }
 
-    /** The newest runs of the rejection now being handled. */
+    /** Holds the newest term runs of the current rejection: each term of the follower's log, with its first index. */
     private static final class ReceivedRuns implements TermRuns {
-        /** As many as a follower shows. The leader walks its own runs for each. */
+        /** A follower sends at most this many runs. The leader walks its own runs for each. */
         private static final int MOST = 64;
 
         private final long[] term = new long[MOST];

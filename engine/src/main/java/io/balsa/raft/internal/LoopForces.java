@@ -8,24 +8,27 @@ import io.balsa.raft.spi.RaftLog;
 import org.agrona.LangUtil;
 
 /**
- * Lets the loop force a short batch itself while it has nothing else to do, which saves waking the log thread and being
- * woken by it. The watcher takes the loop from a force that stalls, as from a slow call of the state machine. Belongs
- * to the loop, except for {@link #underWay} and {@link #take}.
+ * Lets the loop force (fsync) a short batch itself while it has nothing else to do, which saves waking the log thread
+ * and being woken by it. If a force stalls, the watcher thread takes over the loop, as it does in a slow call of the
+ * state machine. Only the loop thread uses this class, except for {@link #underWay} and {@link #take}.
  */
 final class LoopForces {
-    /** In place of the number of a force. */
+    /** Means that no force is in progress. Forces are numbered from 1. */
     static final long NONE = 0;
 
-    /** After a read, the loop stays free for the next ones for so long. */
+    /** After a read, the loop leaves forces to the log thread for this long, to stay free for further reads. */
     private static final long QUIET_NS = 20_000_000;
-    /** The state machine runs before the force. Where it takes longer, the two overlap again for so many batches. */
+    /**
+     * The state machine runs between {@link #plan} and {@link #force}. If that takes longer than this, the log thread
+     * forces the next {@code BATCHES_OF_OVERLAP} batches, in parallel with the state machine.
+     */
     private static final long MAX_DELAY_NS = 100_000;
     private static final int BATCHES_OF_OVERLAP = 32;
 
     private final RaftLog log;
     private final LoopOwner loopOwner;
     private final long heartbeatNs;
-    /** The number of the force that the loop is in; its negative while a former loop is still in it. */
+    /** The number of the force in progress. It is negated once the forcing thread has lost the loop. */
     private final AtomicLong underWay = new AtomicLong(NONE);
     private final Runnable begin = this::begin;
     private final LongSupplier clock;
@@ -48,16 +51,19 @@ final class LoopForces {
         this.clock = clock;
     }
 
-    /** Promises that a thread watches, and that {@link #force} follows each cycle that has planned one. */
+    /**
+     * Enables forces on the loop. The caller must provide a watcher thread, and call {@link #force} after each cycle
+     * that has planned one.
+     */
     void allow() {
         isAllowed = true;
     }
 
     /**
-     * Notices reads, which need no disk and which a force would delay.
+     * Suspends forces on the loop for {@code QUIET_NS} after a read, since a force would delay further reads.
      *
      * @param readsSoFar      grows with each read that this member is asked for or confirms
-     * @param heartbeatsSoFar of the leader; those beyond its usual pace confirm its reads
+     * @param heartbeatsSoFar counts the leader's heartbeats; those beyond its usual pace confirm its reads
      */
     void noteReads(long readsSoFar, long heartbeatsSoFar, long nowNs) {
         if (readsSoFar != reads || (heartbeatsSoFar != heartbeats && nowNs < nextHeartbeatNs)) {
@@ -71,7 +77,7 @@ final class LoopForces {
     }
 
     /**
-     * Decides whether the log's batch stays open for {@link #force}.
+     * Decides and returns whether the log's batch stays open for {@link #force}. Rethrows an earlier force's failure.
      *
      * @param isIdle whether the member has little to apply, and expects nothing before the force ends
      */
@@ -117,6 +123,7 @@ final class LoopForces {
         return true;
     }
 
+    /** Publishes the number of the force that begins, for the watcher. */
     private void begin() {
         underWay.set(++count);
     }
@@ -126,7 +133,10 @@ final class LoopForces {
         return Math.max(underWay.get(), NONE);
     }
 
-    /** Takes the loop from this force. Returns false when it has ended just now. */
+    /**
+     * Takes the loop away from the thread that is blocked in force number {@code force}. Returns false if that force
+     * has ended. The watcher calls it.
+     */
     boolean take(long force) {
         return underWay.compareAndSet(force, -force);
     }

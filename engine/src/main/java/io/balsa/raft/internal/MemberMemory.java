@@ -9,14 +9,14 @@ import io.balsa.raft.spi.Shrinkable;
 
 /**
  * Keeps a hosted member within the budgets of its host. After each cycle it counts the member's grown buffers, and
- * gives them back if the member is idle or the host has recalled them. Belongs to the loop.
+ * gives them back if the member is idle or the host has recalled them. Only the loop thread uses it.
  */
 final class MemberMemory {
-    /** A member is idle after so long without an entry or a read. */
+    /** A member is idle after this long without an entry or a read. */
     private static final long IDLE_NS = 2_000_000_000;
-    /** A busy member keeps a recalled tail so long, in which it can send and apply its entries from memory. */
+    /** A busy member keeps a recalled tail this long, in which it can send and apply its entries from memory. */
     private static final long RECALL_NS = 300_000_000;
-    /** An entry that travels in parts is given up once it has stood still for at least so long. */
+    /** An entry that travels in parts is given up once it has stood still for at least this long. */
     private static final long STALL_NS = 5_000_000_000L;
     /** The default of a hosted member. A program that raises it, or the log's sizes, wants that memory used. */
     private static final int MAX_SHARED_PROPOSAL_BYTES = 4 << 20;
@@ -70,7 +70,10 @@ final class MemberMemory {
         return new MemoryBudget(Long.MAX_VALUE / 4, () -> 0).newShare();
     }
 
-    /** Is called at the end of each cycle. */
+    /**
+     * Reports the member's buffers to the host's budgets, and shrinks those that are idle or recalled. It is called at
+     * the end of each cycle.
+     */
     void poll(long nowNs) {
         final long applied = parts.state.applier.appliedIndex();
         final long lastIndex = parts.log.lastIndex();
@@ -128,6 +131,10 @@ final class MemberMemory {
         }
     }
 
+    /**
+     * Shrinks the ring buffer of proposals if {@code releasesAll} is set, or it has been recalled for
+     * {@code RECALL_NS}.
+     */
     private void pollRing(boolean releasesAll, long nowNs) {
         if (!proposals.isRecalled()) {
             ringUnrecalledNs = nowNs;
@@ -137,6 +144,7 @@ final class MemberMemory {
         }
     }
 
+    /** Counts the queues of unsent frames, and shrinks them if {@code releasesAll} is set or they are recalled. */
     private void pollUnsent(boolean releasesAll) {
         shares.unsent().hold(host.grownBytes());
         if (releasesAll ? shares.unsent().heldBytes() > 0 : shares.unsent().isRecalled()) {
@@ -145,6 +153,7 @@ final class MemberMemory {
         }
     }
 
+    /** Counts the buffers in {@code copies}, and shrinks them if {@code releasesAll} is set or they are recalled. */
     private void pollCopies(boolean releasesAll) {
         countCopies();
         if (releasesAll ? shares.copies().heldBytes() > 0 : shares.copies().isRecalled()) {

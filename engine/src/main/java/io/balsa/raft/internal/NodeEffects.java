@@ -32,7 +32,7 @@ import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.VoteStore;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Carries out what the core decides, through the ports. */
+/** Carries out the core's decisions on the log, the vote store, the transport and the applier. */
 final class NodeEffects implements Effects, Rows.Table {
     private final RaftLog log;
     private final VoteStore votes;
@@ -83,6 +83,7 @@ final class NodeEffects implements Effects, Rows.Table {
         windows[row] = new Window(windowBytes);
     }
 
+    /** Sets the parts to notify of confirmed reads and lost leadership. They are built after this object. */
     void answerTo(Proposals<?> waitingForCommit, Reads waitingForRead) {
         proposals = waitingForCommit;
         reads = waitingForRead;
@@ -266,7 +267,10 @@ final class NodeEffects implements Effects, Rows.Table {
         attendance.onQuorumLost(newest, nowNs);
     }
 
-    /** Callers that wait on this node's leadership are told at once that it is over. */
+    /**
+     * Publishes the new role, and stops sending snapshots. Unless this node now leads, the callers that depend on its
+     * leadership are answered at once.
+     */
     @Override
     public void roleChanged(Role role, long term, int leaderId) {
         meters.roleChanged(role, term, leaderId);
@@ -286,7 +290,7 @@ final class NodeEffects implements Effects, Rows.Table {
         }
     }
 
-    /** How often this node was elected. */
+    /** Returns how often this node was elected since it started. */
     long elections() {
         return elections;
     }

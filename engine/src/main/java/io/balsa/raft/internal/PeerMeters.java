@@ -11,7 +11,7 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.snapshot.SnapshotSender;
 import io.balsa.raft.spi.DurationRecorder;
 
-/** Measures the leader and the followers by their messages. Belongs to the loop. */
+/** Measures the leader and the followers by their messages. Only the loop thread uses it. */
 final class PeerMeters implements Rows.Table {
     private final RaftCore core;
     private final Row[] followers = new Row[Rows.MAX];
@@ -62,25 +62,31 @@ final class PeerMeters implements Rows.Table {
         }
     }
 
+    /** Returns the time that has passed since this member last heard a leader or led; 0 while it leads. */
     long leaderContactNs(long nowNs) {
         return core.role() == Role.LEADER ? 0 : nowNs - leaderHeardNs;
     }
 
+    /** Publishes the time of the last contact with a leader, for {@link #contactNs()}. */
     void publishContact(long nowNs) {
         contactNs.setRelease(nowNs - leaderContactNs(nowNs));
     }
 
-    /** Returns when the loop last led or heard a leader. Any thread. */
+    /** Returns when the loop last led or heard a leader. Any thread may call it. */
     long contactNs() {
         return contactNs.getAcquire();
     }
 
+    /**
+     * Returns the highest commit index known from a leader, or nothing while no leader of the current term is heard.
+     */
     OptionalLong leaderCommitIndex() {
         final boolean known = core.role() == Role.LEADER
             || (leaderTerm == core.currentTerm() && core.belonging().leaderHeard() >= 0);
         return known ? OptionalLong.of(Math.max(leaderCommit, core.commitIndex())) : OptionalLong.empty();
     }
 
+    /** Returns the metrics of the follower in {@code row}. */
     RaftMetrics.Follower read(int row, RaftStatus.Peer peer, SnapshotSender sender) {
         final Row follower = followers[row];
         return new RaftMetrics.Follower(peer, follower.diskFull, follower.backtracks, follower.roundTrips.read(),

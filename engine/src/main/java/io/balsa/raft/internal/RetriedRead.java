@@ -13,7 +13,7 @@ import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Repeats a look over elections, and says why it had no answer. */
+/** Retries a query of the state machine across elections, and explains why it failed. */
 @NullMarked
 public final class RetriedRead {
     private static final long RETRY_NS = 5_000_000;
@@ -22,9 +22,9 @@ public final class RetriedRead {
     }
 
     /**
-     * Returns what a look has seen.
-     *
-     * @param look looks once, and waits for the given time at most
+     * Calls {@code look} with the remaining time until it yields a value, and returns that value. Only a refusal with
+     * {@code NOT_LEADER} is retried. Any other refusal, a timeout, an interrupt or this member's removal throws a
+     * {@link RaftException}.
      */
     public static <T extends @Nullable Object> T of(Function<Duration, LookOutcome<T>> look,
                                                     Supplier<RaftStatus> status, Duration timeout) {
@@ -53,6 +53,7 @@ public final class RetriedRead {
         }
     }
 
+    /** Returns the likely cause of a read's timeout, as part of a message. */
     private static String obstacle(RaftStatus status) {
         final RaftStatus.Snapshots snapshots = status.snapshots();
         final String wait = "; wait, or ask another member";

@@ -142,23 +142,32 @@ public final class Wiring<R> {
         attendance = peers.attendance;
     }
 
-    /** Completes on the loop once this member has applied all that was committed before the call. */
+    /**
+     * Starts a linearizable read. Its future completes on the loop, as seen once this member has applied all that was
+     * committed before the call.
+     */
     private CompletableFuture<LookOutcome<Boolean>> awaitCommitted() {
         return looks.ask(() -> true, Reading.ANYWHERE, proposals);
     }
 
-    /** A new leader knows the commit index only once it has committed an entry of its term. */
+    /**
+     * Returns whether this member's commit index has reached the leader's. A new leader knows the commit index only
+     * once it has committed an entry of its term.
+     */
     private boolean isCaughtUp() {
         return core.commitIndex() >= inbox.meters().leaderCommitIndex().orElse(Long.MAX_VALUE)
             && (!config.noOpPerTerm() || core.termAt(core.commitIndex()) == core.currentTerm());
     }
 
-    /** Names the receiver of events, before the first cycle. It is called on the loop. */
+    /** Sets the listener for events, which runs on the loop. Call this before the first cycle. */
     public void publishTo(Consumer<RaftEvent> listener) {
         events.begin(listener, core.currentTerm(), nowNs);
     }
 
-    /** Returns the submissions, for a caller that needs them. Any thread. */
+    /**
+     * Returns the submissions, or throws {@code IllegalStateException} if the state machine has no sessions. Any thread
+     * may call it.
+     */
     public Submissions submissions() {
         if (sessions == null) {
             throw new IllegalStateException("this member's state machine has no sessions: start all members with"
@@ -167,7 +176,7 @@ public final class Wiring<R> {
         return sessions.submissions;
     }
 
-    /** Opens the newest snapshot. Any thread; waits for the disk. */
+    /** Opens the newest snapshot, if there is one. Any thread may call it, and blocks on the disk. */
     public Optional<OpenSnapshot> openSnapshot() {
         return storage.snapshots().newest().map(snapshot -> new OpenSnapshot(storage.identity().clusterId(), snapshot,
             storage.snapshots().membersOf(snapshot)
@@ -175,18 +184,19 @@ public final class Wiring<R> {
             storage.snapshots().open(snapshot)));
     }
 
-    /** Opens a stream of ordered commands. Any thread. */
+    /** Opens a stream of ordered commands. Any thread may call it. */
     public StreamAgent<R> openStream() {
         submissions(); // refuses a machine without sessions
         return sessions.streams.open();
     }
 
-    /** Returns how many commands a stream may have under way. Any thread. */
+    /** Returns how many commands a stream may have under way. Any thread may call it. */
     public int streamWindow() {
         submissions(); // refuses a machine without sessions
         return sessions.streams.window();
     }
 
+    /** Returns the latest configuration in the log, which may be uncommitted. */
     Members newestMembers() {
         return (Members) configurations.newest();
     }

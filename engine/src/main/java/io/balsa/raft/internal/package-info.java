@@ -11,7 +11,7 @@
  *
  * <p>Code of the program is called in few places: {@code ApplyCall} calls the state machine and functions of its state,
  * {@code Callers} calls completions, {@code GuardedLogger} log handlers, {@code Listeners} listeners. Each clears the
- * interrupt mark that the code may have left, and lets nothing that it throws end a thread.
+ * interrupt flag that the code may have left, and lets nothing that it throws end a thread.
  *
  * <p>There is no {@code module-info} to hide these packages: Aeron, Agrona and Chronicle Queue are automatic modules.
  *

@@ -5,8 +5,8 @@ import java.util.function.LongSupplier;
 import io.balsa.raft.Outcome;
 
 /**
- * Reads that may see an older state. A read can come at any time in a cycle, also after a long pause in it, so only the
- * next cycle knows a time by which it was asked for sure.
+ * Serves reads with bounded staleness. A read can arrive at any time in a cycle, even after a long pause in it, so the
+ * state's age is judged by the time of the next cycle.
  */
 final class AgedReads {
     private final Freshness freshness;
@@ -24,11 +24,12 @@ final class AgedReads {
         this.callers = callers;
     }
 
+    /** Sets the wall clock by which to detect a monotonic clock that stood still. */
     void compareWith(LongSupplier wallClockMillis) {
         standstill = new Standstill(wallClockMillis);
     }
 
-    /** Makes room for so many reads, a power of two. */
+    /** Grows the ring buffer to hold {@code capacity} reads, which must be a power of two. */
     void widen(int capacity) {
         final int[] widerSlot = RingBuffers.widen(slot, capacity);
         maxAgeNs = RingBuffers.widen(maxAgeNs, capacity);
@@ -36,13 +37,17 @@ final class AgedReads {
         mask = slot.length - 1;
     }
 
+    /** Queues the read in {@code aSlot}, which accepts a state younger than {@code anAgeNs}. */
     void ask(int aSlot, long anAgeNs) {
         final int at = (int) tail++ & mask;
         slot[at] = aSlot;
         maxAgeNs[at] = anAgeNs;
     }
 
-    /** Called at the beginning of a cycle: lets those read for whom the state is new enough, the others must ask. */
+    /**
+     * Completes the reads for which the state is fresh enough, and passes the others to {@code requests}. It is called
+     * at the start of a cycle.
+     */
     void poll(long nowNs, long appliedIndex, ReadIndexRequests requests) {
         if (standstill != null) {
             standstill.begin(nowNs);
@@ -58,6 +63,7 @@ final class AgedReads {
         }
     }
 
+    /** Returns an upper bound on the state's age, including any time that the monotonic clock has missed. */
     private long ageNs(long nowNs) {
         final long ageNs = freshness.ageNs(nowNs);
         final long missedNs = standstill == null ? 0 : standstill.sinceNs(freshness.reachedNs(), nowNs);

@@ -10,7 +10,7 @@ import java.util.function.IntSupplier;
  * together keep an election timeout of work there, and each keeps the rest in its own queue.
  */
 public final class Backlog {
-    /** A caller is refused where the wait would exceed one in so many parts of its timeout. The rest is the margin. */
+    /** A caller is refused if the wait would exceed its timeout divided by this number. The rest is the margin. */
     private static final int PARTS_OF_TIMEOUT = 2;
     private static final int FIRST_WINDOW = 128;
     /** One command runs while the next is committed. */
@@ -21,6 +21,7 @@ public final class Backlog {
 
     private final IntSupplier voters;
     private final long electionTimeoutNs;
+    /** The minimum length of a lap, which is one interval of measuring the time per entry. */
     private final long lapNs;
     private long appliedIndex;
     private long caughtUpIndex;
@@ -29,27 +30,36 @@ public final class Backlog {
     private long lastLapEntryNs;
     private long entryNs;
     private long leaderIndex;
-    /** The unapplied entries that this member has found in the log, as after a restart. */
+    /**
+     * Counts the unapplied entries that {@link #waitNs} ignores, because this member only catches up on them, as after
+     * a restart.
+     */
     private long replay;
     private int members = 1;
+    /** The maximum number of entries that this member may have in flight. */
     private int window = FIRST_WINDOW;
     private boolean wasFull;
     /** Whether the window has kept an entry back since the last {@link #poll}. */
     private boolean isHoldingBack;
 
-    /** Begins with a machine that keeps up. */
+    /** Creates a backlog that assumes that the state machine keeps up. */
     public Backlog(IntSupplier voters, long electionTimeoutNs) {
         this.voters = voters;
         this.electionTimeoutNs = electionTimeoutNs;
         lapNs = electionTimeoutNs / LAPS_IN_ELECTION_TIMEOUT;
     }
 
-    /** Returns whether a caller with this timeout is to be refused, in place of waiting that long. */
+    /**
+     * Returns whether {@code waitNs} exceeds half of {@code timeoutNs}, so that the caller is to be refused at once.
+     */
     public static boolean isTooLong(long waitNs, long timeoutNs) {
         return waitNs > 0 && waitNs > timeoutNs / PARTS_OF_TIMEOUT;
     }
 
-    /** Notes what the last cycle has left unapplied. Called at the start of each cycle. */
+    /**
+     * Updates {@code entryNs} and {@code window} from the progress of the {@code applied} index. It is called at the
+     * start of each cycle.
+     */
     public void poll(long nowNs, long commitIndex, long applied) {
         if (isHoldingBack && entryNs == 0 && applied > appliedIndex && applied < commitIndex) {
             widenAtPace(nowNs, applied);
@@ -66,7 +76,7 @@ public final class Backlog {
     }
 
     /**
-     * Widens a full window towards the member's share at this lap's pace. Under a steady load the machine seldom
+     * Widens a full window towards the member's share at this lap's pace. Under a steady load the state machine seldom
      * catches up, and the window would stay as it is for two laps. A few quick entries widen it only a little.
      */
     private void widenAtPace(long nowNs, long applied) {
@@ -75,7 +85,10 @@ public final class Backlog {
         window = Math.clamp(Math.min(share, window + GROWTH_FOR_ENTRY * (applied - appliedIndex)), window, MAX_WINDOW);
     }
 
-    /** A full window that the machine has worked off was too small, so it doubles in a round trip. */
+    /**
+     * Resets {@code entryNs}, since all commits are applied. If {@code window} was full, it grows by the entries
+     * applied since the last call, to at most twice its size.
+     */
     private void onCaughtUp() {
         if (wasFull && appliedIndex > caughtUpIndex) {
             window = (int) Math.min(MAX_WINDOW, window + Math.min(window, appliedIndex - caughtUpIndex));
@@ -91,7 +104,10 @@ public final class Backlog {
         lapIndex = appliedIndex;
     }
 
-    /** The quicker of two laps counts: one long call, or a pause of the process, says nothing of the other entries. */
+    /**
+     * Sets {@code entryNs} to the lower time per entry of the last two laps, and sizes {@code window} by it. One long
+     * call, or a pause of the process, says nothing about the other entries.
+     */
     private void endLap(long lapEntryNs) {
         entryNs = Math.min(lastLapEntryNs, lapEntryNs);
         lastLapEntryNs = lapEntryNs;
@@ -102,8 +118,9 @@ public final class Backlog {
     }
 
     /**
-     * Notes how far the leader's log reaches. A replay gets quicker as it goes on, and is no overload. A lag that grows
-     * step by step is one: quicker members fill the log.
+     * Records the leader's last index, and updates {@code replay}. A lag that exists at the start or comes in one jump
+     * is a replay, which speeds up as it goes on. A lag that grows step by step is overload: quicker members fill the
+     * log.
      */
     public void follow(long newLeaderIndex) {
         final long windows = (long) members * window;
@@ -122,12 +139,17 @@ public final class Backlog {
         return appliedIndex;
     }
 
-    /** Returns how long an entry takes, with the reads between entries; 0 while the machine keeps up. */
+    /**
+     * Returns the time to apply one entry, including the reads between entries, or 0 while the state machine keeps up.
+     */
     public long entryNs() {
         return entryNs;
     }
 
-    /** Returns whether a member with so many entries on their way may send another. */
+    /**
+     * Returns whether a member with {@code sent} entries in flight may send another. If not, it records that the window
+     * was full, so that the window can grow.
+     */
     public boolean hasRoom(int sent) {
         if (sent < window) {
             return true;
@@ -138,7 +160,7 @@ public final class Backlog {
     }
 
     /**
-     * Returns how long a new entry of this member would wait, or 0 while the machine keeps up.
+     * Returns how long a new entry of this member would wait, or 0 while the state machine keeps up.
      *
      * @param sent   its entries that are on their way
      * @param queued its entries that are still to be sent

@@ -12,7 +12,10 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.DurationRecorder;
 
-/** Counts the outcomes of commands and reads, and times one read at a time. Belongs to the loop, except refusals. */
+/**
+ * Counts the outcomes of commands and reads, and times one read at a time. Any thread may count a refusal; only the
+ * loop thread calls the other methods.
+ */
 public final class CallMeters {
     private final LongSupplier clock;
     private final Map<Outcome.Reason, AtomicLong> rejected = new EnumMap<>(Outcome.Reason.class);
@@ -37,7 +40,7 @@ public final class CallMeters {
         committed++;
     }
 
-    /** Counts a refused command. Any thread. */
+    /** Counts a refused command. Any thread may call it. */
     void rejected(Outcome.Reason reason) {
         rejected.get(reason).incrementAndGet();
     }
@@ -46,7 +49,7 @@ public final class CallMeters {
         indeterminate++;
     }
 
-    /** Counts the outcome of a submission as that of a command. Any thread for a rejection. */
+    /** Counts the outcome of a submission as that of a command. Any thread may count a rejection. */
     public void submitted(SubmitOutcome<?> outcome) {
         if (outcome instanceof SubmitOutcome.Rejected<?> refused) {
             rejected(switch (refused.reason()) {
@@ -63,7 +66,7 @@ public final class CallMeters {
         }
     }
 
-    /** Times this read unless another one is being timed. */
+    /** Starts timing the read in {@code slot}, unless it is a stale read or another read is being timed. */
     void readAsked(int slot, long maxAgeNs) {
         if (timedSlot == Slots.NONE && maxAgeNs != Reading.STALE.maxAgeNs()) {
             timedSlot = slot;
@@ -72,6 +75,7 @@ public final class CallMeters {
         }
     }
 
+    /** Counts a served read, and records its latency if it was being timed. */
     void readable(int slot) {
         reads++;
         if (slot == timedSlot) {
@@ -80,6 +84,7 @@ public final class CallMeters {
         }
     }
 
+    /** Counts a refused read, and discards its timing. */
     void notReadable(int slot) {
         readRefused();
         if (slot == timedSlot) {
@@ -87,11 +92,12 @@ public final class CallMeters {
         }
     }
 
-    /** Counts a refused read. Any thread. */
+    /** Counts a refused read. Any thread may call it. */
     void readRefused() {
         readsRefused.incrementAndGet();
     }
 
+    /** Returns the current metrics, with {@code pending} as the number of outstanding calls. */
     public RaftMetrics.Calls read(int pending) {
         final Map<Outcome.Reason, Long> reasons = new EnumMap<>(Outcome.Reason.class);
         rejected.forEach((reason, count) -> reasons.put(reason, count.get()));

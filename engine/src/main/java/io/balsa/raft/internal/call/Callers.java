@@ -7,9 +7,9 @@ import io.balsa.raft.internal.thread.NodeThread;
 import org.agrona.LangUtil;
 
 /**
- * Tells callers what became of their commands and reads, in one place. Completions are code of the program: what one
- * throws is its own trouble, and the node and the other callers go on. Belongs to the loop, except where it says
- * otherwise.
+ * Calls the completions of commands and reads. Each method that takes a slot counts the outcome, frees the slot and
+ * calls its completion. Completions are the program's code: after {@link #isolate}, an exception from one affects
+ * neither the node nor other callers. Only the loop thread calls a method, unless its comment says otherwise.
  */
 public final class Callers {
     private enum Answer { COMMITTED, REJECTED, INDETERMINATE, READABLE, NOT_READABLE }
@@ -28,12 +28,15 @@ public final class Callers {
         return meters;
     }
 
-    /** From now on what a completion throws is kept in {@link #thrown}. Before, it comes out of the calls here. */
+    /**
+     * Catches the exceptions of completions from now on, and keeps the last in {@link #thrown}. Until then they
+     * propagate.
+     */
     public void isolate() {
         isolated = true;
     }
 
-    /** What a completion threw last, or null. Any thread. */
+    /** Returns the last exception that a completion threw, or null. Any thread may call it. */
     public Throwable thrown() {
         return thrown;
     }
@@ -63,6 +66,10 @@ public final class Callers {
         tell(slot, Answer.NOT_READABLE, leaderHint, reason);
     }
 
+    /**
+     * Frees {@code slot} and calls its completion. {@code number} is an index or a leader hint, and {@code detail} is a
+     * reply, a reason or a cause, as {@code answer} requires.
+     */
     private void tell(int slot, Answer answer, long number, Object detail) {
         final Object caller = slots.free(slot);
         if (caller == null) {
@@ -92,6 +99,10 @@ public final class Callers {
         return (Completion<Object>) caller;
     }
 
+    /**
+     * Stores a completion's exception in {@code thrown}. Rethrows it before {@link #isolate}, and if it is an error of
+     * the JVM other than a stack overflow.
+     */
     private void keep(Throwable e) {
         if (!isolated || e instanceof VirtualMachineError && !(e instanceof StackOverflowError)) {
             LangUtil.rethrowUnchecked(e); // without memory the node ends while it still can

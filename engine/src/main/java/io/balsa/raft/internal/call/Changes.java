@@ -39,7 +39,7 @@ import io.balsa.raft.wire.ChangeKind;
 public final class Changes {
     private static final ChangeOutcome CLOSED = new ChangeOutcome.Refused("this node is closed");
     private static final ChangeOutcome STOPPING = new ChangeOutcome.Refused("this node is stopping; ask another");
-    /** The turn of a change that was asked here: it waits for as long as its caller does. */
+    /** Stands for the turn of a local caller's change, which may begin in any {@link #turn()}. */
     private static final long ANY_TURN = 0;
 
     private final RaftCore core;
@@ -53,7 +53,7 @@ public final class Changes {
     private final Reads reads;
     private final ForwardedChanges forwarded;
     private final Mailbox<Asked> asked = new Mailbox<>(one -> one.outcome.complete(CLOSED));
-    /** Those that the loop has seen, oldest first. */
+    /** Holds the changes that the loop has taken from {@code asked}, oldest first. */
     private final Queue<Asked> waiting = new ArrayDeque<>();
     /** How many callers of this node have no outcome yet. */
     private final AtomicInteger unanswered = new AtomicInteger();
@@ -65,13 +65,13 @@ public final class Changes {
         private final ChangeFields change;
         private final long turn;
         private final CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
-        /** Whether an entry was written for it. */
+        /** True once a configuration entry was written for this change. */
         private boolean begun;
-        /** The round that must confirm this leader before it says that nothing is left to do; 0 before. */
+        /** The round that must confirm this leader before it reports that nothing is left to do; 0 until requested. */
         private long ticket;
-        /** What a remote sender saw; null for all other callers. */
+        /** The membership index, term and turn that a remote caller saw; null for all other callers. */
         private ChangeFence fence;
-        /** Until when it waits for silent founders. */
+        /** The time until which the change waits for silent founders. */
         private long foundedNs = Long.MAX_VALUE;
         /** Since when an upgrade has waited for the time to be written. */
         private long readyNs = Long.MAX_VALUE;
@@ -102,22 +102,28 @@ public final class Changes {
         this.longestEntry = longestEntry;
     }
 
-    /** Any thread; the future completes on the loop, or at once when the node is closed. */
+    /**
+     * Queues {@code change} from any thread. The future completes on the loop, or at once if the node is stopping or
+     * closed.
+     */
     public CompletableFuture<ChangeOutcome> ask(Change change) {
         return ask(change, null);
     }
 
-    /** As {@link #ask(Change)}; with a fence it is not passed on, and begins only while the fence holds. */
+    /**
+     * Queues {@code change}. With a non-null {@code fence} it is not forwarded, and begins only while the fence is
+     * current.
+     */
     public CompletableFuture<ChangeOutcome> ask(Change change, ChangeFence fence) {
         return ask(ChangeFields.of(change), fence);
     }
 
-    /** As {@link #ask(Change)}, also for a lease or priorities. */
+    /** Queues a change of members, of the lease or of priorities, like {@link #ask(Change)}. */
     public CompletableFuture<ChangeOutcome> ask(ChangeFields change) {
         return ask(change, null);
     }
 
-    /** As {@link #ask(Change, ChangeFence)}, also for a lease or priorities. */
+    /** Queues a change of members, of the lease or of priorities, like {@link #ask(Change, ChangeFence)}. */
     public CompletableFuture<ChangeOutcome> ask(ChangeFields change, ChangeFence fence) {
         Objects.requireNonNull(change.address(), "address"); // here, or it would stop the loop
         final Asked one = new Asked(change, ANY_TURN);
@@ -132,7 +138,7 @@ public final class Changes {
         return one.outcome;
     }
 
-    /** Refuses the changes that are asked at this node from now on. Any thread. */
+    /** Refuses the changes that are asked at this node from now on. Any thread may call it. */
     public void refuseMore() {
         refusing = true;
     }
@@ -153,8 +159,8 @@ public final class Changes {
     }
 
     /**
-     * Returns the fence for a recent status of this node, if it led then. Any thread. An index that is not committed
-     * could come to name another entry, so the fence then names the commit index.
+     * Returns the fence for a recent status of this node, if it led then. Any thread may call it. An index that is not
+     * committed could come to name another entry, so the fence then names the commit index.
      */
     public Optional<ChangeFence> fence(RaftStatus status) {
         return status.role() != Role.LEADER ? Optional.empty() : Optional.of(
@@ -168,7 +174,7 @@ public final class Changes {
         return one.outcome;
     }
 
-    /** Whether a caller waits that the loop has not seen, or whose change has not begun. */
+    /** Returns whether a queued change has yet to begin, so that the loop must poll again soon. */
     public boolean areWaitedFor() {
         return !asked.isEmpty() || (!waiting.isEmpty() && !haveAllBegun());
     }
@@ -182,7 +188,7 @@ public final class Changes {
         return true;
     }
 
-    /** The end of a cycle. */
+    /** Advances the queued changes at a leader, or forwards them at a follower. It is called in every cycle. */
     public void poll(long nowNs) {
         if (!asked.isEmpty() || !waiting.isEmpty()) {
             asked.drainTo(waiting);
@@ -196,6 +202,10 @@ public final class Changes {
         forwarded.poll(nowNs);
     }
 
+    /**
+     * Forwards a local caller's change to the leader. A change that has begun, came from a peer or has a fence is
+     * answered instead.
+     */
     private void passOn(Asked one) {
         if (one.begun || one.turn != ANY_TURN) {
             one.outcome.complete(new ChangeOutcome.Unknown(Outcome.Cause.LEADERSHIP_LOST));
@@ -206,7 +216,10 @@ public final class Changes {
         }
     }
 
-    /** Returns whether it is answered. */
+    /**
+     * Advances one change unless it has missed its turn, and raises {@code turn} if it begins or ends. Returns whether
+     * it is answered.
+     */
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the loop writes the turn
     private boolean takeTurn(Asked one, long nowNs) {
         final boolean hadBegun = one.begun;
@@ -220,7 +233,10 @@ public final class Changes {
         return answered;
     }
 
-    /** A deposed leader would answer from members that its successor has changed since. */
+    /**
+     * Requests a round of confirmation once, and returns whether a majority has answered it. A deposed leader would
+     * answer from a membership that its successor has changed since.
+     */
     private boolean stillLeads(Asked one) {
         if (one.ticket == 0) {
             one.ticket = core.requestRead();
@@ -228,7 +244,7 @@ public final class Changes {
         return reads.isConfirmed(one.ticket);
     }
 
-    /** Returns whether it is answered. */
+    /** Answers the change if it is complete or refused, or begins it if it can. Returns whether it is answered. */
     private boolean poll(Asked one, long nowNs) {
         final Members newest = (Members) configurations.newest();
         final long index = configurations.newestIndex();
@@ -256,17 +272,21 @@ public final class Changes {
         }
     }
 
-    /** An upgrade ends at the newest level of this node, whose storage may know fewer than its program. */
+    /**
+     * Returns whether {@code newest} already is what {@code change} asks for. An upgrade ends at the newest level of
+     * this node, whose storage may know fewer levels than its program.
+     */
     private boolean isDone(ChangeFields change, Members newest) {
         return change.kind() == ChangeKind.UPGRADE ? newest.level() >= Math.max(upgrades.target(), Levels.MEMBERS)
             : change.isDone(newest.membership());
     }
 
-    /** Whether nothing more will happen to the members by itself. */
+    /** Returns whether {@code newest} is committed and has no further step of a change ahead. */
     private boolean isOver(Members newest, long index) {
         return newest.next().length == 0 && newest.outgoing().length == 0 && index <= core.commitIndex();
     }
 
+    /** Writes the change's first entry, unless it has to wait. Throws {@code IllegalArgumentException} to refuse it. */
     private void begin(Asked one, Members newest, long nowNs) {
         if (one.change.kind() == ChangeKind.UPGRADE) {
             final List<String> reasons = upgrades.obstacles(newest.membership(), nowNs);
@@ -306,7 +326,9 @@ public final class Changes {
         write(one, new Members(one.change.from(now)), nowNs);
     }
 
-    /** A new group leaves level 1 by itself once all founders answer, so its first changes are early and not wrong. */
+    /**
+     * Returns whether the change should wait, because a new group leaves level 1 by itself once all founders answer.
+     */
     private boolean awaitsRise(Asked one, int[] founders, long nowNs) {
         one.foundedNs = Math.min(one.foundedNs, nowNs + upgrades.riseNs());
         return upgrades.levelOfNewGroup(founders, nowNs) > Levels.FIRST
@@ -330,10 +352,12 @@ public final class Changes {
             .toList());
     }
 
+    /** Returns whether the change that is under way in {@code newest} will also fulfil {@code change}. */
     private static boolean sameEnd(ChangeFields change, Members newest) {
         return change.isDone(newest.joint().settled().membership());
     }
 
+    /** Validates {@code wanted} and proposes it to the core. Throws {@code IllegalArgumentException} to refuse it. */
     private void write(Asked one, Members wanted, long nowNs) {
         final ChangeFence now = new ChangeFence(configurations.newestIndex(), core.currentTerm(), turn);
         refuseIf(one.fence != null && !one.fence.equals(now), ChangeFence.PASSED.reason());
@@ -358,7 +382,7 @@ public final class Changes {
         }
     }
 
-    /** Takes nothing more, and answers all callers. */
+    /** Refuses new changes, and answers all callers. */
     public void stop() {
         asked.close();
         forwarded.stop(CLOSED);

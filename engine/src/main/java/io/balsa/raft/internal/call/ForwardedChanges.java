@@ -21,7 +21,7 @@ import io.balsa.raft.wire.ChangeVerdict;
 /**
  * Passes a follower's changes of members to the leader, and repeats each until it is answered; {@link PeerChanges} is
  * the other end. A request goes to one leader in one term. The next leader could not tell whether it was carried out
- * and undone since, so the caller is told instead. Belongs to the loop.
+ * and undone since, so the caller is told instead. Only the loop thread uses it.
  */
 public final class ForwardedChanges {
     static final String NEEDS_UPGRADE = "a lease and priorities need level " + Levels.LEADER_POLICY
@@ -41,7 +41,7 @@ public final class ForwardedChanges {
         private final CompletableFuture<ChangeOutcome> outcome;
         private final int leader;
         private final long term;
-        /** While it is 0, the leader has begun nothing. */
+        /** The turn that the leader last reported. While it is 0, the leader has not begun this change. */
         private long turn;
         private long dueNs;
 
@@ -95,6 +95,7 @@ public final class ForwardedChanges {
         });
     }
 
+    /** Completes {@code request} and returns true if its leader or term is no longer current. */
     private boolean endsWithItsLeader(Request request) {
         if (request.term == core.currentTerm() && request.leader == core.leaderId() && leaderRow() >= 0) {
             return false;
@@ -129,6 +130,7 @@ public final class ForwardedChanges {
             frame.buffer(), offset, length) || answer(request, frame, whole);
     }
 
+    /** Completes {@code request} with the reassembled answer. Returns false if that cannot be decoded. */
     private boolean answer(Request request, ChangeAnswerDecoder frame, int length) {
         final ChangeOutcome outcome;
         try {

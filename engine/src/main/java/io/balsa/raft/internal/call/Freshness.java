@@ -1,25 +1,30 @@
 package io.balsa.raft.internal.call;
 
 /**
- * How new the state here is: everything that was committed before some time is applied. No other server's clock counts:
- * the time is that at which this node asked the leader, or began the round in which it was confirmed as the leader.
+ * Tracks how stale this member's state may be, as a time before which all commits are applied here. Only the local
+ * clock counts: the time is that at which this node asked the leader, or began the round that confirmed it as the
+ * leader.
  */
 public final class Freshness {
-    /** Nobody has told yet. */
+    /** Stands for a time that is not known yet. */
     public static final long UNKNOWN = Long.MIN_VALUE;
 
     private long nextIndex;
     private long nextNs = UNKNOWN;
     private volatile long reachedNs = UNKNOWN;
 
-    /** Once the state has reached this index, it shows all that was committed before {@code committedNs}. */
+    /**
+     * Records that the state at {@code index} includes all that was committed before {@code committedNs}. Does nothing
+     * while an earlier such index waits to be applied.
+     */
     void learn(long index, long committedNs) {
-        if (nextNs == UNKNOWN) { // else that one is reached first, and later ones must not put it off
+        if (nextNs == UNKNOWN) { // if later indexes replaced nextIndex, a lagging member might never reach it
             nextNs = committedNs;
             nextIndex = index;
         }
     }
 
+    /** Advances {@code reachedNs} if the applied {@code index} has reached the index from {@link #learn}. */
     void applied(long index) {
         if (nextNs != UNKNOWN && nextIndex <= index) {
             reachedNs = nextNs;
@@ -27,12 +32,12 @@ public final class Freshness {
         }
     }
 
-    /** All that was committed before this time is applied here, or {@link #UNKNOWN}. Any thread. */
+    /** Returns the time before which all commits are applied here, or {@link #UNKNOWN}. Any thread may call it. */
     public long reachedNs() {
         return reachedNs;
     }
 
-    /** So old the state may be; the greatest number while that is not known. */
+    /** Returns an upper bound on the state's age, or {@code Long.MAX_VALUE} if it is unknown. */
     long ageNs(long nowNs) {
         final long reached = reachedNs;
         return reached == UNKNOWN ? Long.MAX_VALUE : nowNs - reached;

@@ -20,7 +20,7 @@ public final class HandOvers {
     private final Mailbox<Request> asked = new Mailbox<>(one -> one.outcome.complete(CLOSED));
     private final Queue<Request> waiting = new ArrayDeque<>();
 
-    /** One wish for another leader. */
+    /** Represents one request for a leadership transfer. */
     public static final class Request {
         private final int to;
         private final CompletableFuture<Optional<String>> outcome = new CompletableFuture<>();
@@ -31,7 +31,10 @@ public final class HandOvers {
             this.to = to;
         }
 
-        /** Completes with why it did not happen; empty when this node does not lead any more. */
+        /**
+         * Returns a future of the reason for a failure. It is empty if the transfer began and this node no longer
+         * leads.
+         */
         public CompletableFuture<Optional<String>> outcome() {
             return outcome;
         }
@@ -47,9 +50,9 @@ public final class HandOvers {
     }
 
     /**
-     * Any thread; the future completes on the loop, or at once when the node is closed.
-     *
-     * @param to {@link Outcome.Rejected#NO_LEADER} for the best there is
+     * Queues a transfer to node {@code to}, or to the best successor if {@code to} is
+     * {@link Outcome.Rejected#NO_LEADER}. Any thread may call it. The outcome completes on the loop, or at once if the
+     * node is closed.
      */
     public Request ask(int to) {
         final Request one = new Request(to);
@@ -57,12 +60,12 @@ public final class HandOvers {
         return one;
     }
 
-    /** Whether a caller waits whom the loop has not seen. */
+    /** Returns whether a request waits that the loop has not taken yet. */
     public boolean areWaitedFor() {
         return !asked.isEmpty();
     }
 
-    /** The end of a cycle. */
+    /** Begins the requested transfers, and answers those that have ended. It is called in every cycle. */
     public void poll(long nowNs) {
         if (asked.isEmpty() && waiting.isEmpty()) {
             return;
@@ -71,7 +74,7 @@ public final class HandOvers {
         waiting.removeIf(one -> one.outcome.isDone() || poll(one, nowNs));
     }
 
-    /** Returns whether it is answered. */
+    /** Begins or checks one transfer, and returns whether it is answered. */
     private boolean poll(Request one, long nowNs) {
         if (core.role() != Role.LEADER) {
             one.worthRepeating = !one.begun;
@@ -86,6 +89,7 @@ public final class HandOvers {
             "the other member did not take over in time, and this one still leads: try again when it has caught up"));
     }
 
+    /** Returns why the transfer could not begin, and records whether it is worth repeating. */
     private String whyNot(Request one) {
         final int other = core.administration().successor();
         if (other >= 0) {
@@ -95,7 +99,7 @@ public final class HandOvers {
         return one.to < 0 ? "no other member can lead now" : "node " + one.to + " is no voter that answers";
     }
 
-    /** Takes nothing more, and answers all callers. */
+    /** Refuses new requests, and answers all callers. */
     public void stop() {
         asked.close();
         waiting.forEach(one -> one.outcome.complete(CLOSED));

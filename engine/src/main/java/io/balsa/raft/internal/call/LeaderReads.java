@@ -4,8 +4,9 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.core.RaftCore;
 
 /**
- * Reads that wait: first for a round that confirms this node still leads, then for the state machine to reach the read
- * index (thesis §6.4). Tickets and read indexes only grow, so it is one FIFO.
+ * Queues a leader's reads, which wait first for a round that confirms that this node still leads, and then for the
+ * state machine to reach the read index (thesis §6.4). Tickets and read indexes only grow, so one FIFO queue serves
+ * both waits.
  */
 final class LeaderReads {
     private final RaftCore core;
@@ -23,7 +24,7 @@ final class LeaderReads {
         this.callers = callers;
     }
 
-    /** Makes room for so many reads, a power of two. */
+    /** Grows the ring buffer to hold {@code capacity} reads, which must be a power of two. */
     void widen(int capacity) {
         final long[] widerTicket = RingBuffers.widen(ticket, capacity);
         final long[] widerReadIndex = RingBuffers.widen(readIndex, capacity);
@@ -33,6 +34,7 @@ final class LeaderReads {
         mask = slot.length - 1;
     }
 
+    /** Queues the read in {@code aSlot} and requests a round for it, or refuses it if this node does not lead. */
     void ask(int aSlot) {
         final long aTicket = core.requestRead();
         if (aTicket == RaftCore.NOT_LEADER) {
@@ -42,7 +44,7 @@ final class LeaderReads {
         add(aSlot, aTicket);
     }
 
-    /** Takes a read that needs no round. */
+    /** Queues a read that the lease has confirmed, so that it needs no round. */
     void admit(int aSlot) {
         add(aSlot, confirmedRound);
     }
@@ -58,7 +60,7 @@ final class LeaderReads {
         confirmedRound = round;
     }
 
-    /** Returns how many reads were let go. */
+    /** Completes the confirmed reads whose read index is at most {@code appliedIndex}, and returns their number. */
     int serve(long appliedIndex) {
         int served = 0;
         while (head != tail) {

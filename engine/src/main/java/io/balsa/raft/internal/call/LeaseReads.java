@@ -36,20 +36,25 @@ final class LeaseReads {
         confirmed = new LeaderReads(core, callers);
     }
 
+    /** Sets the wall clock by which to detect a monotonic clock that stood still. */
     void compareWith(LongSupplier wallClockMillis) {
         wallMillis = wallClockMillis;
     }
 
-    /** Makes room for so many reads, a power of two. */
+    /** Grows {@code confirmed} to hold {@code capacity} reads, which must be a power of two. */
     void widen(int capacity) {
         confirmed.widen(capacity);
     }
 
+    /** Queues the read in {@code slot} for the next {@link #poll}. */
     void ask(int slot) {
         asked.addInt(slot);
     }
 
-    /** Called at the beginning of a cycle. Without a valid lease, the reads go on to {@code byRound}. */
+    /**
+     * Confirms the queued reads if the lease is valid, and otherwise passes them to {@code byRound}. It is called at
+     * the start of a cycle.
+     */
     void poll(long nowNs, long appliedIndex, LeaderReads byRound) {
         if (wallMillis != null && core.leaseNs() > 0) {
             compareClocks(nowNs);
@@ -75,7 +80,10 @@ final class LeaseReads {
         confirmed.serve(appliedIndex);
     }
 
-    /** A monotonic clock that stood still in a suspended machine shows once the wall clock has been corrected. */
+    /**
+     * Drops the lease if the wall clock and the monotonic clock have drifted apart by more than a tenth of the lease,
+     * as they do when a computer was suspended.
+     */
     private void compareClocks(long nowNs) {
         final long leadMs = wallMillis.getAsLong() - nowNs / MILLISECOND_NS;
         leastLeadMs = Math.min(leastLeadMs, leadMs);
@@ -92,7 +100,7 @@ final class LeaseReads {
         return new RaftMetrics.Leases(byLease, fellBack, drops);
     }
 
-    /** Returns how many reads were let go. */
+    /** Completes the confirmed reads whose read index is at most {@code appliedIndex}, and returns their number. */
     int serve(long appliedIndex) {
         return confirmed.serve(appliedIndex);
     }

@@ -71,7 +71,10 @@ public final class LevelWaits {
         retryNs = config.heartbeatInterval().toNanos();
     }
 
-    /** Returns a wait that its owner polls, with a time at level 1 of its own. Any thread. */
+    /**
+     * Returns a new wait for {@code level}, which the caller polls. It times the group's stay at level 1 by itself. Any
+     * thread may call it.
+     */
     public Wait waitFor(int level) {
         return new Wait(level);
     }
@@ -81,14 +84,20 @@ public final class LevelWaits {
         return upgrades.foundingTrouble();
     }
 
-    /** Asks for a level, as {@link io.balsa.raft.RaftNode#awaitLevelAsync} does; the loop answers. Any thread. */
+    /**
+     * Asks for a level, as {@link io.balsa.raft.RaftNode#awaitLevelAsync} does; the loop answers. Any thread may call
+     * it.
+     */
     public CompletableFuture<Optional<Reason>> ask(int level, long timeoutNs, boolean awaitsFounders) {
         final Request request = new Request(new Wait(level), timeoutNs, awaitsFounders);
         asked.post(request);
         return request.obstacle;
     }
 
-    /** Asks whether the group leaves level 1 by itself, as {@link io.balsa.raft.RaftNode#mayRise} does. Any thread. */
+    /**
+     * Asks whether the group leaves level 1 by itself, as {@link io.balsa.raft.RaftNode#mayRise} does. Any thread may
+     * call it.
+     */
     public CompletableFuture<Boolean> askWhetherRising() {
         final RiseQuestion question = new RiseQuestion();
         asked.post(question);
@@ -118,7 +127,7 @@ public final class LevelWaits {
         waiting.forEach(request -> request.refuse(Reason.STOPPED));
     }
 
-    /** Applies the rule for one caller. */
+    /** Tracks one caller's wait for a level. */
     public final class Wait {
         private final int needed;
         /** The latest read, or null. */
@@ -140,6 +149,10 @@ public final class LevelWaits {
             return known.level() == Levels.FIRST ? pollFirstLevel(known, nowNs) : pollRead(nowNs);
         }
 
+        /**
+         * Returns {@code STAYS} once a linearizable read has proved the known level current. Until then it starts or
+         * retries that read, and returns {@code OPEN}.
+         */
         private Verdict pollRead(long nowNs) {
             if (read != null && read.getNow(null) instanceof LookOutcome.Seen) {
                 return Verdict.STAYS;
@@ -151,6 +164,7 @@ public final class LevelWaits {
             return Verdict.OPEN;
         }
 
+        /** Returns the verdict at level 1, by how long the group has had a leader without rising. */
         private Verdict pollFirstLevel(Leadership known, long nowNs) {
             if (!known.hasLeader()) {
                 atFirstLevelNs = NEVER;
@@ -176,7 +190,10 @@ public final class LevelWaits {
     }
 
     private interface Question {
-        /** Takes the verdict on level 1, or null above it. Returns whether the question has ended. */
+        /**
+         * Answers the question if it can, and returns whether it is done. {@code shared} is the verdict on leaving
+         * level 1, or null above that level.
+         */
         boolean answer(Verdict shared, long nowNs);
 
         void refuse(Reason reason);

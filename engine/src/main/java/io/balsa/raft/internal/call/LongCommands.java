@@ -5,8 +5,9 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Holds commands on the heap that are too long for a ring which the host's budget keeps small. So a member can always
- * take its longest command. The ring carries their slots, which keeps their order. Any thread.
+ * Holds commands on the heap that do not fit into a ring buffer which the host's budget keeps small. So a member can
+ * always take its longest command. The ring buffer carries their slots, which keeps their order. The class is
+ * thread-safe.
  */
 final class LongCommands {
     private final Int2ObjectHashMap<DirectBuffer> bySlot = new Int2ObjectHashMap<>();

@@ -19,7 +19,7 @@ import io.balsa.raft.wire.ChangeVerdict;
  * Takes, as leader, the changes of members that followers pass on. Changes do not commute: a late {@code add} would
  * undo a later {@code remove}. So a request must name the present {@link Changes#turn}, which rises with every
  * decision. Any other request is only told the turn, and comes back with it if its caller still waits. The outcome of a
- * request is kept while its sender waits, so a repetition begins nothing. Belongs to the loop.
+ * request is kept while its sender waits, so a repetition begins nothing. Only the loop thread uses it.
  */
 public final class PeerChanges {
     private static final byte[] NOTHING = {};
@@ -67,6 +67,10 @@ public final class PeerChanges {
         return core.role() == Role.LEADER && core.currentTerm() == term;
     }
 
+    /**
+     * Queues a new request that names the current turn, or tells its sender that turn. A repeated request gets its
+     * outcome again.
+     */
     private void take(int row, ChangeRequestDecoder frame, ChangeFields change) {
         final int peer = links.id(row);
         requests.removeIf(request -> request.peer == peer && (request.term != frame.term()
@@ -82,6 +86,7 @@ public final class PeerChanges {
         }
     }
 
+    /** Cancels the request's outcome, and returns true for use in {@code removeIf}. */
     private static boolean drop(Request request) {
         request.outcome.cancel(false);
         return true;
@@ -91,14 +96,17 @@ public final class PeerChanges {
         outbox.changeAnswer(row, core.currentTerm(), ticket, ChangeVerdict.ASK_AGAIN, changes.turn(), NOTHING);
     }
 
-    /** Sends the outcomes that are known; after {@link Changes#poll}. */
+    /** Sends the known outcomes to their peers. It is called after {@link Changes#poll}. */
     public void tell() {
         if (!requests.isEmpty()) {
             requests.removeIf(request -> leadsIn(request.term) ? tell(request) : drop(request));
         }
     }
 
-    /** Returns whether the request has missed its turn, and is to be forgotten. */
+    /**
+     * Sends the request's outcome, if it is known and unsent. Returns whether the request has missed its turn, and is
+     * to be forgotten.
+     */
     private boolean tell(Request request) {
         final int row = links.rowOf(request.peer);
         if (request.told || !request.outcome.isDone() || row < 0 || links.boot(row) != request.boot) {

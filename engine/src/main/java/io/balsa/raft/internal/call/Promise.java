@@ -9,8 +9,8 @@ import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.ReadOutcome;
 
 /**
- * A future for a caller who does not wait. It completes on the given threads, so what is chained to it may block; never
- * exceptionally; and also where no memory is left for the answer or the thread.
+ * Adapts a completion to a future. The future completes on {@code threads}, so its dependent stages may block, and it
+ * never completes exceptionally. If no memory is left for that, it completes on the calling thread.
  */
 public abstract class Promise<T> implements OwnCompletion {
     private final CompletableFuture<T> future = new CompletableFuture<>();
@@ -20,7 +20,7 @@ public abstract class Promise<T> implements OwnCompletion {
         this.threads = threads;
     }
 
-    /** Returns the future of an offer that returned {@code code}. */
+    /** Returns the future, which is completed as refused unless the offer's result {@code code} is {@code ACCEPTED}. */
     public final CompletableFuture<T> future(int code) {
         if (code != Proposals.ACCEPTED) {
             future.complete(refusal(Proposals.reasonOf(code)));
@@ -38,7 +38,10 @@ public abstract class Promise<T> implements OwnCompletion {
         }
     }
 
-    /** Returns a future with the same answer or failure, completed on {@code threads} unless that is known by now. */
+    /**
+     * Returns a future with the result of {@code onLoop}. It completes on {@code threads}, or at once if {@code onLoop}
+     * is done.
+     */
     public static <T> CompletableFuture<T> of(CompletableFuture<T> onLoop, Executor threads) {
         final CompletableFuture<T> told = new CompletableFuture<>();
         final CompletableFuture<T> unused = onLoop.whenCompleteAsync((value, failure) -> {
@@ -51,7 +54,7 @@ public abstract class Promise<T> implements OwnCompletion {
         return told;
     }
 
-    /** Of what becomes of a command. */
+    /** Promises the outcome of a command. */
     public static final class OfCommit<R> extends Promise<Outcome<R>> implements Completion<R> {
         public OfCommit(Executor threads) {
             super(threads);
@@ -83,7 +86,7 @@ public abstract class Promise<T> implements OwnCompletion {
         }
     }
 
-    /** Of leave to read. */
+    /** Promises the outcome of a request to read. */
     public static final class OfRead extends Promise<ReadOutcome> implements ReadCompletion {
         public OfRead(Executor threads) {
             super(threads);

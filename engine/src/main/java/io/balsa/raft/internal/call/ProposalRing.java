@@ -13,13 +13,15 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries records from any thread to the loop, in a ring that is replaced by a larger one when it is full. The loop
- * reads a ring to its end before it goes on to the next, so records keep their order. On a host the first ring can
- * become the next one again.
+ * Carries records from any thread to the loop, in a ring buffer that is replaced by a larger one when it is full. The
+ * loop reads a ring to its end before it goes on to the next, so records keep their order. On a host, {@link #shrink}
+ * returns to the first ring.
  */
 final class ProposalRing {
     private static final int FACTOR = 4;
-    /** Lies between the first positions of two rings: more bytes than ever pass through one. */
+    /**
+     * The distance between the first positions of consecutive rings. It exceeds the bytes that ever pass through one.
+     */
     private static final long SPAN = 1L << 59;
 
     /** One ring of the chain. */
@@ -50,7 +52,7 @@ final class ProposalRing {
     private final IntFunction<ByteBuffer> allocator;
     private volatile Link newest;
     private volatile Link oldest;
-    /** Is kept only on a host, for {@link #shrink}. */
+    /** The initial ring, for {@link #shrink}. It is null unless the member has a host. */
     private @Nullable ManyToOneRingBuffer firstRing;
 
     ProposalRing(int firstBytes, int mostBytes, BufferGrowth growth, IntFunction<ByteBuffer> allocator) {
@@ -67,20 +69,20 @@ final class ProposalRing {
         return new ManyToOneRingBuffer(new UnsafeBuffer(bytes));
     }
 
-    /** Has the ring grow only as far as {@code share} allows. Called before the first claim. */
+    /** Limits the ring's growth to what {@code share} allows. It is called before the first claim. */
     void borrowFrom(MemoryBudget.Share share) {
         firstRing = newest.ring;
         growth.borrowFrom(share);
     }
 
-    /** Returns whether the host's budget has kept the ring from its last step of growth. Any thread. */
+    /** Returns whether the host's budget has kept the ring from its last step of growth. Any thread may call it. */
     boolean isOverBudget() {
         return growth.isOverBudget();
     }
 
     /**
-     * Goes back to the first ring, if all records are read. For the loop. A caller that still has an earlier link to
-     * that ring sees the link's successor, and aborts its claim.
+     * Goes back to the first ring, if all records are read. Only the loop thread calls it. A caller that still has an
+     * earlier link to that ring sees the link's successor, and aborts its claim.
      */
     synchronized void shrink() {
         final Link last = newest;
@@ -90,20 +92,22 @@ final class ProposalRing {
         }
     }
 
+    /** Links {@code ring} after {@code last}, and makes it the ring in which producers claim. */
     private void append(Link last, ManyToOneRingBuffer ring) {
         final Link link = new Link(ring, last.firstPosition + SPAN);
         last.next = link;
         newest = link;
     }
 
-    /** Returns the ring to claim in. Any thread. */
+    /** Returns the ring to claim in. Any thread may call it. */
     Link newest() {
         return newest;
     }
 
     /**
-     * Returns the ring that follows one which refused a claim; null at the limit or without memory. Any thread. That
-     * of a node's own loop, on which completions run, waits for no allocation: it gets null until the ring is ready.
+     * Returns the ring to try after {@code full} has refused a claim, and allocates it if needed. Returns null at the
+     * size limit or without memory. Any thread may call it. A node's own loop thread, on which completions run, does
+     * not wait for the allocation: it gets null until the ring is ready.
      */
     @Nullable
     Link after(Link full) {
@@ -118,6 +122,10 @@ final class ProposalRing {
         return next;
     }
 
+    /**
+     * Returns the newest ring, after adding a larger one if {@code full} was the newest. Returns null while the memory
+     * is not available.
+     */
     private synchronized @Nullable Link grow(Link full) {
         if (full == newest) {
             final int bytes = (int) Math.min(mostBytes, (long) FACTOR * full.ring.capacity());
@@ -130,7 +138,10 @@ final class ProposalRing {
         return newest;
     }
 
-    /** Hands over at most {@code limit} records, and returns their number. For the loop. */
+    /**
+     * Passes at most {@code limit} records to {@code handler}, and returns how many it consumed. Only the loop thread
+     * calls it.
+     */
     int read(ControlledMessageHandler handler, int limit) {
         Link link = oldest;
         for (Link next = link.next; next != null && link.ring.size() == 0; next = link.next) {
@@ -140,13 +151,16 @@ final class ProposalRing {
         return link.ring.controlledRead(handler, limit);
     }
 
-    /** Returns where the claimed records end. Positions grow and may wrap, so compare their difference. Any thread. */
+    /**
+     * Returns where the claimed records end. Positions grow and may wrap, so compare their difference. Any thread may
+     * call it.
+     */
     long producerPosition() {
         final Link link = newest;
         return link.firstPosition + link.ring.producerPosition();
     }
 
-    /** Returns where the records end that were read. */
+    /** Returns the position after the last record that was read. */
     long consumerPosition() {
         final Link link = oldest;
         return link.firstPosition + link.ring.consumerPosition();

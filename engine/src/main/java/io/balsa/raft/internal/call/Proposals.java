@@ -36,13 +36,13 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public class Proposals<R> {
-    // What an offer answers; RaftNode shows these to callers and describes them.
+    // These are the result codes of an offer. RaftNode shows these to callers and describes them.
     public static final int ACCEPTED = 1;
     public static final int OVERLOADED = -1;
     public static final int TOO_LARGE = -2;
     public static final int STOPPED = -3;
 
-    /** The first ring of a member that has its process to itself. */
+    /** The initial size of the ring buffer of a member that has no host. */
     public static final int FIRST_RING_BYTES = 1 << 20;
 
     private static final int COMMAND = 1;
@@ -73,11 +73,11 @@ public class Proposals<R> {
 
     private volatile boolean stopped;
     private volatile boolean isRefusing;
-    /** Where the ring ended when commands began to be refused. */
+    /** The ring buffer's producer position when {@link #refuseCommands} was called. */
     private volatile long refusedFrom;
     private boolean drained;
     private @Nullable BooleanSupplier admission;
-    /** How long a new command would wait for those before it; 0 while the machine keeps up. */
+    /** How long a new command would wait for those before it; 0 while the state machine keeps up. */
     private volatile long waitNs;
 
     public Proposals(RaftConfig config, RaftCore core, RaftLog log, Reads reads, Slots slots, Callers callers,
@@ -95,7 +95,7 @@ public class Proposals<R> {
 
     // ---- any thread ------------------------------------------------------------------------------------------------
 
-    /** Returns why an offer with this answer was refused. */
+    /** Converts the negative result {@code code} of an offer to the reason of its rejection. */
     public static Outcome.Reason reasonOf(int code) {
         return switch (code) {
             case TOO_LARGE -> Outcome.Reason.TOO_LARGE;
@@ -104,6 +104,10 @@ public class Proposals<R> {
         };
     }
 
+    /**
+     * Copies a command for the loop. Returns {@code ACCEPTED}, after which {@code completion} is called once; or
+     * {@code OVERLOADED}, {@code TOO_LARGE} or {@code STOPPED}, after which it is never called.
+     */
     public int offer(DirectBuffer buffer, int offset, int length, Completion<R> completion) {
         Objects.requireNonNull(completion, "completion");
         buffer.boundsCheck(offset, length); // before the claim: one that is not committed blocks the ring
@@ -128,6 +132,10 @@ public class Proposals<R> {
         return true;
     }
 
+    /**
+     * Queues a read for the loop. Returns {@code ACCEPTED}, after which {@code completion} is called once; or
+     * {@code OVERLOADED} or {@code STOPPED}.
+     */
     public int offerRead(Reading reading, ReadCompletion completion) {
         Objects.requireNonNull(completion, "completion");
         final int code = publish(READ, completion, reading.maxAgeNs(), null, 0, 0);
@@ -143,6 +151,10 @@ public class Proposals<R> {
         isRefusing = true;
     }
 
+    /**
+     * Takes a slot for {@code waiter} and writes a record to the ring buffer, which grows if needed. Returns the
+     * offer's result code.
+     */
     private int publish(int type, Object waiter, long maxAgeNs, DirectBuffer buffer, int offset, int length) {
         if (stopped) {
             return STOPPED;
@@ -151,7 +163,7 @@ public class Proposals<R> {
         if (slot == Slots.NONE) {
             return OVERLOADED;
         }
-        if (stopped) { // looked at again now that stop() can see the slot: it either waits for us or is seen here
+        if (stopped) { // checked again now that stop() can see the slot: it either waits for us or is seen here
             slots.free(slot);
             return STOPPED;
         }
@@ -186,6 +198,10 @@ public class Proposals<R> {
         return ACCEPTED;
     }
 
+    /**
+     * Copies a command to the heap, and writes only its slot to the ring buffer. Returns {@code ACCEPTED}, or frees the
+     * slot and returns {@code OVERLOADED}.
+     */
     private int publishLong(int slot, DirectBuffer buffer, int offset, int length) {
         int record = -1;
         try {
@@ -212,29 +228,38 @@ public class Proposals<R> {
 
     // ---- the loop thread -------------------------------------------------------------------------------------------
 
-    /** Has commands wait as for a busy log, whenever {@code host} answers false. Called before the first cycle. */
+    /**
+     * Sets the host's admission control: while {@code host} returns false, commands wait as if the log were busy. It is
+     * called before the first cycle.
+     */
     public void admitBy(BooleanSupplier host) {
         admission = host;
     }
 
-    /** Returns how many commands and reads were taken from the ring. */
+    /** Handles up to {@code limit} commands and reads from the ring buffer, and returns their number. */
     public int drain(int limit) {
         return rings.read(onRecord, limit);
     }
 
-    /** Has the ring grow only as far as {@code share} allows. Called before the first offer. */
+    /** Limits the growth of the ring buffer to what {@code share} allows. It is called before the first offer. */
     public void borrowFrom(MemoryBudget.Share share) {
         rings.borrowFrom(share);
     }
 
-    /** Gives a grown ring back if it is empty. In an orderly stop the positions stay near {@link #refusedFrom}. */
+    /**
+     * Frees a grown ring buffer if it is empty. Does nothing during an orderly stop, when positions must stay
+     * comparable with {@link #refusedFrom}.
+     */
     public void shrinkRing() {
         if (!isRefusing) {
             rings.shrink();
         }
     }
 
-    /** Lets callers know how long they would wait, at so much for each command that is not applied yet. */
+    /**
+     * Publishes the expected wait for {@link #refuses}: {@code entryNs} for each proposed command that is not applied
+     * yet.
+     */
     public void publishWait(long entryNs) {
         final long expectedNs = (tail - head) * entryNs;
         if (expectedNs != waitNs) {
@@ -242,29 +267,38 @@ public class Proposals<R> {
         }
     }
 
+    /** Returns whether the ring buffer is empty and no proposed command waits to be applied. */
     boolean isIdle() {
         return head == tail && !isWaitedFor();
     }
 
     /**
-     * Returns whether all commands from before {@link #refuseCommands} are answered. From the first true on, one whose
-     * offer raced with that call is rejected, so that the log gets none whose outcome would be unknown.
+     * Returns whether all commands from before {@link #refuseCommands} are answered. Once it has returned true, a
+     * command whose offer raced with that call is rejected, so that the log gets no entry whose outcome would be
+     * unknown.
      */
     public boolean finishCommands() {
         drained = head == tail && (!isRefusing || rings.consumerPosition() - refusedFrom >= 0);
         return drained;
     }
 
-    /** When {@link #drain} has something to do although nothing was offered. */
+    /**
+     * Returns the time at which {@link #drain} has work without a new offer. Here that is never,
+     * {@code Long.MAX_VALUE}; a subclass has timers.
+     */
     public long dueNs() {
         return Long.MAX_VALUE;
     }
 
-    /** Whether something was offered that has not been drained. */
+    /** Returns whether the ring buffer holds records that wait for {@link #drain}. */
     public boolean isWaitedFor() {
         return !rings.isEmpty();
     }
 
+    /**
+     * Starts the read in one record, or appends or rejects its command. Returns {@code ABORT}, which leaves the record
+     * in the ring buffer, if the log is busy.
+     */
     private ControlledMessageHandler.Action onRecord(int type, MutableDirectBuffer buffer, int offset, int length) {
         final int slot = buffer.getInt(offset);
         if (slot >= queuedSlots && !widenFor(slot)) {
@@ -307,13 +341,17 @@ public class Proposals<R> {
         return ControlledMessageHandler.Action.CONTINUE;
     }
 
+    /** Frees the heap copy of a {@code LONG} command. The slot itself stays taken. */
     private void release(int type, int slot) {
         if (type == LONG) {
             longCommands.remove(slot);
         }
     }
 
-    /** A slot waits in one queue at a time, so no queue overflows that has a row for each slot seen so far. */
+    /**
+     * Grows the queues of commands and reads to more than {@code slot} elements, and returns false if memory is
+     * lacking. A slot waits in one queue at a time, so no queue of that size overflows.
+     */
     private boolean widenFor(int slot) {
         final int capacity = BitUtil.findNextPositivePowerOfTwo(Math.max(slots.firstCount, slot + 1));
         try {
@@ -329,7 +367,10 @@ public class Proposals<R> {
         return true;
     }
 
-    /** The ring drops a record whose handling throws, so its caller is answered first: nobody else knows the slot. */
+    /**
+     * Returns {@link #roomFor(int)}, and rejects the caller in {@code slot} if that throws. The ring buffer drops a
+     * record whose handling throws, so nobody could answer the caller later.
+     */
     private RaftLog.@Nullable Room roomFor(int commandLength, int slot) {
         try {
             return roomFor(commandLength);
@@ -339,7 +380,7 @@ public class Proposals<R> {
         }
     }
 
-    /** Says whether the leader can append a command of this length now; null where the log lacks the memory for it. */
+    /** Returns whether the leader can append a command of this length now, or null if the log lacks the memory. */
     public RaftLog.@Nullable Room roomFor(int commandLength) {
         try {
             final RaftLog.Room room = log.roomFor(commandLength);
@@ -363,7 +404,9 @@ public class Proposals<R> {
         }
     }
 
-    /** Answers the caller of an entry that was committed and passed over: no reply will ever come. */
+    /**
+     * Answers the local caller of an entry that was committed but not applied, as indeterminate: no reply will come.
+     */
     public void passedOver(long index) {
         if (head != tail && pendingIndex[(int) head & mask] == index) {
             callers.indeterminate(pendingSlot[(int) head++ & mask], Outcome.Cause.TIMEOUT);
@@ -373,19 +416,20 @@ public class Proposals<R> {
         }
     }
 
-    /** What was under way may still be committed by the next leader: this node cannot tell. */
+    /** Answers all appended, unapplied commands as indeterminate, since the next leader may still commit them. */
     public void leadershipLost() {
         stages.end();
         abandon(Outcome.Cause.LEADERSHIP_LOST);
     }
 
+    /** Answers all appended, unapplied commands as indeterminate, with {@code cause}. */
     private void abandon(Outcome.Cause cause) {
         while (head != tail) {
             callers.indeterminate(pendingSlot[(int) head++ & mask], cause);
         }
     }
 
-    /** Takes nothing more and answers everything that was taken. A caller in the midst of an offer is waited for. */
+    /** Refuses new offers, and answers all accepted ones. It spins until concurrent offers have finished. */
     public void stop() {
         stopped = true;
         do {

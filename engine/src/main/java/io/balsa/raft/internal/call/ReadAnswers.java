@@ -6,9 +6,9 @@ import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 
 /**
- * Tells other members, as their leader, up to where all is committed: they read by themselves (thesis §6.4). A question
- * is answered when a majority has confirmed a round that began after it came, and all up to the index told is
- * committed. Before that another leader might put other entries there, or none, and the asker would wait for ever.
+ * Answers the followers' questions for a read index, as their leader (ReadIndex, thesis §6.4). A question is answered
+ * once a majority has confirmed a round that began after it arrived, and the read index is committed. Before that,
+ * another leader might put other entries there, or none, and the follower would wait for ever.
  */
 public final class ReadAnswers implements Rows.Table {
     private static final long DOES_NOT_LEAD = -1;
@@ -20,7 +20,7 @@ public final class ReadAnswers implements Rows.Table {
     private final long[] number = new long[Rows.MAX];
     private final long[] ticket = new long[Rows.MAX];
     private final long[] readIndex = new long[Rows.MAX];
-    /** Bit {@code i}: the peer in that row waits for an answer. */
+    /** Bit {@code i} is set while the peer in row {@code i} waits for an answer. */
     private long waiting;
     private long confirmedRound;
 
@@ -40,7 +40,10 @@ public final class ReadAnswers implements Rows.Table {
         readIndex[row] = 0;
     }
 
-    /** A peer asks. One that repeats its question keeps its place: its round may be under way. */
+    /**
+     * Records a peer's question, or refuses it at once if this node does not lead. A repeated question keeps its
+     * ticket, since its round may be under way.
+     */
     public void onQuestion(int row, long aNumber) {
         if ((waiting >>> row & 1) != 0 && number[row] == aNumber && run[row] == links.boot(row)) {
             return;
@@ -57,12 +60,12 @@ public final class ReadAnswers implements Rows.Table {
         waiting |= 1L << row;
     }
 
-    /** A majority has answered this round. */
+    /** Records that a majority has answered heartbeat {@code round}. */
     void confirm(long round) {
         confirmedRound = round;
     }
 
-    /** Answers whom it can; after {@link RaftCore#onTime}, which tells what is confirmed. */
+    /** Sends the answers that are confirmed and committed. It is called after {@link RaftCore#onTime}. */
     void tell() {
         for (long rest = waiting; rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);

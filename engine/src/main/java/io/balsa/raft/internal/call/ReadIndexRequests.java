@@ -7,7 +7,7 @@ import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 
 /**
- * Reads at this member, whoever leads: it asks the leader up to where all is committed, and waits until that is applied
+ * Serves linearizable reads at any member. It asks the leader for its commit index, and waits until that is applied
  * here (ReadIndex, thesis §6.4). One question stands for all reads that came before it was sent, and one is under way
  * at a time. It may be answered by any leader that a majority has confirmed since: that one knows what was committed
  * when the question was sent.
@@ -38,21 +38,21 @@ public final class ReadIndexRequests {
     private long answered;
     private long tail;
 
-    /** The newest question; it is under way while {@link #isOpen}. */
+    /** The number of the newest question, which is in flight while {@link #isOpen}. */
     private long number;
     private boolean isOpen;
     private boolean isWanted;
     private long openedNs;
     private long overdueNs;
     private int asked = NOBODY;
-    /** Where this node leads: the read that it has asked of itself, 0 if none, and up to where all was committed. */
+    /** At a leader, the ticket of its own question or 0; {@code ownIndex} is that question's read index. */
     private long ownTicket;
     private long ownIndex;
     private long confirmedRound;
 
     /**
-     * @param repeatNs   a question is sent again when its answer is this late
-     * @param timeoutNs callers wait so long for an answer; without a leader there is none
+     * Creates the queue. A question is repeated when its answer is {@code repeatNs} late, and a read is refused after
+     * {@code timeoutNs} without an answer.
      */
     ReadIndexRequests(RaftCore core, Links links, Outbox outbox, Callers callers, Freshness freshness,
                       long repeatNs, long timeoutNs) {
@@ -65,7 +65,7 @@ public final class ReadIndexRequests {
         this.timeoutNs = timeoutNs;
     }
 
-    /** Makes room for so many reads, a power of two. */
+    /** Grows the ring buffer to hold {@code capacity} reads, which must be a power of two. */
     void widen(int capacity) {
         final int[] widerSlot = RingBuffers.widen(slot, capacity);
         final long[] widerQuestionOf = RingBuffers.widen(questionOf, capacity);
@@ -77,6 +77,7 @@ public final class ReadIndexRequests {
         mask = slot.length - 1;
     }
 
+    /** Queues the read in {@code aSlot} for the next question. */
     void ask(int aSlot, long nowNs) {
         final int at = (int) tail++ & mask;
         slot[at] = aSlot;
@@ -106,6 +107,7 @@ public final class ReadIndexRequests {
         }
     }
 
+    /** Sends the open question to the leader, or starts a round of confirmation if this node leads. */
     private void send() {
         if (asked == NOBODY) {
             return;
@@ -120,25 +122,29 @@ public final class ReadIndexRequests {
         }
     }
 
-    /** A majority has answered this round of the leader that this node is. */
+    /** Records that a majority has answered this leader's heartbeat {@code round}. */
     void confirm(long round) {
         confirmedRound = round;
     }
 
-    /** Answers what this node has asked of itself; after {@link RaftCore#onTime}, which tells what is confirmed. */
+    /** Answers this leader's own question once it is confirmed. It is called after {@link RaftCore#onTime}. */
     void tell() {
         if (ownTicket != 0 && ownTicket <= confirmedRound && core.commitIndex() >= ownIndex) {
             answer(ownIndex);
         }
     }
 
-    /** A leader says up to where all was committed when it got this question; negative: it does not lead. */
+    /**
+     * Takes a leader's read {@code index} for question {@code aNumber}. It ignores an outdated answer, and a negative
+     * index, which means that the sender does not lead.
+     */
     public void onAnswer(long aNumber, long index) {
         if (isOpen && aNumber == number && index >= 0) {
             answer(index);
         }
     }
 
+    /** Closes the open question, and gives its reads {@code index} as their read index. */
     private void answer(long index) {
         isOpen = false;
         ownTicket = 0;
@@ -148,7 +154,7 @@ public final class ReadIndexRequests {
         }
     }
 
-    /** Returns how many reads were let go. */
+    /** Completes the reads whose read index is at most {@code appliedIndex}, and returns their number. */
     int serve(long appliedIndex) {
         int served = 0;
         while (head != answered && readIndex[(int) head & mask] <= appliedIndex) {
@@ -168,7 +174,7 @@ public final class ReadIndexRequests {
         }
     }
 
-    /** What this node has asked of itself says nothing any more. */
+    /** Forgets this node's own round of confirmation. The reads wait for the next leader. */
     void leadershipLost() {
         ownTicket = 0;
     }
@@ -180,7 +186,7 @@ public final class ReadIndexRequests {
         answered = tail;
     }
 
-    /** When {@link #poll} has something to do although nothing has come. */
+    /** Returns the time at which the open question is repeated, or {@code Long.MAX_VALUE} if none is open. */
     long dueNs() {
         return isOpen ? overdueNs : Long.MAX_VALUE;
     }

@@ -13,9 +13,14 @@ import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Levels;
 import org.agrona.collections.IntArrayQueue;
 
-/** Lets callers read once the state here is as new as they want it: see {@link Reading}. Belongs to the loop. */
+/**
+ * Completes each read once this member's state is as fresh as its {@link Reading} demands. Only the loop thread uses
+ * it.
+ */
 public final class Reads {
-    /** Who reads whatever there is may want to know how old it is: then the leader is asked so often at least. */
+    /**
+     * A stale read refreshes {@code freshness} once the state's age reaches this, since its caller may ask for the age.
+     */
     private static final long NEWS_NS = 1_000_000_000;
 
     private final RaftCore core;
@@ -27,7 +32,7 @@ public final class Reads {
     private final AgedReads aged;
     private final ReadIndexRequests requests;
     private final ReadAnswers answers;
-    /** What was known to be committed at the start, and the slots of stale reads that wait until it is applied. */
+    /** The commit index at the start. Stale reads wait in {@code early} until it is applied. */
     private final long recoveredIndex;
     private final IntArrayQueue early = new IntArrayQueue();
     private long count;
@@ -48,7 +53,7 @@ public final class Reads {
         answers = new ReadAnswers(core, links, outbox);
     }
 
-    /** Makes room for so many reads, a power of two. */
+    /** Grows the queues to hold {@code capacity} reads, which must be a power of two. */
     void widen(int capacity) {
         atLeader.widen(capacity);
         leased.widen(capacity);
@@ -56,13 +61,16 @@ public final class Reads {
         requests.widen(capacity);
     }
 
-    /** Lets leases and ages notice when this wall clock and the clock of the cycles part. Before the first cycle. */
+    /**
+     * Sets the wall clock by which lease reads and bounded reads detect a monotonic clock that stood still. It is
+     * called before the first cycle.
+     */
     public void compareWith(LongSupplier wallClockMillis) {
         leased.compareWith(wallClockMillis);
         aged.compareWith(wallClockMillis);
     }
 
-    /** As {@link RaftCore#leaseEndNs}. */
+    /** Returns {@link RaftCore#leaseEndNs}. */
     public long leaseEndNs() {
         return core.leaseEndNs();
     }
@@ -71,7 +79,7 @@ public final class Reads {
         return leased.counts();
     }
 
-    /** A cycle begins. */
+    /** Sets the time and the applied index of the cycle that begins, and checks the waiting bounded and lease reads. */
     public void at(long cycleNowNs, long anAppliedIndex) {
         nowNs = cycleNowNs;
         appliedIndex = anAppliedIndex;
@@ -80,9 +88,8 @@ public final class Reads {
     }
 
     /**
-     * At level 1 the leader may be an older program, which answers no questions: there only the leader knows.
-     *
-     * @param maxAgeNs see {@link Reading}
+     * Starts the read in {@code slot}, in the way that {@code maxAgeNs} selects (see {@link Reading}). At level 1
+     * followers serve only stale reads, since the leader may be an older version that answers no ReadIndex requests.
      */
     void ask(int slot, long maxAgeNs) {
         count++;
@@ -109,6 +116,7 @@ public final class Reads {
         }
     }
 
+    /** Returns whether the group's level lets followers ask the leader for a read index. */
     private boolean othersAnswer() {
         return ((Members) configurations.newest()).level() >= Levels.MEMBERS;
     }
@@ -130,7 +138,10 @@ public final class Reads {
         return freshness;
     }
 
-    /** A majority has answered this round of the leader that this node is: it led when that began. */
+    /**
+     * Confirms the reads that waited for heartbeat {@code round}. A majority has answered it, so this node led when the
+     * round began.
+     */
     public void confirm(long round) {
         count++;
         confirmedRound = round;
@@ -140,23 +151,30 @@ public final class Reads {
         answers.confirm(round);
     }
 
-    /** Whether a majority has confirmed this leader since it drew this ticket of {@link RaftCore#requestRead}. */
+    /**
+     * Returns whether a majority has confirmed this leader since {@link RaftCore#requestRead} returned {@code ticket}.
+     */
     boolean isConfirmed(long ticket) {
         return ticket <= confirmedRound;
     }
 
-    /** Called in every cycle before {@link RaftCore#onTime}, which sends what is asked for here. */
+    /**
+     * Requests a read index for the reads that need one. It is called in every cycle before {@link RaftCore#onTime}.
+     */
     public void poll() {
         requests.poll(nowNs);
     }
 
-    /** Called in every cycle after {@link RaftCore#onTime}: answers go out with what it sent. */
+    /**
+     * Answers the ReadIndex requests that a majority has confirmed. It is called in every cycle after
+     * {@link RaftCore#onTime}, so that the answers leave with the core's messages.
+     */
     public void tell() {
         requests.tell();
         answers.tell();
     }
 
-    /** Returns how many reads were let go. */
+    /** Completes the reads that {@code anAppliedIndex} satisfies, and returns their number. */
     public int serve(long anAppliedIndex) {
         freshness.applied(anAppliedIndex);
         int served = 0;
@@ -184,7 +202,7 @@ public final class Reads {
         requests.stop();
     }
 
-    /** When {@link #poll} has something to do although nothing has come. */
+    /** Returns the time at which {@link #poll} has work even if no message arrives. */
     public long dueNs() {
         return requests.dueNs();
     }

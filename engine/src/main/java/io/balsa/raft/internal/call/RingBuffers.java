@@ -1,13 +1,15 @@
 package io.balsa.raft.internal.call;
 
 /**
- * Widens the arrays of a queue whose rows are found by the low bits of a counter. The old content is repeated, so each
- * row is found under the new mask. A queue keeps its arrays until it has all the new ones, and so survives a failure.
+ * Grows the parallel arrays of a ring buffer whose capacity is a power of two. The old content is repeated across the
+ * new array, so each element is found under the new mask. A ring buffer keeps its arrays until it has all the new ones,
+ * and so survives a failed allocation.
  */
 final class RingBuffers {
     private RingBuffers() {
     }
 
+    /** Returns {@code column} if it has at least {@code capacity} elements, and otherwise a grown copy. */
     static long[] widen(long[] column, int capacity) {
         return column.length >= capacity ? column : repeat(column, column.length, new long[capacity], capacity);
     }
@@ -16,6 +18,7 @@ final class RingBuffers {
         return column.length >= capacity ? column : repeat(column, column.length, new int[capacity], capacity);
     }
 
+    /** Fills {@code wider} with repetitions of {@code column}, and returns it. */
     private static <A> A repeat(A column, int length, A wider, int capacity) {
         for (int at = 0; at < capacity; at += length) {
             System.arraycopy(column, 0, wider, at, length);

@@ -6,9 +6,10 @@ import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who waits for what, by a small number that fits into a ring record: a bound on how much may be under way, and no
- * allocation per command. A slot is taken by the calling thread and freed by the loop thread, or by the caller itself
- * when its command was refused. The numbers are handed out from 0 on, more of them as the load needs them.
+ * Maps small numbers, the slots, to the completions of waiting callers. A slot fits into a record of the ring buffer,
+ * so a command needs no allocation, and the number of slots bounds the outstanding calls. The calling thread takes a
+ * slot. The loop thread frees it, or the caller does if its offer is refused. Slots are numbered from 0, and are
+ * created as the load needs them.
  */
 public final class Slots {
     static final int NONE = -1;
@@ -25,6 +26,7 @@ public final class Slots {
         this(count, FIRST_COUNT);
     }
 
+    /** Allows up to {@code count} slots, and creates at most {@code first} of them now. */
     public Slots(int count, int first) {
         firstCount = Math.min(count, first);
         number = new Integer[count];
@@ -33,6 +35,7 @@ public final class Slots {
         make(firstCount);
     }
 
+    /** Creates free slots until {@code count} exist in all. */
     private void make(int count) {
         final int from = made;
         for (int i = from; i < count; i++) {
@@ -45,6 +48,7 @@ public final class Slots {
         allAreMade = count == number.length;
     }
 
+    /** Returns a free slot, and doubles the number of slots if needed. Returns null at the limit or without memory. */
     private synchronized @Nullable Integer takeNew() {
         Integer slot = free.poll();
         while (slot == null && made < number.length) {
@@ -58,7 +62,7 @@ public final class Slots {
         return slot;
     }
 
-    /** Returns a slot, or {@link #NONE} when as much is under way as may be. */
+    /** Stores {@code aWaiter} in a free slot and returns that slot, or {@link #NONE} if there is none. */
     int take(Object aWaiter) {
         final boolean mayGrow = !allAreMade;
         Integer slot = free.poll();
@@ -72,7 +76,7 @@ public final class Slots {
         return slot;
     }
 
-    /** Returns who waited there, or null if it was freed before. */
+    /** Frees {@code slot} and returns its waiter, or null if it was free already. */
     Object free(int slot) {
         final Object whom = waiter.getPlain(slot);
         if (whom == null) {
@@ -95,6 +99,7 @@ public final class Slots {
         return free.size() == made;
     }
 
+    /** Returns the number of slots in use, which is approximate while other threads take some. */
     public int taken() {
         return Math.max(0, made - free.size());
     }

@@ -4,17 +4,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Measures how long the monotonic clock may have stood still, as in a suspended machine, by what the wall clock has
- * gained on it. The wall clock is read only when somebody asks, so the answer may include gains from earlier on.
+ * Measures how long the monotonic clock may have stood still, as in a suspended computer, by what the wall clock has
+ * gained on it. The wall clock is read only on demand, so the result may include earlier gains.
  */
 final class Standstill {
     private static final long ROUNDING_MS = 2;
 
     private final LongSupplier wallMillis;
     private boolean hasBegun;
-    /** The wall clock's lead at a time before the one that was last asked about. */
+    /** The wall clock's lead, sampled before the last {@code thenNs} of {@link #sinceNs}. */
     private long baseLeadMs;
-    /** A later lead, which becomes the base once the questions have reached its time. */
+    /** The lead at {@code nextNs}. It becomes {@code baseLeadMs} once {@code thenNs} reaches that time. */
     private long nextLeadMs;
     private long nextNs;
 
@@ -46,6 +46,7 @@ final class Standstill {
         return leadMs - baseLeadMs > ROUNDING_MS ? TimeUnit.MILLISECONDS.toNanos(leadMs - baseLeadMs) : 0;
     }
 
+    /** Returns the wall clock minus the monotonic clock, in milliseconds. */
     private long leadMs(long nowNs) {
         return wallMillis.getAsLong() - TimeUnit.NANOSECONDS.toMillis(nowNs);
     }

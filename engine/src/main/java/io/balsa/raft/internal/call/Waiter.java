@@ -10,14 +10,14 @@ import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.ReadOutcome;
 import io.balsa.raft.internal.thread.NodeThread;
 
-/** A thread that waits for one answer from the loop thread. */
+/** Parks the thread that created it until the loop thread gives it one answer. */
 public abstract class Waiter<T> implements OwnCompletion {
     private static final Outcome<?> UNKNOWN = new Outcome.Indeterminate<>(Outcome.Cause.STOPPED);
 
     private final Thread thread = Thread.currentThread();
     private volatile T answer;
 
-    /** The answer where no memory is left to say more: the node is about to stop. */
+    /** Returns a preallocated indeterminate outcome, for when memory has run out and the node is about to stop. */
     @SuppressWarnings("unchecked")
     static <R> Outcome<R> unknown() {
         return (Outcome<R>) UNKNOWN;
@@ -28,12 +28,13 @@ public abstract class Waiter<T> implements OwnCompletion {
         return Thread.currentThread().isInterrupted() ? Outcome.Cause.INTERRUPTED : Outcome.Cause.TIMEOUT;
     }
 
+    /** Stores {@code value}, and wakes the waiting thread. */
     final void answer(T value) {
         answer = value;
         NodeThread.unpark(thread);
     }
 
-    /** Returns the answer, or null when the time ran out or the thread was interrupted, which stays to be seen. */
+    /** Waits for the answer and returns it, or null after a timeout or an interrupt. The interrupt flag stays set. */
     final T await(Duration timeout) {
         final long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout); // however long, it fits
         while (answer == null) {
@@ -78,7 +79,7 @@ public abstract class Waiter<T> implements OwnCompletion {
         }
     }
 
-    /** Waits for leave to read. */
+    /** Waits until a read may run. */
     public static final class ForRead extends Waiter<ReadOutcome> implements ReadCompletion {
         /** Waits for the outcome of an offer that returned {@code code}. */
         public ReadOutcome outcome(int code, Duration timeout) {

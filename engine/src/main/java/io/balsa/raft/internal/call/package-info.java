@@ -3,7 +3,7 @@
  * ({@code Changes}), transfers of leadership ({@code HandOvers}) and waits for a level ({@code LevelWaits}).
  *
  * <p>Commands and reads reach the loop through a ring and slots in place of a {@code Mailbox}, so they allocate
- * nothing. {@code Backlog} measures a machine that lags, so that callers who would wait too long are refused.
+ * nothing. {@code Backlog} measures a state machine that lags, so that callers who would wait too long are refused.
  *
  * <h2>Changes that another process asks for</h2>
  * Changes do not commute, so a follower that passes one on names the leader's term and <i>turn</i>, a number that rises

@@ -5,7 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Queues session entries in one array, as a ForwardRun carries them: each behind its length, in 4 bytes. */
+/** Queues session entries in one array, as a ForwardRun message carries them: each has a 4-byte length prefix. */
 final class EntryRun {
     private static final int LENGTH_BYTES = Integer.BYTES;
 
@@ -59,10 +59,12 @@ final class EntryRun {
         return buffer;
     }
 
+    /** Returns the offset after the last entry. Removing entries from the front does not change it. */
     int end() {
         return end;
     }
 
+    /** Returns the offset of the first entry, after its length prefix. */
     int firstOffset() {
         return first + LENGTH_BYTES;
     }

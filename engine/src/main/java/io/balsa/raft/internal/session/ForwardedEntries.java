@@ -54,18 +54,24 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
     private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
     private long queuedBytes;
     private int queuedEntries;
+    /** Counts the peers' frames that were queued since the last {@link #expectsMore}. */
     private int arrived;
-    /** Bit {@code i}: the last frame of the peer in that row said {@link Outbox#TAKES_REFUSAL}. */
+    /**
+     * Bit {@code i} is set if the last frame of the peer in row {@code i} had the flag {@link Outbox#TAKES_REFUSAL}.
+     */
     private long refusableRows;
     private Refusals refusals = (origin, ticket, leaderId) -> {};
 
-    /** Hears of the entries of this member that a leader's log lacks the memory for. */
+    /** Is notified when a leader's log lacks the memory for an entry of this member. */
     @FunctionalInterface
     public interface Refusals {
         void refused(long origin, long ticket, int leaderId);
     }
 
-    /** Names its member by id, or {@link #OWN}: the row may be taken back while its entries wait. */
+    /**
+     * Holds entries that arrived together. {@code member} is the sender's node id or {@link #OWN}, since the sender's
+     * row may be reused while the entries wait.
+     */
     private record Batch(int member, EntryRun entries, long offeredNs) {
     }
 
@@ -86,7 +92,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         rows.register(this);
     }
 
-    /** Queues more than the longest entry only as far as {@code hostShare} allows. */
+    /** Lets the queue grow beyond the size of the longest entry only as far as {@code hostShare} allows. */
     public void borrowFrom(MemoryBudget.Share hostShare) {
         share = hostShare;
     }
@@ -122,7 +128,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         refusals = listener;
     }
 
-    /** Takes a leader's refusal of an entry that this member has forwarded. */
+    /** Passes a leader's refusal of a forwarded entry to the listener. */
     public void onRefusal(long origin, long ticket, int leaderId) {
         refusals.refused(origin, ticket, leaderId);
     }
@@ -134,8 +140,9 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Whether session entries may be written. The first one would stop the members that lack sessions, so it waits
-     * until none is known. Members that were never heard do not delay it: they are a minority, and may be gone.
+     * Returns whether session entries may be written. The first one would stop the members that lack sessions, so it
+     * waits until no such member is known. Members that were never heard do not delay it: they are a minority, and may
+     * be gone.
      */
     boolean groupAllowsSessions() {
         return ((Members) configurations.newest()).level() >= Levels.SESSIONS
@@ -146,7 +153,10 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         return log.roomFor(0) == RaftLog.Room.DISK_FULL;
     }
 
-    /** Takes a peer's frame, which ends at {@code end}. Returns false if it is malformed. */
+    /**
+     * Takes a peer's frame with one entry or a fragment of one, and queues a complete entry if there is room. The frame
+     * ends at offset {@code end}. Returns false only if it is malformed.
+     */
     public boolean onFrame(int row, ForwardDecoder frame, int end) {
         final int offset = frame.limit() + ForwardDecoder.partHeaderLength();
         final int length = offset <= end ? frame.partLength() : -1;
@@ -164,7 +174,10 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
             frame.buffer(), offset, length) || offerWhole(row, assembly.buffer(), 0, entryLength);
     }
 
-    /** Takes a peer's frame of several entries, which ends at {@code end}. Returns false if it is malformed. */
+    /**
+     * Queues the entries of a peer's frame, or drops them if there is no room. The frame ends at offset {@code end}.
+     * Returns false only if it is malformed.
+     */
     public boolean onFrame(int row, ForwardRunDecoder frame, int end) {
         final int offset = frame.limit() + ForwardRunDecoder.entriesHeaderLength();
         final int length = offset <= end ? frame.entriesLength() : -1;
@@ -183,11 +196,13 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         return true;
     }
 
+    /** Records whether the peer in {@code row} understands a refusal message. */
     private void noteWhetherRefusable(int row, EnvelopeDecoder envelope) {
         refusableRows = (envelope.reserved() & Outbox.TAKES_REFUSAL) == 0 ? refusableRows & ~(1L << row)
             : refusableRows | 1L << row;
     }
 
+    /** Queues a peer's complete entry, or drops it if there is no room. Returns false only if it is malformed. */
     private boolean offerWhole(int row, DirectBuffer buffer, int offset, int length) {
         if (!reader.wrap(buffer, offset, length).isWellFormed()) {
             return false;
@@ -196,7 +211,10 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         return true;
     }
 
-    /** Takes an entry of this member; after {@link Proposals#drain}. Returns false if there is no room now. */
+    /**
+     * Appends an entry of this member at once if it can, and otherwise queues it. Returns false if the queue is full.
+     * It must follow {@link Proposals#drain} in a cycle.
+     */
     boolean offerOwn(byte[] bytes, int offset, int length) {
         view.wrap(bytes);
         if (queue.isEmpty() && mayAppend() && proposals.roomFor(length) == RaftLog.Room.YES) {
@@ -210,6 +228,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         return core.takesCommands() && groupAllowsSessions();
     }
 
+    /** Queues a copy of one entry. Returns false if the queue is full. */
     private boolean offer(int member, DirectBuffer buffer, int offset, int length) {
         if (!hasRoomFor(length)) {
             return false;
@@ -218,7 +237,10 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         return true;
     }
 
-    /** An empty queue takes any frame, since its sender would repeat the same one. */
+    /**
+     * Returns whether the queue can take {@code bytes} more. An empty queue takes any frame, since its sender would
+     * repeat the same one.
+     */
     private boolean hasRoomFor(int bytes) {
         return queue.isEmpty()
             || queuedBytes + bytes <= (share.allows(bytes) ? config.proposalBytes() : config.maxCommandBytes());
@@ -231,8 +253,9 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Whether to poll again: since the last call, entries have filled a poll of so many frames, and this cycle can
-     * append more. An older peer sends a frame for each, and a burst should be replicated and forced as one batch.
+     * Returns whether to poll the transport again, and resets {@code arrived}. That is so if at least {@code frames}
+     * frames were queued since the last call, and this cycle can append as many more. An older peer sends a frame for
+     * each entry, and a burst should be replicated and forced as one batch.
      */
     public boolean expectsMore(int frames) {
         final boolean wasFull = arrived >= frames;
@@ -240,11 +263,15 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         return wasFull && queuedEntries + frames <= PER_CYCLE;
     }
 
+    /** Returns whether queued entries wait to be appended. */
     public boolean areWaiting() {
         return !queue.isEmpty();
     }
 
-    /** Appends what the log has room for; after {@link Proposals#drain}. Returns how much was done. */
+    /**
+     * Appends up to {@code PER_CYCLE} queued entries, until the log is busy, and drops those that cannot be appended.
+     * Returns how many left the queue. It must follow {@link Proposals#drain} in a cycle.
+     */
     public int append() {
         int done = 0;
         for (; done < PER_CYCLE && !queue.isEmpty(); done++) {
@@ -272,12 +299,16 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         return done;
     }
 
-    /** A member below the level would pass over an entry that the others apply. */
+    /**
+     * Returns whether the group's level allows the first of {@code entries}. A member below that level would skip an
+     * entry that the others apply.
+     */
     private boolean isKnownToAll(EntryRun entries) {
         return ((Members) configurations.newest()).level() >= SessionEntry.levelOf(entries.bytes(),
             entries.firstOffset());
     }
 
+    /** Tells {@code member} that the log lacks the memory for its entry, if its version understands a refusal. */
     private void refuse(int member, SessionEntry refused) {
         if (member == OWN) {
             refusals.refused(refused.origin(), refused.ticket(), config.nodeId());
@@ -289,6 +320,10 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         }
     }
 
+    /**
+     * Appends one entry to the log, unless it duplicates an unapplied command and {@code member} can use the original's
+     * outcome.
+     */
     private void append(int member, DirectBuffer buffer, int offset, int length, long offeredNs) {
         if (isOriginal(reader.wrap(buffer, offset, length)) || !joinsCopies(member)) {
             final long index = core.propose();
@@ -300,13 +335,17 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         }
     }
 
-    /** A member's own session needs no record: only that member sends its commands, and none that waits in the log. */
+    /**
+     * Records the entry's command in {@code unapplied}, and returns false if it was there already. A member's own
+     * session needs no record: only that member sends its commands, and it repeats none that waits in the log.
+     */
     private boolean isOriginal(SessionEntry entry) {
         return !entry.isCommand() || entry.origin() == entry.session()
             || unapplied.add(entry.session(), entry.sequence(), core.lastIndex() + 1, core.currentTerm(),
                 backlog.appliedIndex());
     }
 
+    /** Returns whether the version of {@code member} answers a duplicate submission from the original's entry. */
     private boolean joinsCopies(int member) {
         return member == OWN
             || (rows.rowOf(member) >= 0 && credentials.speaks(rows.rowOf(member)) >= Levels.JOINED_COPIES);

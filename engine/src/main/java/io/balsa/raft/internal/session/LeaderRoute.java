@@ -29,7 +29,10 @@ public final class LeaderRoute {
     private long forwardedBytes;
     /** Entries that count as forwarded, and that the transport has yet to take. */
     private final EntryRun gathered;
-    /** Whether the transport has refused them. Later entries then stay unsent, so they can still be rejected. */
+    /**
+     * True if the transport has refused {@code gathered}. Later entries then stay unsent, so they can still be
+     * rejected.
+     */
     private boolean isHeldUp;
     private volatile SubmitOutcome.Reason obstacle = SubmitOutcome.Reason.NO_LEADER;
     private volatile boolean hasCaughtUp;
@@ -45,19 +48,26 @@ public final class LeaderRoute {
         gathered = new EntryRun(new byte[outbox.maxRunBytes()], 0);
     }
 
-    /** Notes whether this member has once reached its leader's commit index. Called in every cycle. */
+    /** Notes whether this member has once reached its leader's commit index. It is called in every cycle. */
     void poll() {
         if (!hasCaughtUp && isCaughtUp.getAsBoolean()) {
             hasCaughtUp = true;
         }
     }
 
-    /** Why an entry waits for a level. A member that has never caught up may know too low a one. Any thread. */
+    /**
+     * Returns the reason to report for an entry that waits for a feature level. It is {@code NO_LEADER} until this
+     * member has caught up once, since its level may be outdated, and then {@code NOT_UPGRADED}. Any thread may call
+     * it.
+     */
     SubmitOutcome.Reason lackOfLevel() {
         return hasCaughtUp ? SubmitOutcome.Reason.NOT_UPGRADED : SubmitOutcome.Reason.NO_LEADER;
     }
 
-    /** Looks for the leader. Returns whether the route has changed, so that all that was sent may be lost. */
+    /**
+     * Refreshes {@code leader} and {@code obstacle} from the core. Returns whether the leader or the term has changed,
+     * in which case all sent entries may be lost.
+     */
     boolean update() {
         final int before = leader;
         final long termBefore = term;
@@ -80,26 +90,31 @@ public final class LeaderRoute {
         return hasChanged;
     }
 
+    /** Returns whether a handshake has told this member the peer's incarnation and level. */
     private boolean isReachable(int peer) {
         final int row = peer == NONE ? -1 : links.rowOf(peer);
         return row >= 0 && links.isKnown(row) && credentials.knowsLevel(row);
     }
 
-    /** Whether this member is out of its group, so that it would never see its entries applied. */
+    /** Returns whether this member is out of its group, so that it would never see its entries applied. */
     boolean isOut() {
         return core.belonging().isOut();
     }
 
+    /** Returns whether the last {@link #update} found a leader to which entries can be sent. */
     boolean isOpen() {
         return leader != NONE;
     }
 
-    /** Why an entry that is still unsent has had to wait. Any thread. */
+    /** Returns the reason to report for an entry that times out unsent. Any thread may call it. */
     SubmitOutcome.Reason obstacle() {
         return obstacle;
     }
 
-    /** Sends the rest of an entry, at the latest with {@link #flush}. Returns how many of its bytes are taken. */
+    /**
+     * Sends the rest of the submission's entry, or gathers it for {@link #flush}. Returns how many of its bytes are
+     * taken in all, including those of earlier calls.
+     */
     int send(Submission<?> submission) {
         final int length = submission.entryLength();
         if (core.takesCommands()) {
@@ -139,17 +154,17 @@ public final class LeaderRoute {
         gathered.clear();
     }
 
-    /** How many bytes of entries this route has taken so far. */
+    /** Returns how many bytes of entries this route has taken for remote leaders so far. */
     long forwardedBytes() {
         return forwardedBytes;
     }
 
-    /** Whether the transport still holds frames for the leader. */
+    /** Returns whether the transport still holds frames for the leader. */
     boolean isDelivering() {
         return undeliveredBytes() > 0;
     }
 
-    /** How many of {@link #forwardedBytes} the transport has delivered or given up, at least. */
+    /** Returns a lower bound on how many of the {@link #forwardedBytes} the transport has delivered or given up. */
     long settledBytes() {
         return forwardedBytes - gathered.end() - undeliveredBytes();
     }
@@ -159,18 +174,19 @@ public final class LeaderRoute {
         return row < 0 ? 0 : outbox.undeliveredBytes(row, Transport.APPEND);
     }
 
+    /** Returns the round-trip time to the leader, or 0 unless the route leads to another member. */
     long roundTripNs() {
         final int row = leaderRow();
         return row < 0 ? 0 : links.roundTripNs(row);
     }
 
-    /** How far the leader's log is known to reach. Its heartbeats tell that ahead of the entries. */
+    /** Returns the highest index that the leader's log is known to reach. Heartbeats report it ahead of the entries. */
     long leaderIndex() {
         final int row = core.leaderId() == NONE ? -1 : links.rowOf(core.leaderId()); // the route may be outdated
         return Math.max(core.lastIndex(), row < 0 ? 0 : links.promisedIndex(row, core.currentTerm()));
     }
 
-    /** Negative unless another member leads. */
+    /** Returns the leader's row in the peer tables, or a negative number unless the route leads to another member. */
     private int leaderRow() {
         return leader == NONE ? -1 : links.rowOf(leader);
     }

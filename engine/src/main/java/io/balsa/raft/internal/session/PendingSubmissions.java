@@ -7,14 +7,14 @@ import io.balsa.raft.CommandId;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Holds the submissions that have an entry, by rising ticket. They link each other, so adding allocates nothing.
- * Consecutive tickets lie in neighbouring buckets, where a hash would miss the cache for each. Those that their callers
- * have named are also found by that id.
+ * Holds the submissions that have an entry, by rising ticket. The list and the table of tickets are intrusive, so
+ * adding allocates no node. Consecutive tickets lie in neighbouring buckets, where a hash would miss the cache for
+ * each. A submission that {@link Submission#isNamed} is also found by its {@code CommandId}.
  */
 final class PendingSubmissions {
     private static final int FIRST_BUCKETS = 16;
 
-    /** The newest submission for each hash of an id. */
+    /** Maps the hash of a command id to the newest submission with that hash. */
     private final Long2ObjectHashMap<Submission<?>> named = new Long2ObjectHashMap<>();
     private Submission<?>[] buckets = new Submission<?>[FIRST_BUCKETS];
     private int size;
@@ -30,11 +30,12 @@ final class PendingSubmissions {
         return first == null;
     }
 
-    /** Returns how many have their whole entry on its way. */
+    /** Returns how many submissions have their whole entry in flight. */
     int sent() {
         return sent;
     }
 
+    /** Sets whether {@code submission} counts towards {@link #sent()}. */
     void countAsSent(Submission<?> submission, boolean isSent) {
         if (submission.isCountedAsSent != isSent) {
             submission.isCountedAsSent = isSent;
@@ -42,6 +43,7 @@ final class PendingSubmissions {
         }
     }
 
+    /** Returns whether any submission can be found by its command id. */
     boolean hasNamed() {
         return !named.isEmpty();
     }
@@ -136,6 +138,7 @@ final class PendingSubmissions {
         submission.nextCopy = null;
     }
 
+    /** Removes {@code submission}, which must be present. */
     void remove(Submission<?> submission) {
         takeFromBucket(submission);
         if (submission.isNamed()) {

@@ -37,7 +37,7 @@ final class Replies {
         end++;
     }
 
-    /** Removes and returns the first reply if its sequence is at most this one; otherwise returns null. */
+    /** Removes and returns the first reply if its sequence is at most {@code sequence}; otherwise returns null. */
     Reply pollUpTo(long sequence) {
         if (first == end || slots[first].sequence() > sequence) {
             return null;
@@ -66,7 +66,7 @@ final class Replies {
         return copy;
     }
 
-    /** Returns the first place whose sequence is at least this one, or {@link #end}. */
+    /** Returns the first index in {@code slots} whose sequence is at least {@code sequence}, or {@link #end}. */
     private int placeOf(long sequence) {
         if (first == end || slots[end - 1].sequence() < sequence) {
             return end;

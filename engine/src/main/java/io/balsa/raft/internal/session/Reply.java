@@ -2,13 +2,13 @@ package io.balsa.raft.internal.session;
 
 /** The reply to the command that was applied at {@link #index}. Its bytes may be dropped; the rest is replicated. */
 final class Reply {
-    /** In place of the bytes of a reply that was dropped or could not be encoded; compared by identity. */
+    /** Stands for the bytes of a reply that was dropped or could not be encoded. It is compared by identity. */
     static final byte[] LOST = new byte[0];
 
     private final long sequence;
     private final long index;
     private byte[] bytes;
-    /** Its neighbours in a ring of {@link ReplyBudget}; null outside. */
+    /** The neighbours in a circular list of {@link ReplyBudget}, or null while the reply is in none. */
     Reply older;
     Reply newer;
 

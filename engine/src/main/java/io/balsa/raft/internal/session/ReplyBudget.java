@@ -15,20 +15,20 @@ import io.balsa.raft.spi.MemoryBudget;
  * a busy client gives up its replies early, so old ones are most likely abandoned. Replies whose lengths have the same
  * highest bit share a ring, in the order of arrival, and only the oldest of each ring is considered.
  *
- * <p>Belongs to the thread that calls the machine, except where it says otherwise.
+ * <p>Belongs to the thread that calls the state machine, except where it says otherwise.
  */
 final class ReplyBudget {
     /** Replies up to this length are bounded by their number alone, since their bookkeeping outweighs them. */
     private static final int FREE_BYTES = 16;
 
     private final long mostBytes;
-    /** The ends of each ring: {@code newer} is its oldest reply. */
+    /** Holds the sentinel of each ring, a circular list. A sentinel's {@code newer} is the ring's oldest reply. */
     private final Reply[] rings = new Reply[Integer.SIZE];
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
     private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
     private long newestIndex;
-    /** No view holds a reply behind this index. */
+    /** No frozen view holds a reply with a higher index. */
     private long frozenIndex;
     private int views;
     /** Null while there is no view. */
@@ -66,7 +66,7 @@ final class ReplyBudget {
         share = hostShare;
     }
 
-    /** Tells the host what is held now, and drops what it has recalled. */
+    /** Reports the held bytes to the host, and drops replies if the host has recalled memory. */
     void settle() {
         share.hold(heldBytes());
         if (share.isRecalled()) {
@@ -74,7 +74,10 @@ final class ReplyBudget {
         }
     }
 
-    /** Weighs a reply that has entered the table, and drops what exceeds the bound, which may be this reply. */
+    /**
+     * Counts the bytes of a reply that has entered the table. If they exceed the bound, it drops the bytes of some
+     * replies, possibly of this one.
+     */
     void add(Reply reply) {
         final int length = reply.bytes() == null ? 0 : reply.bytes().length;
         if (length <= FREE_BYTES) {
@@ -95,6 +98,7 @@ final class ReplyBudget {
         makeRoom(maxBytes);
     }
 
+    /** Drops the bytes of replies until at most {@code maxBytes} are held, beginning with the leftovers of views. */
     private void makeRoom(long maxBytes) {
         final Leftovers ofViews = leftovers;
         while (ofViews != null && !ofViews.replies.isEmpty() && ofViews.bytes.get() + bytes.getPlain() > maxBytes) {
@@ -118,6 +122,7 @@ final class ReplyBudget {
         return chosen;
     }
 
+    /** Returns the reply's length multiplied by its age in log entries. */
     private double burden(Reply reply) {
         return reply.bytes().length * (1.0 + (newestIndex - reply.index()));
     }
@@ -164,14 +169,14 @@ final class ReplyBudget {
         }
     }
 
-    /** Notes the end of a view. Any thread. */
+    /** Notes the end of a view. Any thread may call it. */
     synchronized void onReleased() {
         if (--views == 0) {
             leftovers = null;
         }
     }
 
-    /** Returns the counts. Any thread. */
+    /** Returns the held bytes, their bound and the number of dropped replies. Any thread may call it. */
     RaftMetrics.Replies read() {
         return new RaftMetrics.Replies(heldBytes(), mostBytes, dropped.get());
     }

@@ -22,18 +22,18 @@ import org.agrona.DirectBuffer;
  *  feed      | 4 | origin 8 | ticket 8 |
  *  close     | 8 | origin 8 | ticket 8 | session 8 |
  *
- *  short     | 5 | origin 8 | session 8 | ticket v | sequence v | sequence - firstUnanswered v | command |
+ *  compact   | 5 | origin 8 | session 8 | ticket v | sequence v | sequence - firstUnanswered v | command |
  *  ordered   | 6 | the same
  *  own       | 7 | session 8 | sequence v | sequence - firstUnanswered v | command |
  * </pre>
  *
  * {@code origin} names the incarnation of the member where a caller waits, and {@code ticket} that caller. In a
- * member's own session, the session stands for the origin and the sequence for the ticket. A number {@code v} has 1 to
+ * member's own session, the session stands for the origin and the sequence for the ticket. A varint {@code v} has 1 to
  * 9 bytes of 7 bits, the lowest first; the top bit announces another byte. Operations 3 and 4 are written from level 5
  * on, 5 to 7 from level 6 on, and 8 from level 8 on.
  */
 public final class SessionEntry {
-    /** The length of the long header, which no short one that a member writes exceeds. */
+    /** The length of a command's long header. A member writes no compact header that is longer. */
     public static final int COMMAND_HEADER = 41;
 
     static final byte OPEN = 1;
@@ -65,7 +65,10 @@ public final class SessionEntry {
     private int offset;
     private int length;
     private byte operation;
-    /** Where the next number of a short header begins, and then the command; or {@link #MALFORMED}. */
+    /**
+     * The length of the header, or {@link #MALFORMED}. While a compact header is read, it is the position of the next
+     * varint.
+     */
     private int headerLength;
     private long origin;
     private long ticket;
@@ -73,7 +76,7 @@ public final class SessionEntry {
     private long sequence;
     private long firstUnanswered;
 
-    /** Makes a reader for the entries that {@link #wrap} names. */
+    /** Creates a reusable reader, which {@link #wrap} points at an entry. */
     public SessionEntry() {
     }
 
@@ -81,6 +84,7 @@ public final class SessionEntry {
         wrap(buffer, offset, length);
     }
 
+    /** Parses an entry's header without copying it, and returns this reader. Check {@link #isWellFormed} next. */
     public SessionEntry wrap(DirectBuffer itsBuffer, int itsOffset, int itsLength) {
         buffer = itsBuffer;
         offset = itsOffset;
@@ -97,6 +101,7 @@ public final class SessionEntry {
         return this;
     }
 
+    /** Reads the origin and ticket of an entry without a command, which must have exactly {@code itsLength} bytes. */
     private void readRequest(int itsLength) {
         headerLength = length == itsLength ? length : MALFORMED;
         if (length == itsLength) {
@@ -130,6 +135,10 @@ public final class SessionEntry {
         firstUnanswered = sequence - readVarint();
     }
 
+    /**
+     * Reads the varint at {@code headerLength}, and advances that position. If the varint is cut off or too long, it
+     * marks the entry as malformed and returns 0.
+     */
     private long readVarint() {
         long number = 0;
         final int start = headerLength;
@@ -146,6 +155,7 @@ public final class SessionEntry {
         return 0;
     }
 
+    /** Returns the entry that opens a session and sets the group's session limits. */
     public static byte[] open(long origin, long ticket, SessionLimits limits) {
         return begin(OPEN_LENGTH, OPEN, origin, ticket).putInt(limits.sessions()).putInt(limits.replies()).array();
     }
@@ -160,14 +170,14 @@ public final class SessionEntry {
         return begin(CLOSE_LENGTH, CLOSE, origin, ticket).putLong(session).array();
     }
 
-    /** Returns a copy of a command behind room for the header, which {@link #writeHeader} fills in. */
+    /** Returns a copy of {@code command}, preceded by {@link #COMMAND_HEADER} free bytes for its header. */
     public static byte[] withHeadroom(byte[] command) {
         final byte[] entry = new byte[COMMAND_HEADER + command.length];
         System.arraycopy(command, 0, entry, COMMAND_HEADER, command.length);
         return entry;
     }
 
-    /** Writes the header of a command's entry in place, and returns the entry. */
+    /** Writes the long header at the start of {@code entry}, and returns that array. */
     static byte[] writeHeader(byte[] entry, byte operation, long origin, long ticket, CommandId id) {
         entry[0] = operation;
         LONGS.set(entry, ORIGIN, origin);
@@ -179,9 +189,8 @@ public final class SessionEntry {
     }
 
     /**
-     * Writes a short header right before the command, or the long one where that is no longer.
-     *
-     * @return where the entry begins
+     * Writes a compact header directly before the command, or the long header if that would save nothing. Returns the
+     * offset in {@code entry} at which the header begins.
      */
     static int writeCompactHeader(byte[] entry, byte operation, long origin, long ticket, CommandId id) {
         final long unanswered = id.sequence() - id.firstUnanswered();
@@ -199,7 +208,7 @@ public final class SessionEntry {
         return start;
     }
 
-    /** Writes the header for a member's own session right before the command. Returns where the entry begins. */
+    /** Writes the header of a member's own session directly before the command, and returns the header's offset. */
     static int writeOwnSessionHeader(byte[] entry, CommandId id) {
         final long unanswered = id.sequence() - id.firstUnanswered();
         final int start = COMMAND_HEADER - ORIGIN - Long.BYTES - varintLength(id.sequence()) - varintLength(unanswered);
@@ -213,7 +222,7 @@ public final class SessionEntry {
         return Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(number | 1), VARINT_BITS);
     }
 
-    /** Returns where the number ends. */
+    /** Writes the non-negative {@code number} as a varint at {@code start}, and returns the offset after it. */
     private static int putVarint(byte[] entry, int start, long number) {
         int at = start;
         long rest = number;
@@ -225,19 +234,22 @@ public final class SessionEntry {
         return at + 1;
     }
 
+    /** Returns a new entry for {@code command}, with the long header. */
     public static byte[] command(long origin, long ticket, CommandId id, byte[] command) {
         return writeHeader(withHeadroom(command), COMMAND, origin, ticket, id);
     }
 
+    /** Returns a new entry for an ordered {@code command}, with the long header. */
     public static byte[] ordered(long origin, long ticket, CommandId id, byte[] command) {
         return writeHeader(withHeadroom(command), ORDERED, origin, ticket, id);
     }
 
+    /** Allocates an entry of {@code length} bytes, and writes its operation, origin and ticket. */
     private static ByteBuffer begin(int length, byte operation, long origin, long ticket) {
         return ByteBuffer.allocate(length).order(LITTLE_ENDIAN).put(operation).putLong(origin).putLong(ticket);
     }
 
-    /** Returns the level at which every member can read a well-formed entry. */
+    /** Returns the feature level that a leader requires before it appends the well-formed entry at {@code offset}. */
     static int levelOf(DirectBuffer buffer, int offset) {
         return switch (buffer.getByte(offset)) {
             case CLOSE -> Levels.CLOSED_SESSIONS;
@@ -246,7 +258,7 @@ public final class SessionEntry {
         };
     }
 
-    /** Whether a member can have written these bytes. The other methods rely on it. */
+    /** Returns whether the header is complete and its values are in range. The accessors are valid only then. */
     public boolean isWellFormed() {
         if (headerLength == MALFORMED) {
             return false;
@@ -263,10 +275,12 @@ public final class SessionEntry {
         return operation == ORDERED || operation == COMPACT_ORDERED;
     }
 
+    /** Returns whether this entry opens a session. */
     boolean opens() {
         return operation == OPEN;
     }
 
+    /** Returns whether this entry closes a session. */
     boolean closes() {
         return operation == CLOSE;
     }
@@ -308,6 +322,7 @@ public final class SessionEntry {
         return sequence;
     }
 
+    /** Returns the lowest sequence whose reply the client still needs. */
     long firstUnanswered() {
         return firstUnanswered;
     }

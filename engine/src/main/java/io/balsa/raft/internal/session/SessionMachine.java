@@ -24,8 +24,9 @@ import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
 
 /**
- * Applies the command of a session to the program's state machine unless it was applied before. A snapshot is
- * {@link #MARK}, the {@link SessionTable} and the machine's state; while the table is as new, that state alone.
+ * Applies the command of a session to the program's state machine, unless it was applied before. A snapshot consists of
+ * the magic bytes {@link #MARK}, the {@link SessionTable} and the state machine's state. While the table is in its
+ * initial state, the first two are left out.
  */
 public class SessionMachine<R> implements StateMachine<R> {
     private static final byte[] MARK = HexFormat.of().parseHex("8942616c736153657373696f6e730d0a");
@@ -40,8 +41,9 @@ public class SessionMachine<R> implements StateMachine<R> {
     private volatile boolean inUse;
 
     /**
-     * The outcome for the caller that an entry names, valid until the next entry is applied. Its reply is the
-     * machine's, the id of a new or closed session, or the index behind which the feed is known.
+     * Holds the outcome of the last applied entry, with the origin and ticket of its caller. It is overwritten by the
+     * next entry. The reply is the state machine's, the id of a new or closed session, or the index after which the
+     * feed is known.
      */
     public static final class Answer {
         private long origin;
@@ -75,7 +77,7 @@ public class SessionMachine<R> implements StateMachine<R> {
             return outcome;
         }
 
-        /** Returns the length of the machine's reply in its encoded form, or 0 where there is none. */
+        /** Returns the length of the state machine's reply in its encoded form, or 0 where there is none. */
         int replyBytes() {
             return replyBytes;
         }
@@ -93,7 +95,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         table = new SessionTable(budget);
     }
 
-    /** Returns what this member keeps of replies, and has dropped. Any thread. */
+    /** Returns the metrics of the replies that this member keeps and has dropped. Any thread may call it. */
     public RaftMetrics.Replies replies() {
         return budget.read();
     }
@@ -105,17 +107,20 @@ public class SessionMachine<R> implements StateMachine<R> {
         }
     }
 
-    /** Drops the replies whose room other members of the host need. To be called between two calls of the machine. */
+    /**
+     * Drops the bytes of replies whose memory other members of the host need. Call it only while the state machine is
+     * idle.
+     */
     public void settleReplies() {
         budget.settle();
     }
 
-    /** The limits that this member asks for when it opens a session. */
+    /** Returns the limits that this member asks for when it opens a session. */
     public SessionLimits limits() {
         return limits;
     }
 
-    /** Whether the group is known to have used sessions. Any thread. */
+    /** Returns whether the group is known to have used sessions. Any thread may call it. */
     public boolean isInUse() {
         return inUse;
     }
@@ -129,7 +134,10 @@ public class SessionMachine<R> implements StateMachine<R> {
         return apply(index, term, entry, false);
     }
 
-    /** Applies an entry. A command that is passed over uses up its sequence, as if its reply were lost. */
+    /**
+     * Applies a session entry, and returns the reused answer. With {@code passesOver}, a command is kept from the state
+     * machine but uses up its sequence, as if its reply were lost.
+     */
     public Answer apply(long index, long term, SessionEntry entry, boolean passesOver) {
         if (!inUse) { // a volatile write costs a fence
             inUse = true;
@@ -146,6 +154,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         return answer.set(entry.origin(), entry.ticket(), outcome);
     }
 
+    /** Returns the result of {@link #applyOnce}, and records for the feed whether the command took effect. */
     private SubmitOutcome<R> applyCommand(long index, long term, SessionEntry entry, boolean passesOver) {
         if (entry.isOrdered()) {
             table.noteStream();
@@ -156,6 +165,9 @@ public class SessionMachine<R> implements StateMachine<R> {
         return outcome;
     }
 
+    /**
+     * Opens or closes a session and returns its id, or enables the feed and returns the index after which it is known.
+     */
     private long serve(long index, SessionEntry request) {
         if (request.closes()) {
             table.close(request.closedSession());
@@ -165,22 +177,30 @@ public class SessionMachine<R> implements StateMachine<R> {
             : table.enableFeed(index);
     }
 
-    /** {@link #hasSkipped} knows the commands behind this index. To be called between two calls of the machine. */
+    /**
+     * Returns the index after which {@link #hasSkipped} is valid, or {@code Long.MAX_VALUE} if the feed is not enabled.
+     * Call it only while the state machine is idle.
+     */
     public long feedKnownFrom() {
         return table.skipped() == null ? Long.MAX_VALUE : table.skipped().knownFrom();
     }
 
-    /** Whether the command of a session at this index was kept from the machine. */
+    /**
+     * Returns whether the session command at {@code index} was kept from the state machine. The feed must be enabled.
+     */
     public boolean hasSkipped(long index) {
         return table.skipped().contains(index);
     }
 
-    /** Returns {@link #hasSkipped} as of now, for use during later calls. */
+    /** Returns a copy of {@link #hasSkipped} as of now, which is safe to use while later entries are applied. */
     public LongPredicate copyOfSkipped() {
         return table.skipped() == null ? index -> false : table.skipped().copy()::contains;
     }
 
-    /** Returns null where the machine was given the command: {@link #answer} then holds its reply. */
+    /**
+     * Applies the command, leaves its reply in {@link #answer}, and returns null. If the command is a duplicate, is out
+     * of order, is passed over or has no session, it returns the outcome without applying it.
+     */
     private SubmitOutcome<R> applyOnce(long index, long term, SessionEntry entry, boolean passesOver) {
         final long sequence = entry.sequence();
         final SessionTable.Session session = table.use(entry.session(), entry.firstUnanswered(), index);
@@ -209,6 +229,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         return null;
     }
 
+    /** Returns the encoded reply, or {@link Reply#LOST} if the codec throws. */
     private byte[] encode(R reply) {
         try {
             return codec.encode(reply);
@@ -217,6 +238,10 @@ public class SessionMachine<R> implements StateMachine<R> {
         }
     }
 
+    /**
+     * Returns a duplicate's outcome: the decoded {@code earlier} reply, or {@code REPLY_GONE} if that is lost or
+     * unreadable.
+     */
     private SubmitOutcome<R> repeat(Reply earlier) {
         if (earlier.bytes() == Reply.LOST) {
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
@@ -230,13 +255,18 @@ public class SessionMachine<R> implements StateMachine<R> {
         }
     }
 
-    /** The digest that members compare: none where the machine has none, since equal sessions prove no equal state. */
+    /**
+     * Returns the digest that members compare. It is {@code NO_HASH} if the state machine has no digest, since equal
+     * sessions prove no equal state.
+     */
     public long comparedHash() {
         final long hash = machine.stateHash();
         return hash == NO_HASH ? NO_HASH : withSessions(hash);
     }
 
-    /** Returns the digest of the sessions and of a machine with this digest. */
+    /**
+     * Combines the state machine's {@code hash} with the session table's digest. An empty table leaves it unchanged.
+     */
     public long withSessions(long hash) {
         return table.isEmpty() ? hash : StateHash.of(hash, table.digest());
     }
@@ -277,7 +307,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         return frozen.map(state -> new WithSessions(header, hasSessions, state, budget));
     }
 
-    /** Writes the sessions alone, as they begin a snapshot. */
+    /** Writes the prefix of a snapshot that holds the sessions, or nothing if the table is in its initial state. */
     public void writeSessions(OutputStream out) throws IOException {
         if (!table.isAsNew()) {
             out.write(MARK);
@@ -325,7 +355,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         return machine.restoreWithLosses(restoreSessions(state));
     }
 
-    /** Returns the rest of the snapshot, which is the machine's. */
+    /** Replaces the session table with the snapshot's, and returns the rest of the stream for the state machine. */
     public InputStream restoreSessions(InputStream state) throws IOException {
         final PushbackInputStream in = new PushbackInputStream(state, MARK.length);
         final byte[] first = in.readNBytes(MARK.length);
@@ -340,7 +370,10 @@ public class SessionMachine<R> implements StateMachine<R> {
         return in;
     }
 
-    /** Holds back the first bytes of a state, and puts a header before them if they equal the mark. */
+    /**
+     * Escapes a state that happens to begin with {@code MARK}, by writing the header of an empty table before it. It
+     * holds back the first bytes until that is decided.
+     */
     private static final class MarkGuard extends OutputStream {
         private final OutputStream out;
         private final View header;
@@ -371,6 +404,9 @@ public class SessionMachine<R> implements StateMachine<R> {
             out.write(bytes, offset + done, length - done);
         }
 
+        /**
+         * Writes the bytes that were held back, after the header if they equal {@code MARK}. Later calls do nothing.
+         */
         void release() throws IOException {
             if (!released) {
                 released = true;
@@ -382,7 +418,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         }
     }
 
-    /** The same around a machine that is told the time. */
+    /** Adds sessions to a {@link Timed} state machine. */
     public static final class WithTime<R> extends SessionMachine<R> implements Timed.Delegate {
         private final Timed timed;
 

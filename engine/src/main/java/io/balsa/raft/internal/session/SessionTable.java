@@ -38,9 +38,12 @@ final class SessionTable {
     private static final int WITH_FEED = 1;
     private static final int WITH_STREAMS = 2;
     private static final int NEWEST_VERSION = VERSION + WITH_FEED + WITH_STREAMS;
-    /** No stream keeps more replies. This and {@link #SHARES} decide what entries mean, so they never change. */
+    /**
+     * The maximum number of replies that a stream keeps. This constant and {@link #SHARES} affect the replicated state,
+     * so they must never change.
+     */
     private static final int REPLIES_OF_A_STREAM = 1024;
-    /** A member's own session keeps at most one in so many of the replies that the limits allow. */
+    /** A member's own session keeps at most {@code limits.replies() / SHARES} replies. */
     private static final int SHARES = 16;
     private static final int NULL = -1;
     private static final int LOST_LENGTH = -2;
@@ -49,28 +52,32 @@ final class SessionTable {
     /** Least recently used first: {@code get} counts as a use. */
     private final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<Long, Long> idByOpener = new HashMap<>();
-    /** The same sessions in no order, without gaps. */
+    /** Holds the same sessions in no order and without gaps, so that {@link #freeze} copies one array. */
     private final List<Session> packed = new ArrayList<>();
     private long freezes;
     private SessionLimits limits = SessionLimits.DEFAULT;
     private int replyCount;
     /** The last of {@link #sessions}, or null. It spares most commands the look-up. */
     private Session newest;
+    /** The sum of the digests of all sessions and replies. */
     private long sum;
     /** Null until the feed is enabled. */
     private SkippedCommands skipped;
     private boolean hasStreams;
 
-    /** One client's session, opened by the request that {@code opener} names. Only the table changes it. */
+    /**
+     * Holds one client's session. {@code opener} is the hash of the opening request's origin and ticket. Only the table
+     * changes a session.
+     */
     static final class Session {
         private final long id;
         private final long opener;
         private final Replies replies;
         private long usedIndex;
         private long firstUnanswered;
-        /** Where it is in {@code packed}. */
+        /** The index of this session in {@code packed}. */
         private int place;
-        /** How many freezes came before it was made. */
+        /** The table's {@code freezes} when this object was made. If they differ now, a snapshot may be reading it. */
         private long freezes;
 
         private Session(long id, long opener, long usedIndex, long firstUnanswered) {
@@ -94,7 +101,10 @@ final class SessionTable {
             return replies.get(sequence);
         }
 
-        /** A client gives up a reply only once it has it, and ordered commands leave no gap among the replies. */
+        /**
+         * Returns whether all ordered commands before {@code sequence} were applied. Checking the predecessor is
+         * enough: a client gives up a reply only once it has it, and ordered commands leave no gap among the replies.
+         */
         boolean hasAppliedAllBefore(long sequence) {
             return sequence == firstUnanswered || replies.get(sequence - 1) != null;
         }
@@ -112,18 +122,26 @@ final class SessionTable {
         this.budget = budget;
     }
 
-    /** Whether the digest of the state leaves this table out. */
+    /**
+     * Returns whether there is no session, no feed, and never was a stream. The state's digest then omits this table.
+     */
     boolean isEmpty() {
         return sessions.isEmpty() && skipped == null && !hasStreams;
     }
 
-    /** Whether a snapshot can leave this table out. The limits of an empty one may enter the digest later. */
+    /**
+     * Returns whether the table is empty and has the default limits, so that a snapshot can omit it. Other limits may
+     * enter the digest later.
+     */
     boolean isAsNew() {
         return isEmpty() && limits.sessions() == SessionLimits.DEFAULT.sessions()
             && limits.replies() == SessionLimits.DEFAULT.replies();
     }
 
-    /** Forgets the limits while there is no session: members that restored an older program's snapshot lack them. */
+    /**
+     * Resets {@code limits} to the default if there is no session, since members that restored an older version's
+     * snapshot lack them.
+     */
     void forgetUnusedLimits() {
         if (sessions.isEmpty()) {
             limits = SessionLimits.DEFAULT;
@@ -135,7 +153,7 @@ final class SessionTable {
         hasStreams = true;
     }
 
-    /** Begins the record of skipped commands, unless there is one. Returns the index behind which it knows them. */
+    /** Begins the record of skipped commands, unless there is one. Returns the index after which it is complete. */
     long enableFeed(long index) {
         if (skipped == null) {
             skipped = new SkippedCommands(index);
@@ -143,7 +161,7 @@ final class SessionTable {
         return skipped.knownFrom();
     }
 
-    /** Notes whether the machine was given the command at this index, if the feed is enabled. */
+    /** Notes whether the state machine was given the command at this index, if the feed is enabled. */
     void noteForFeed(long index, boolean wasApplied) {
         if (skipped != null && wasApplied) {
             skipped.onApplied(index);
@@ -152,6 +170,7 @@ final class SessionTable {
         }
     }
 
+    /** Returns the record of skipped commands, or null until the feed is enabled. */
     SkippedCommands skipped() {
         return skipped;
     }
@@ -183,7 +202,10 @@ final class SessionTable {
         }
     }
 
-    /** Marks the command's session as used and discards the replies that it gives up. Null: there is no session. */
+    /**
+     * Returns session {@code id}, or null if it is not open. Records its use at {@code index}, and discards its replies
+     * below {@code firstUnanswered}.
+     */
     Session use(long id, long firstUnanswered, long index) {
         final Session found = newest != null && newest.id == id ? newest : sessions.get(id);
         if (found == null) {
@@ -199,7 +221,7 @@ final class SessionTable {
         return session;
     }
 
-    /** Puts a copy in place of a session that a snapshot may still read. */
+    /** Replaces a session that a snapshot may still read with a copy, and returns the copy. */
     private Session thaw(Session frozen) {
         final Session copy =
             new Session(frozen.id, frozen.opener, frozen.usedIndex, frozen.firstUnanswered, frozen.replies.copy());
@@ -210,7 +232,7 @@ final class SessionTable {
         return copy;
     }
 
-    /** Keeps a reply. Sessions may expire for it, its own too. */
+    /** Adds {@code reply} to {@code session}. If that exceeds the limit, sessions expire, possibly this one. */
     void keep(Session session, Reply reply) {
         session.replies.add(reply);
         sum += session.digest(reply);
@@ -229,6 +251,7 @@ final class SessionTable {
         sum += session.digest();
     }
 
+    /** Evicts sessions until the numbers of sessions and replies are within {@code limits}. Time plays no part. */
     private void expire() {
         while (sessions.size() > limits.sessions()) {
             remove(sessions.firstEntry().getValue());
@@ -239,9 +262,10 @@ final class SessionTable {
     }
 
     /**
-     * Chooses the session that makes room for replies: the one with most. Among streams that would be the busiest,
-     * while abandoned ones keep their last windows for ever. So there, unless the largest hoards replies, it is the
-     * least recently used of those with at least half the average.
+     * Returns the session to evict when there are too many replies, which normally is the one with the most. Among
+     * streams that would be the busiest, while abandoned streams would keep their replies for ever. So once streams are
+     * in use, unless the largest session exceeds its share, it is the least recently used session with at least half
+     * the average number.
      */
     private Session nextToExpire() {
         final Session largest = Collections.max(sessions.values(),
@@ -269,6 +293,7 @@ final class SessionTable {
         packed.removeLast();
     }
 
+    /** Discards the session's replies with sequences up to and including {@code last}. */
     private void discardUpTo(Session session, long last) {
         for (Reply reply = session.replies.pollUpTo(last); reply != null; reply = session.replies.pollUpTo(last)) {
             sum -= session.digest(reply);
@@ -324,7 +349,7 @@ final class SessionTable {
         }
     }
 
-    /** Reads a table, of whose replies no more than the budget and one other are in memory at any time. */
+    /** Reads a table from a snapshot. The replies in memory never exceed {@code budget} by more than one reply. */
     static SessionTable read(DataInputStream in, ReplyBudget budget) throws IOException {
         final int version = in.readUnsignedByte();
         if (version < VERSION || version > NEWEST_VERSION) {

@@ -13,40 +13,45 @@ import io.balsa.raft.spi.StateHash;
  *
  * <pre>
  *  | knownFrom 8 | count 4 | ranges, oldest first |
- *  range     | first index 8 | index of the next applied command 8, or the greatest number |
+ *  range     | first index 8 | index of the next applied command 8, or Long.MAX_VALUE while the range is open |
  * </pre>
  */
 final class SkippedCommands {
-    /** Part of what entries mean: all members must forget a range at the same index. */
+    /** This bound affects the replicated state: all members must forget a range at the same index. */
     static final int MOST = 4096;
 
     private static final long OPEN = Long.MAX_VALUE;
 
-    /** Two rings, whose oldest range is at {@link #oldest}. They grow, since each checkpoint copies them. */
+    /**
+     * These two arrays form a ring buffer whose oldest range is at {@link #oldest}. They start small, since each
+     * checkpoint copies them.
+     */
     private long[] starts = new long[8];
     private long[] ends = new long[8];
     private int oldest;
     private int count;
     private boolean isSkipping;
     private long knownFrom;
-    /** Of the digests of all ranges. */
+    /** The sum of the digests of all ranges. */
     private long sum;
 
     SkippedCommands(long knownFrom) {
         this.knownFrom = knownFrom;
     }
 
-    /** The record covers the commands behind this index. */
+    /** Returns the index after which the record is complete. */
     long knownFrom() {
         return knownFrom;
     }
 
+    /** Opens a range at {@code index}, unless one is open. */
     void onSkipped(long index) {
         if (!isSkipping) {
             add(index, OPEN);
         }
     }
 
+    /** Ends the open range, if there is one, just before {@code index}. */
     void onApplied(long index) {
         if (isSkipping) {
             isSkipping = false;
@@ -56,6 +61,7 @@ final class SkippedCommands {
         }
     }
 
+    /** Adds the range from {@code start} to just before {@code end}, and forgets the oldest if the record is full. */
     private void add(long start, long end) {
         if (count == MOST) {
             sum -= StateHash.of(starts[oldest], ends[oldest]);
@@ -72,7 +78,7 @@ final class SkippedCommands {
         isSkipping = end == OPEN;
     }
 
-    /** Returns whether the command at this index, behind {@link #knownFrom}, had no effect. */
+    /** Returns whether the command at {@code index} had no effect. The index must exceed {@link #knownFrom}. */
     boolean contains(long index) {
         int low = 0;
         int high = count;
@@ -87,6 +93,7 @@ final class SkippedCommands {
         return low < count && starts[slot(low)] <= index;
     }
 
+    /** Returns the array index of range number {@code place}, where 0 is the oldest. */
     private int slot(int place) {
         return (oldest + place) % MOST;
     }

@@ -17,14 +17,17 @@ import io.balsa.raft.internal.call.LevelWaits;
 import io.balsa.raft.internal.thread.Mailbox;
 import io.balsa.raft.spi.Levels;
 
-/** Runs the streams of this member's callers over {@link Submissions}. Belongs to the loop, except where it says. */
+/**
+ * Runs the streams of this member's callers over {@link Submissions}. Only the loop thread calls a method, unless its
+ * comment says otherwise.
+ */
 public final class Streams {
     /** {@link Submissions} repeats an attempt over losses and new leaders, until its stream cancels it. */
     private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
     private static final String STOPPED = "the stream's node has stopped: read the state, and open a stream elsewhere";
     private static final String REMOVED =
         "the stream's member was removed from its group: read the state, and open a stream at another member";
-    /** An orderly stop waits so many election timeouts for ended streams to give their sessions back. */
+    /** An orderly stop waits this many election timeouts for ended streams to close their sessions. */
     private static final int TIMEOUTS_TO_LEAVE = 4;
 
     private final Submissions submissions;
@@ -36,7 +39,7 @@ public final class Streams {
     private final List<StreamAgent<?>> running = new ArrayList<>();
     private volatile boolean refusing;
     private long cycleNs;
-    /** When a stream last had yet to end, at the start of a cycle. */
+    /** The time of the last cycle that began with a stream that had not ended. */
     private long activeNs;
     private int active;
 
@@ -48,19 +51,19 @@ public final class Streams {
         maxCommandBytes = config.maxCommandBytes() - SessionEntry.COMMAND_HEADER;
     }
 
-    /** Returns a new stream, which the loop runs until it has ended. Any thread. */
+    /** Returns a new stream, which the loop runs until it has ended. Any thread may call it. */
     public <R> StreamAgent<R> open() {
         final StreamAgent<R> stream = new StreamAgent<>(new OwnRoute<>(), window(), maxCommandBytes);
         opened.post(stream);
         return stream;
     }
 
-    /** Returns how many commands a stream may have under way. Any thread. */
+    /** Returns how many commands a stream may have under way. Any thread may call it. */
     public int window() {
         return Math.clamp(submissions.shareOfReplies(), 1, StreamAgent.WINDOW);
     }
 
-    /** Runs each stream once; before {@link Submissions#doWork}. Returns how much was done. */
+    /** Runs each stream once, and returns the work count. It must precede {@link Submissions#doWork} in a cycle. */
     public int doWork(long nowNs) {
         cycleNs = nowNs;
         opened.drainTo(running);
@@ -86,6 +89,7 @@ public final class Streams {
         return work;
     }
 
+    /** Returns the earliest time at which a stream has work to do, or {@code Long.MAX_VALUE} if none has. */
     public long dueNs() {
         long dueNs = Long.MAX_VALUE;
         for (int place = 0; place < running.size(); place++) {
@@ -94,23 +98,27 @@ public final class Streams {
         return dueNs;
     }
 
-    /** Closes all streams, and those that are opened later. Any thread. */
+    /** Makes the loop close all streams, including those that are opened later. Any thread may call it. */
     public void refuseMore() {
         refusing = true;
     }
 
-    /** Returns whether all streams have ended, and have had their time to give their sessions back. */
+    /**
+     * Returns whether all streams have ended and closed their sessions. It waits for the sessions only while there is a
+     * leader, and for {@code leaveNs} at most.
+     */
     public boolean haveEnded() {
         return opened.isEmpty() && active == 0
             && (running.isEmpty() || cycleNs - activeNs >= leaveNs || !leadership.get().hasLeader());
     }
 
-    /** Ends all streams, and answers their callers; before {@link Submissions#stop}. */
+    /** Ends all streams, and answers their callers. It must precede {@link Submissions#stop}. */
     public void stop() {
         opened.close();
         running.forEach(stream -> stream.stop(STOPPED));
     }
 
+    /** Carries one stream's requests through this member's {@link Submissions}. */
     private final class OwnRoute<R> implements StreamAgent.DirectRoute<R> {
         private final LevelWaits.Wait level = levels.waitFor(Levels.ORDERED_COMMANDS);
         /** The highest sequence that has had an attempt. Sequences go on from one session to the next. */

@@ -28,11 +28,14 @@ public final class Submission<T> implements StreamAgent.Attempt {
     private static final AtomicIntegerFieldUpdater<Submission> STAGE =
         AtomicIntegerFieldUpdater.newUpdater(Submission.class, "stage");
 
-    /** That of its {@link SessionEntry}. */
+    /** The operation code of its {@link SessionEntry}. */
     final byte operation;
-    /** The command behind room for its header; null for the other requests. */
+    /** The command, preceded by room for its header. It is null for the other requests. */
     byte[] command;
-    /** Null where the member's own session is to name the command. A request to close uses only its session. */
+    /**
+     * The caller's id for the command, or null if the member's own session supplies the id. A request to close uses
+     * only the id's session.
+     */
     CommandId id;
     final long timeoutNs;
     /** Null for an attempt at a stream's command, which answers its {@link #receiver}. */
@@ -41,34 +44,46 @@ public final class Submission<T> implements StreamAgent.Attempt {
     private StreamAgent.Receiver<T> receiver;
     private SubmitOutcome<T> received;
     private boolean isFirstAttempt;
-    /** Changes once for a request, from {@link #WAITING}. */
+    /**
+     * Changes once for a request, from {@code WAITING} to {@code SENT} or {@code WITHDRAWN}. This decides the race
+     * between the loop, which sends, and a caller that gives up.
+     */
     private volatile int stage;
     /** The thread in {@link #await}, or null. It parks by itself, which costs less than waiting in the future. */
     private volatile Thread waiter;
 
-    /** Whether a stream of this member has made it, whose window bounds it instead of the queue. */
+    /**
+     * True if it does not count against the bounds of {@link SubmissionQueue}. That holds for a stream's attempts,
+     * which the stream's window bounds, and for the request to close the member's own session.
+     */
     boolean bypassesQueue;
+    /** The time at which the loop admitted it. */
     long takenNs;
+    /** Identifies its entry among those of this run of the member. */
     long ticket;
     /** The member's own session when {@link #entry} was made. */
     long session;
-    /** What its entry names as its origin. */
+    /** The origin in its entry's header. */
     long origin;
     /** The entry reaches from {@link #entryStart} to the end of this array. */
     byte[] entry;
     int entryStart;
-    /** How much of the entry the present attempt has sent. */
+    /** Counts the bytes of {@code entry} that were sent since it was last scheduled. */
     int sentBytes;
-    /** Whether {@link PendingSubmissions} counts it as on its way. */
+    /** True while it counts towards {@link PendingSubmissions#sent()}. */
     boolean isCountedAsSent;
-    /** {@link LeaderRoute#forwardedBytes} after the last of them. */
+    /** The value of {@link LeaderRoute#forwardedBytes} after the route last took bytes of {@code entry}. */
     long routeBytes;
     /** When the entry was last known to be on its way to the leader. */
     long sentNs;
+    /** Counts the repetitions since the route last changed, for the backoff. */
     int attempts;
     /** How often the whole entry was sent, to whichever leader. */
     int copies;
-    /** Where the leader's log ended when the present attempt became overdue. */
+    /**
+     * The leader's last index when the entry became overdue, or {@code Long.MAX_VALUE}. The entry is repeated only once
+     * that index is applied.
+     */
     long backlogIndex;
     /** Whether a snapshot may cover its entry, which this member then never saw. */
     boolean mayBeInSnapshot;
@@ -78,7 +93,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
     Submission<?> earlier;
     Submission<?> later;
     Submission<?> nextInBucket;
-    /** The next older one there whose id has the same hash. */
+    /** The next older pending submission whose id has the same hash. */
     Submission<?> nextCopy;
 
     private Submission(byte operation, CommandId id, byte[] command, Duration timeout) {
@@ -94,6 +109,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
         this.outcome = outcome;
     }
 
+    /** Returns the request to open a session, whose reply is the session's id. */
     public static Submission<Long> ofSession(Duration timeout) {
         return new Submission<>(SessionEntry.OPEN, null, null, timeout);
     }
@@ -103,33 +119,39 @@ public final class Submission<T> implements StreamAgent.Attempt {
         return new Submission<>(SessionEntry.CLOSE, new CommandId(session, 1), null, timeout);
     }
 
+    /** Returns the request to enable the feed, whose reply is the index after which the feed is known. */
     public static Submission<Long> ofFeed(Duration timeout) {
         return new Submission<>(SessionEntry.FEED, null, null, timeout);
     }
 
+    /** Returns a submission of a copy of {@code command} in the member's own session. */
     public static <R> Submission<R> of(byte[] command, Duration timeout) {
         return new Submission<>(SessionEntry.COMMAND, null, SessionEntry.withHeadroom(command), timeout);
     }
 
+    /** Returns a submission of a copy of {@code command} under the caller's {@code id}. */
     public static <R> Submission<R> of(CommandId id, byte[] command, Duration timeout) {
         return new Submission<>(SessionEntry.COMMAND, Objects.requireNonNull(id, "id"),
             SessionEntry.withHeadroom(command), timeout);
     }
 
+    /** Returns a submission whose command is applied only if the preceding sequence of its session was applied. */
     public static <R> Submission<R> inOrder(CommandId id, byte[] command, Duration timeout) {
         return new Submission<>(SessionEntry.ORDERED, Objects.requireNonNull(id, "id"),
             SessionEntry.withHeadroom(command), timeout);
     }
 
-    /** Returns a blank attempt for this member's streams, which {@link #carry} fills in. Loop only. */
+    /**
+     * Returns a blank attempt for this member's streams, which {@link #carry} fills in. Only the loop thread calls it.
+     */
     static <R> Submission<R> ofStream() {
         return new Submission<>(SessionEntry.ORDERED, null, null, Long.MAX_VALUE, null);
     }
 
     /**
-     * Makes a blank attempt that of a command, until it is answered or cancelled.
-     *
-     * @param unnamed the command behind room for its header. Each attempt writes its own, so later ones take a copy
+     * Loads a command into this blank attempt, which reports its outcome to {@code itsReceiver}. The array
+     * {@code unnamed} holds the command after room for its header. Each attempt writes a header of its own, so all but
+     * the first copy the array.
      */
     void carry(CommandId itsId, byte[] unnamed, boolean isFirst, StreamAgent.Receiver<T> itsReceiver) {
         id = itsId;
@@ -139,8 +161,8 @@ public final class Submission<T> implements StreamAgent.Attempt {
     }
 
     /**
-     * Makes a stream's attempt blank again, once its entry has answered it. Returns false for other submissions, and
-     * for one that still waits in the queue to be sent again.
+     * Resets a stream's answered attempt for reuse, and returns true. Returns false, and changes nothing, for other
+     * submissions and for an attempt that is still queued to be sent again.
      */
     boolean blank() {
         if (outcome != null || sentBytes < entryLength()) {
@@ -164,7 +186,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
         receiver = null;
     }
 
-    /** Whether it is answered or cancelled. */
+    /** Returns whether this submission is answered or cancelled. */
     boolean isDone() {
         return outcome == null ? receiver == null : outcome.isDone();
     }
@@ -177,7 +199,10 @@ public final class Submission<T> implements StreamAgent.Attempt {
         return outcome.state() == Future.State.SUCCESS ? outcome.resultNow() : null;
     }
 
-    /** The level that must be committed before it is sent. The route itself waits for that of sessions. */
+    /**
+     * Returns the feature level that must be committed before this submission is sent. The route itself waits for the
+     * level of sessions.
+     */
     int level() {
         return switch (operation) {
             case SessionEntry.ORDERED -> Levels.ORDERED_COMMANDS;
@@ -188,8 +213,9 @@ public final class Submission<T> implements StreamAgent.Attempt {
     }
 
     /**
-     * Whether it is a command that its caller has named, so that the entry of a copy may answer it. A stream cancels
-     * its first attempt before it makes a copy, so the ticket is enough to find that one.
+     * Returns whether this command has its caller's {@code CommandId}, so that a duplicate's entry may answer it.
+     * Returns false for a stream's first attempt: the stream cancels it before making a duplicate, so the ticket is
+     * enough to find it.
      */
     boolean isNamed() {
         return command != null && id != null && !isFirstAttempt;
@@ -199,7 +225,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
         return command != null && id == null;
     }
 
-    /** The length of its entry, at most. */
+    /** Returns an upper bound on the length of the entry. */
     long bytes() {
         return command == null ? SessionEntry.COMMAND_HEADER : command.length;
     }
@@ -208,26 +234,34 @@ public final class Submission<T> implements StreamAgent.Attempt {
         return entry.length - entryStart;
     }
 
-    /** Returns whether it may be sent. From the first true on it cannot be rejected. */
+    /**
+     * Moves {@code stage} to {@code SENT} and returns true, unless the submission is done or withdrawn. After that,
+     * {@link #abandon} reports an unknown outcome instead of a rejection.
+     */
     boolean claimForSending() {
         return !isDone() && leaveWaitingFor(SENT) == SENT;
     }
 
-    /** Returns the stage that holds for good: this one, unless another came first. */
+    /** Sets {@code stage} to {@code next} atomically if it is still {@code WAITING}. Returns the resulting stage. */
     private int leaveWaitingFor(int next) {
         return stage == WAITING && STAGE.compareAndSet(this, WAITING, next) ? next : stage;
     }
 
+    /** Returns whether {@link #claimForSending} has succeeded, so that the command may take effect. */
     boolean isSent() {
         return stage == SENT;
     }
 
-    /** Ends the wait, unless there is an outcome already. Any thread. */
+    /**
+     * Completes the submission as rejected with {@code ifUnsent}, or as unknown with {@code ifSent} if it was claimed
+     * for sending. An earlier outcome stays. Any thread may call it.
+     */
     void abandon(SubmitOutcome.Reason ifUnsent, SubmitOutcome.Cause ifSent) {
         answer(leaveWaitingFor(WITHDRAWN) == SENT
             ? new SubmitOutcome.Unknown<>(ifSent) : new SubmitOutcome.Rejected<>(ifUnsent));
     }
 
+    /** Completes the future or calls the receiver, unless the submission is done already. */
     @SuppressWarnings("unchecked") // the ticket ties the answer to this submission's entry
     void answer(SubmitOutcome<?> answer) {
         if (outcome != null) {
@@ -248,7 +282,10 @@ public final class Submission<T> implements StreamAgent.Attempt {
         }
     }
 
-    /** Waits for the outcome, in the caller's thread. */
+    /**
+     * Blocks until there is an outcome, and returns it. A timeout or an interrupt abandons the submission, and the
+     * interrupt flag stays set. If it times out unsent, {@code obstacle} supplies the reason.
+     */
     public SubmitOutcome<T> await(Alarm alarm, Supplier<SubmitOutcome.Reason> obstacle) {
         waiter = Thread.currentThread(); // before the first check: the loop either sees it, or has answered
         final long startNs = System.nanoTime();
@@ -270,7 +307,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
         return outcome.join();
     }
 
-    /** Parks so that the worker's pool can start another one meanwhile. */
+    /** Parks a fork-join worker for up to {@code nanos}, and lets its pool start another worker meanwhile. */
     private void parkInPool(long nanos) {
         final ForkJoinPool.ManagedBlocker blocker = new ForkJoinPool.ManagedBlocker() {
             @Override
@@ -293,7 +330,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
         }
     }
 
-    /** Checks the outcome first, since starting a worker may have used up the wake-up. */
+    /** Parks for up to {@code nanos} unless the outcome is there: starting a worker may have used up the wake-up. */
     private void parkUnlessDone(long nanos) {
         if (!outcome.isDone()) {
             LockSupport.parkNanos(this, nanos);

@@ -22,7 +22,10 @@ final class SubmissionQueue {
         this.config = config;
     }
 
-    /** Takes a submission or rejects it. */
+    /**
+     * Queues {@code submission}, or completes it as rejected if it is too large, a bound is reached, or the member
+     * stops. Any thread may call it.
+     */
     void offer(Submission<?> submission) {
         if (submission.bytes() > config.maxCommandBytes()) {
             reject(submission, SubmitOutcome.Reason.TOO_LARGE);
@@ -61,16 +64,19 @@ final class SubmissionQueue {
         }
     }
 
-    /** How many have no outcome yet. */
+    /**
+     * Returns how many submissions were accepted and are not released yet, including those that the loop has polled.
+     */
     int size() {
         return count.get();
     }
 
-    /** Returns the next submission, or null. The loop owes it a {@link #release}. */
+    /** Returns the next submission, or null. It counts against the bounds until the loop calls {@link #release}. */
     Submission<?> poll() {
         return queue.poll();
     }
 
+    /** Frees the submission's share of the bounds, unless it has bypassed this queue. */
     void release(Submission<?> submission) {
         if (!submission.bypassesQueue) {
             count.decrementAndGet();
@@ -78,14 +84,17 @@ final class SubmissionQueue {
         }
     }
 
+    /** Rejects later offers as stopped. The queued submissions stay. */
     void refuseMore() {
         refusing = true;
     }
 
+    /** Rejects the queued submissions and all later offers as stopped. */
     void stop() {
         queue.close();
     }
 
+    /** Releases a submission that was already counted, and rejects it as stopped. */
     private void refuse(Submission<?> submission) {
         release(submission);
         reject(submission, SubmitOutcome.Reason.STOPPED);

@@ -57,7 +57,7 @@ public final class Submissions {
     private static final long NO_SESSION = 0;
     private static final int PER_CYCLE = 1024;
     private static final int MAX_DOUBLINGS = 3;
-    /** A session of this member keeps at most one in so many of the replies that the limits allow. */
+    /** A session of this member may make the group keep at most {@code limits.replies() / SHARES} replies. */
     private static final int SHARES = 16;
     private static final long TELL_EVERY_NS = 10_000_000_000L;
 
@@ -71,34 +71,41 @@ public final class Submissions {
     private final int nodeId;
     private final long origin;
     private final long resendNs;
-    /** Those that wait until their level is committed. */
+    /** Holds the submissions whose feature level is not committed yet. */
     private final Queue<Submission<?>> early = new ArrayDeque<>();
-    /** Those that wait for the member's own session, or for room in it. */
+    /** Holds the commands that wait for {@code ownSession} to open, or for room in it. */
     private final Queue<Submission<?>> held = new ArrayDeque<>();
-    /** Those that have an entry, by rising ticket. */
+    /** Holds the submissions that have a ticket and an entry, by rising ticket. */
     private final PendingSubmissions pending = new PendingSubmissions();
-    /** Those of them that are to be sent, or sent again. */
+    /** Holds the pending submissions that are to be sent, or sent again. */
     private final Queue<Submission<?>> unsent = new ArrayDeque<>();
-    /** The tickets of the own session's commands from the first pending one on: the group may keep their replies. */
+    /**
+     * Holds the tickets of the own session's commands, from the oldest pending one on. The group may still keep their
+     * replies.
+     */
     private final LongArrayQueue ownTickets = new LongArrayQueue();
     /**
-     * The attempts that streams can use again, at most as many as were under way. Each heartbeat drops them, so an idle
-     * member holds none, and few reach the old generation, where storing a reference costs more.
+     * Pools the attempts that streams can use again, at most as many as were in flight. {@link #checkTimers} empties
+     * the pool, so an idle member holds none, and few reach the old generation, where storing a reference costs more.
      */
     private final Queue<Submission<?>> blanks = new ArrayDeque<>();
     private long lastTicket;
+    /** The session for commands that come without a {@code CommandId}, or {@code NO_SESSION}. */
     private long ownSession = NO_SESSION;
     /** The request for the member's own session while it is under way, else null. */
     private Submission<Long> opening;
     private long cycleNs;
-    /** The entries whose callers have left after they were sent. They take room until that index is applied. */
+    /**
+     * Counts the sent entries whose callers have given up. They occupy the backlog's window until
+     * {@code abandonedIndex} is applied.
+     */
     private int abandoned;
     private long abandonedIndex;
-    /** Whether unsent ones wait for the machine, and not for a leader. */
+    /** True while {@code unsent} waits for the backlog's window, although a leader is known. */
     private volatile boolean isHoldingBack;
     private volatile Refusal refusal;
 
-    /** Another member's refusal, as leader, of a command of so many bytes. */
+    /** Records that another member, as leader, had no memory for a command of {@code commandBytes}. */
     public record Refusal(int leaderId, int commandBytes, long atNs) {
         public String describe() {
             return "the leader, node " + leaderId + ", has no memory for a submitted command of " + commandBytes
@@ -107,7 +114,7 @@ public final class Submissions {
         }
     }
 
-    /** Makes the submissions of one incarnation, whose {@code origin} differs from that of all others. */
+    /** Creates the submissions of one run of a member. Its {@code origin} must differ from that of every other run. */
     public Submissions(RaftConfig config, LeaderRoute route, SessionLimits limits, long origin, CallMeters meters,
                        Stages stages, Supplier<Leadership> leadership, Alarm alarm, Backlog backlog) {
         this.backlog = backlog;
@@ -122,7 +129,7 @@ public final class Submissions {
         resendNs = config.electionTimeout().toNanos();
     }
 
-    /** Takes a submission or rejects it, and returns it. Any thread. */
+    /** Queues {@code submission} for the loop or completes it as rejected, and returns it. Any thread may call it. */
     public <T> Submission<T> offer(Submission<T> submission) {
         queue.offer(submission);
         return submission;
@@ -133,35 +140,41 @@ public final class Submissions {
         return submission.await(alarm, () -> obstacle(submission));
     }
 
-    /** Begins an attempt of one of this member's streams, also during an orderly stop, and returns it. */
+    /**
+     * Admits a submission of one of this member's streams, and returns it. It bypasses {@code queue}, so it is admitted
+     * during an orderly stop too.
+     */
     <T> Submission<T> attempt(Submission<T> submission) {
         submission.bypassesQueue = true;
         admit(submission, cycleNs);
         return submission;
     }
 
-    /** Returns a blank attempt for a stream's command. */
+    /** Returns an unused attempt for a stream's command, from {@code blanks} if that pool has one. */
     @SuppressWarnings("unchecked") // a blank attempt holds nothing of its type
     <T> Submission<T> blankAttempt() {
         return blanks.isEmpty() ? Submission.ofStream() : (Submission<T>) blanks.remove();
     }
 
-    /** How many replies one session of this member may make the group keep. Any thread. */
+    /** Returns how many replies one session of this member may make the group keep. Any thread may call it. */
     int shareOfReplies() {
         return limits.replies() / SHARES;
     }
 
-    /** Whether this member is out of its group for good. */
+    /** Returns whether this member is permanently out of its group. */
     boolean isOut() {
         return route.isOut();
     }
 
-    /** Rejects new submissions from now on. Those that were taken go on. Any thread. */
+    /** Rejects new submissions from now on; the accepted ones continue. Any thread may call it. */
     public void refuseMore() {
         queue.refuseMore();
     }
 
-    /** Sends the request to close this member's own session, if it follows. Nobody waits for the answer. */
+    /**
+     * Sends the request to close {@code ownSession}, without waiting for the outcome. Does nothing unless that session
+     * is open, another member leads, and the group's level can close sessions.
+     */
     public void closeOwnSession() {
         final Leadership known = leadership.get();
         if (ownSession != NO_SESSION && known.level() >= Levels.CLOSED_SESSIONS && known.hasLeader()
@@ -174,7 +187,7 @@ public final class Submissions {
         }
     }
 
-    /** Why a submission that is still unsent has had to wait. Any thread. */
+    /** Returns the reason with which {@code submission} is rejected if it times out unsent. Any thread may call it. */
     private SubmitOutcome.Reason obstacle(Submission<?> submission) {
         final Leadership known = leadership.get();
         if (known.level() < submission.level()) {
@@ -183,7 +196,9 @@ public final class Submissions {
         return isHoldingBack ? SubmitOutcome.Reason.OVERLOADED : route.obstacle();
     }
 
-    /** Takes new submissions and sends what is due. Returns how much was done. */
+    /**
+     * Admits new submissions, and sends unsent ones as far as the route and the backlog allow. Returns the work count.
+     */
     public int doWork(long nowNs) {
         assert checkCounts();
         cycleNs = nowNs;
@@ -221,21 +236,27 @@ public final class Submissions {
         return taken + sent + (route.hasGathered() && route.flush() ? 1 : 0);
     }
 
-    /** An entry that was begun is finished, so that the leader can put it together. */
+    /**
+     * Returns whether the backlog's window lets {@code next} be sent. A partly sent entry may always continue, so that
+     * the leader can reassemble it.
+     */
     private boolean hasRoomFor(Submission<?> next) {
         return next.sentBytes > 0 || backlog.hasRoom(sentCount());
     }
 
+    /** Returns the number of entries in flight, including abandoned ones. */
     private int sentCount() {
         return pending.sent() + abandoned;
     }
 
+    /** Sets {@code isHoldingBack}, and avoids the volatile write if the value is unchanged. */
     private void setHoldingBack(boolean holdsBack) {
         if (isHoldingBack != holdsBack) {
             isHoldingBack = holdsBack;
         }
     }
 
+    /** Admits up to {@code PER_CYCLE} submissions from {@code queue}, and returns their number. */
     private int take(long nowNs) {
         for (int taken = 0; taken < PER_CYCLE; taken++) {
             final Submission<?> submission = queue.poll();
@@ -247,6 +268,7 @@ public final class Submissions {
         return PER_CYCLE;
     }
 
+    /** Starts the timeout of a new submission, and then rejects it or makes it early, held or unsent. */
     private void admit(Submission<?> submission, long nowNs) {
         submission.takenNs = nowNs;
         if (route.isOut()) {
@@ -266,13 +288,18 @@ public final class Submissions {
         }
     }
 
-    /** A close frees memory. A copy of a command that is under way here adds no work, and may have an effect. */
+    /**
+     * Returns whether {@code submission} is to be rejected because the expected wait is too long for its timeout. A
+     * close is exempt, since it frees memory. So is a duplicate of a pending command, which adds no work and may take
+     * effect.
+     */
     private boolean wouldWaitTooLong(Submission<?> submission) {
         return backlog.entryNs() > 0 && submission.operation != SessionEntry.CLOSE
             && !(submission.isNamed() && pending.get(submission.id) != null)
             && Backlog.isTooLong(backlog.waitNs(sentCount(), unsent.size() + held.size()), submission.timeoutNs);
     }
 
+    /** Requests {@code ownSession} if held commands need it, and begins as many of them as the session has room for. */
     private void releaseHeld() {
         if (!held.isEmpty() && ownSession == NO_SESSION && opening == null) {
             opening = Submission.ofSession(ChronoUnit.FOREVER.getDuration());
@@ -286,6 +313,7 @@ public final class Submissions {
         }
     }
 
+    /** Gives {@code submission} a ticket, encodes its entry, and adds it to {@code pending} and {@code unsent}. */
     private void begin(Submission<?> submission) {
         final long ticket = ++lastTicket;
         submission.ticket = ticket;
@@ -307,6 +335,10 @@ public final class Submissions {
         schedule(submission);
     }
 
+    /**
+     * Writes the shortest header that the committed level allows in front of the command. In the own session,
+     * {@code ticket} is the command's sequence and is added to {@code ownTickets}.
+     */
     private void writeHeader(Submission<?> submission, long ticket) {
         if (submission.usesOwnSession()) {
             ownTickets.addLong(ticket);
@@ -326,12 +358,13 @@ public final class Submissions {
         }
     }
 
-    /** Returns the pending submission that an entry names, or null. */
+    /** Returns the pending submission with this origin and ticket, or null. */
     private Submission<?> namedBy(long itsOrigin, long ticket) {
         final Submission<?> submission = pending.get(ticket);
         return submission != null && submission.origin == itsOrigin ? submission : null;
     }
 
+    /** Queues a pending submission in {@code unsent}, to be sent from its first byte. */
     private void schedule(Submission<?> submission) {
         submission.sentBytes = 0;
         pending.countAsSent(submission, false);
@@ -339,9 +372,12 @@ public final class Submissions {
         unsent.add(submission);
     }
 
-    /** Returns false when the rest of the entry has to wait for room. */
+    /**
+     * Passes the entry to the route, unless the submission is done or cannot meet its timeout. Returns true if it can
+     * leave {@code unsent}, and false if the rest of its entry has to wait for room.
+     */
     private boolean send(Submission<?> submission, long nowNs) {
-        if (nowNs - submission.takenNs > submission.timeoutNs) { // the next heartbeat removes it
+        if (nowNs - submission.takenNs > submission.timeoutNs) { // checkTimers removes it later
             submission.abandon(obstacle(submission), SubmitOutcome.Cause.TIMEOUT);
         }
         if (!submission.isSent() && submission.operation != SessionEntry.CLOSE
@@ -367,7 +403,10 @@ public final class Submissions {
         return true;
     }
 
-    /** Ends a command that the leader has no memory for: it would hold back the later ones. */
+    /**
+     * Ends the submission that the leader has no memory for, since it would hold back later ones. The outcome is a
+     * rejection only if no copy can be in any log; otherwise it is unknown.
+     */
     public void refused(long itsOrigin, long ticket, int leaderId) {
         final Submission<?> submission = namedBy(itsOrigin, ticket);
         if (submission != null && submission != opening) {
@@ -385,17 +424,23 @@ public final class Submissions {
         }
     }
 
-    /** Returns the refusal to warn of, or null. It changes once in ten seconds at most. Any thread. */
+    /**
+     * Returns the refusal to log a warning about, or null. It changes at most once in ten seconds. Any thread may call
+     * it.
+     */
     public Refusal worthTelling() {
         return refusal;
     }
 
-    /** How many have no outcome yet. */
+    /** Returns how many offered submissions are still outstanding. Those of streams do not count. */
     public int size() {
         return queue.size();
     }
 
-    /** When to offer unsent entries again. A transport that delivers earlier ones wakes the node sooner. */
+    /**
+     * Returns the time at which to retry the unsent entries, or {@code Long.MAX_VALUE} if there are none. A transport
+     * that delivers earlier entries wakes the node sooner.
+     */
     public long dueNs(long nowNs) {
         if (unsent.isEmpty() && !route.hasGathered()) {
             return Long.MAX_VALUE;
@@ -404,7 +449,10 @@ public final class Submissions {
         return route.isDelivering() && !isHoldingBack ? nowNs + route.roundTripNs() / 4 : nowNs;
     }
 
-    /** Ends the submissions whose time is over, and repeats those that may be lost. Called once a heartbeat. */
+    /**
+     * Removes the submissions that are done or have timed out, and schedules overdue entries again, with exponential
+     * backoff. It is called once in a heartbeat interval.
+     */
     public void checkTimers(long nowNs, long appliedIndex) {
         blanks.clear();
         if (pending.isEmpty() && held.isEmpty() && early.isEmpty()) {
@@ -437,6 +485,10 @@ public final class Submissions {
         });
     }
 
+    /**
+     * Returns whether {@code submission} is done or has timed out. If so, this method completes it and releases its
+     * room in {@code queue}, and the caller must remove it.
+     */
     private boolean endIfOver(Submission<?> submission, long nowNs) {
         if (!submission.isDone() && nowNs - submission.takenNs < submission.timeoutNs) {
             return false;
@@ -451,7 +503,10 @@ public final class Submissions {
         return true;
     }
 
-    /** An entry of any member's submission was applied. */
+    /**
+     * Completes the local submissions that the session entry at {@code index} answers. It is called for each applied
+     * session entry, whichever member sent it.
+     */
     public void applied(long index, SessionMachine.Answer answer) {
         if (stages.follows(index)) {
             final long appliedNs = stages.applied();
@@ -462,7 +517,10 @@ public final class Submissions {
         }
     }
 
-    /** An entry answers the submission that it names, and all copies of its command, wherever it came from. */
+    /**
+     * Delivers {@code answer} to the submission with its origin and ticket, and to all pending submissions with the
+     * same command id.
+     */
     private void deliver(SessionMachine.Answer answer) {
         final Submission<?> named = namedBy(answer.origin(), answer.ticket());
         if (named != null) {
@@ -476,6 +534,10 @@ public final class Submissions {
         }
     }
 
+    /**
+     * Removes {@code submission} from {@code pending} and completes it, unless {@link #expired} moves it to a new
+     * session.
+     */
     private void deliver(Submission<?> submission, SessionMachine.Answer answer) {
         pending.remove(submission);
         if (submission == opening) {
@@ -493,12 +555,16 @@ public final class Submissions {
         }
     }
 
+    /** Adopts the newly opened session as {@code ownSession}. */
     private void opened(SubmitOutcome<Long> outcome) {
         ownSession = ((SubmitOutcome.Applied<Long>) outcome).reply();
         opening = null;
     }
 
-    /** A member that saw every entry knows that the command was never applied, and moves it to a new session. */
+    /**
+     * Handles a command whose entry found the own session expired. A member that saw every entry knows that the command
+     * was never applied, and holds it for a new session. If a snapshot may cover it, it ends with {@code unknown}.
+     */
     private void expired(Submission<?> submission, SubmitOutcome<?> unknown) {
         if (submission.session == ownSession) {
             ownSession = NO_SESSION;
@@ -513,18 +579,21 @@ public final class Submissions {
         }
     }
 
+    /**
+     * Releases the submission's room in {@code queue}, completes it with {@code outcome}, and counts it in the metrics.
+     */
     private void finish(Submission<?> submission, SubmitOutcome<?> outcome) {
         queue.release(submission);
         submission.answer(outcome);
         queue.count(submission);
     }
 
-    /** The state was replaced by a snapshot's. */
+    /** Notes that a snapshot has replaced the state, so any pending entry may have been applied unseen. */
     public void restored() {
         pending.forEach(submission -> submission.mayBeInSnapshot = true);
     }
 
-    /** Takes nothing more, and answers all callers. */
+    /** Rejects new submissions, and completes all outstanding ones as stopped. */
     public void stop() {
         queue.stop();
         final Consumer<Submission<?>> abandon =

@@ -22,9 +22,11 @@ final class UnappliedCommands {
     private final Long2LongHashMap indexes = new Long2LongHashMap(ABSENT);
     /** The keys of {@link #indexes}, by rising index. */
     private final LongArrayQueue keys = new LongArrayQueue();
-    /** The index and then the key of each command behind those of {@link #keys}. */
+    /**
+     * Holds pairs of index and key for the commands that are newer than {@link #keys} and not in the hash table yet.
+     */
     private final LongArrayQueue unhashed = new LongArrayQueue();
-    /** No waiting command of a slot's sessions has a higher sequence, or a higher index. */
+    /** These two arrays bound the sequences and indexes of the unapplied commands of each slot's sessions. */
     private final long[] highestSequences = new long[SLOTS];
     private final long[] highestIndexes = new long[SLOTS];
     private long term;
@@ -38,7 +40,10 @@ final class UnappliedCommands {
         return StateHash.of(session, sequence) | 1;
     }
 
-    /** Notes that a command is about to be appended at this index. Returns false if its original waits already. */
+    /**
+     * Records a command that is about to be appended at {@code index}, and forgets those up to {@code appliedIndex}.
+     * Returns false if a command with the same key is still unapplied.
+     */
     boolean add(long session, long sequence, long index, long itsTerm, long appliedIndex) {
         if (itsTerm != term) { // another leader may have replaced the entries
             term = itsTerm;

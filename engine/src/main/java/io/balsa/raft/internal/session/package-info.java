@@ -24,7 +24,7 @@
  *
  * <h2>The bytes of replies</h2>
  * Which commands were applied is replicated; the bytes of their replies are each member's own matter.
- * {@code ReplyBudget} bounds them at every level, also in a replay and while a snapshot or a mark is read. A view
+ * {@code ReplyBudget} bounds them at every level, also in a replay and while a snapshot or a checkpoint is read. A view
  * shares its replies with the table, and writes a dropped one as lost. So members that have dropped replies may write
  * different snapshots of one state, with the same state hash; a transfer then starts anew under a new leader.
  *
