@@ -5,8 +5,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Throttles the writing of snapshots, so that they delay the log's forces little. A snapshot is written in steps, each
- * forced and followed by a pause. A snapshot received from a leader takes steps four times as long, with a quarter of
- * the pause.
+ * forced and followed by a pause. A snapshot received from a leader takes steps of four times the bytes, and pauses
+ * a quarter as long for each byte.
  *
  * @param stepBytes the bytes forced at once, 4 KiB to 64 MiB; an entry's force may have to wait for one step
  * @param restFactor the minimum pause after a step, as a multiple of the step's duration

@@ -72,7 +72,7 @@ public final class AeronTransport implements Transport {
     private final Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
     private final List<Peer> peersInOrder = new ArrayList<>();
     private final IntHashSet forgotten = new IntHashSet();
-    /** The smallest MTU of the control stream to any peer, in bytes. */
+    /** The smallest MTU that the control stream has had to any peer, in bytes. It never rises. */
     private int shortestDatagram;
     private boolean warnedUnreachable;
     /**

@@ -170,6 +170,7 @@ public interface Disk {
 
     /**
      * Punches a hole: frees the whole pages between the offsets {@code from} and {@code to}, which then read as zeros.
+     * It does nothing if the system cannot punch holes, or the file has another hard link.
      */
     void giveBack(Path file, long from, long to) throws IOException;
 

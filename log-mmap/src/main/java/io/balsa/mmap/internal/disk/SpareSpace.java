@@ -114,8 +114,9 @@ public final class SpareSpace extends ForwardingDisk {
     }
 
     /**
-     * Spends the reserve if fewer than {@link #ROOM} bytes are free, or throws if it is spent already. It must precede
-     * Chronicle's writes through a mapping, where a page without disk space ends the process.
+     * Does nothing unless a reserve is needed and fewer than {@link #ROOM} bytes are free. Then it spends the reserve,
+     * or throws if that is spent already. It must precede Chronicle's writes through a mapping, where a page without
+     * disk space ends the process.
      */
     public void requireRoom() throws IOException {
         if (!needed || usableBytes(file) >= ROOM) {

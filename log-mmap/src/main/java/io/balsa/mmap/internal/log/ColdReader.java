@@ -268,8 +268,8 @@ public final class ColdReader implements AutoCloseable {
     }
 
     /**
-     * Returns a window into {@code segment} for {@code payload}. If none is open, a new one replaces the least recently
-     * used.
+     * Returns a window into {@code segment} for {@code payload}. If no open window holds that offset, a new one
+     * replaces the least recently used.
      */
     private SegmentView viewOf(int segment) {
         uses++;

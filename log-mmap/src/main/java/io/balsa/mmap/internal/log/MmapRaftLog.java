@@ -458,7 +458,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
-    /** Ends the writer's current wait, such as the pause between forces. It does not schedule a pooled writer. */
+    /** Unparks the writer, which then checks again what it waits for. It does not schedule a pooled writer. */
     private void unparkWriter() {
         if (writerTask != null) {
             writerTask.unpark();

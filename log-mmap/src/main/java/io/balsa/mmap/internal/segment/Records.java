@@ -24,8 +24,8 @@ public final class Records {
     /** The length of a single-entry record without its command. */
     public static final int ENTRY_OVERHEAD = HEADER + EntryEncoder.BLOCK_LENGTH + EntryEncoder.commandHeaderLength();
     /**
-     * The header version of an entry that is neither a command nor a no-op. Commands and no-ops keep the schema's
-     * version, so that older programs can read a log without configuration entries.
+     * The header version of an entry that is neither a command nor a no-op. A single command or no-op keeps the
+     * schema's version, so that older programs can read a log without configuration entries and packed runs.
      */
     public static final int CONFIGURATION_VERSION = 3;
     /** The version in the header of a record of several entries, and the newest that is read. */

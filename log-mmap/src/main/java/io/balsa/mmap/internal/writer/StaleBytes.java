@@ -19,7 +19,8 @@ import org.agrona.BitUtil;
  */
 final class StaleBytes implements Closeable {
     /**
-     * The bytes at the start of a reused file that are zeroed beforehand, for Chronicle's header and the first record.
+     * The bytes at the start of a reused file that are zeroed beforehand, for Chronicle's header and index, and the
+     * first record.
      */
     static final int BLANK_HEAD = SegmentSpace.BEGIN + SegmentSpace.PAGE;
 

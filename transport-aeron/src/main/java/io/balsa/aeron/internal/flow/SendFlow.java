@@ -82,7 +82,10 @@ public final class SendFlow extends UnicastFlowControl {
         return sessionId;
     }
 
-    /** Returns whether {@code datagram} may be sent now, and if so writes its sequence number into its header. */
+    /**
+     * Returns whether {@code datagram} may be sent now, and if so writes its sequence number into its header, or 0 if
+     * the receiver sends no reports.
+     */
     public boolean admits(DataHeaderFlyweight datagram, long nowNs) {
         if (isHeld || (isReported && !repair.admits(nowNs))) {
             return false;
@@ -174,8 +177,8 @@ public final class SendFlow extends UnicastFlowControl {
     }
 
     /**
-     * Returns the peak of the bytes sent beyond {@link #deliveredPosition}, since {@link #resetPeakSpan}. Only moments
-     * count at which the receiver made progress and the round trip was within its limit.
+     * Returns the peak of the bytes sent beyond {@link #deliveredPosition}, since {@link #resetPeakSpan}. A moment
+     * counts only if the receiver made progress and the queueing delay was within its limit.
      */
     public long peakSpan() {
         return peakSpan;

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
  */
 final class Initiator implements Gate {
     /**
-     * The minimum time between handshake messages. It is below the 100 ms between Aeron's heartbeats, so each heartbeat
-     * repeats an unanswered message.
+     * The minimum time before a handshake message is repeated. It is below the 100 ms between Aeron's heartbeats, so
+     * each heartbeat repeats an unanswered message.
      */
     static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** Aeron answers every 50 ms. A port that is silent for this long may have lost the session in a restart. */

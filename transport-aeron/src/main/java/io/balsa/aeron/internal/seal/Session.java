@@ -82,7 +82,7 @@ final class Session {
         return key.mayRead(datagram);
     }
 
-    /** Returns whether the session is still in use and its budget covers another datagram of maximum length. */
+    /** Returns whether the budget covers another datagram of maximum length, and {@link #isGivenUp} is false. */
     boolean canSeal() {
         return spent + Envelope.MAX_LENGTH <= budget && !isGivenUp();
     }

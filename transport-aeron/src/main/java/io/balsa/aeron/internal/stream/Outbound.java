@@ -128,7 +128,10 @@ public final class Outbound {
         return publication == null && (wanted || !onDemand);
     }
 
-    /** Closes an on-demand publication if no frame was offered since the last call and all frames are delivered. */
+    /**
+     * Closes an on-demand publication if no frame was offered since the last call, and it has delivered all frames or
+     * is unconnected.
+     */
     public void closeIfIdle() {
         if (onDemand && publication != null) {
             if (!wanted && undeliveredBytes() == 0) {
@@ -200,7 +203,7 @@ public final class Outbound {
         return termChange.isUnderWay();
     }
 
-    /** Returns the smoothed round-trip time, or 0 without a publication to another host. */
+    /** Returns the smoothed round-trip time, or 0 until it is measured on a publication to another host. */
     public long roundTripNs() {
         return flow == null ? 0 : flow.roundTrip().smoothedNs();
     }
