@@ -20,18 +20,22 @@ import net.openhft.posix.PosixAPI;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 
-/** Makes the calls of Chronicle's libraries that need no queue. Loading it leaves their classes uninitialised. */
+/**
+ * Wraps the system calls and the cleanup of Chronicle's libraries that need no queue. Loading this class leaves theirs
+ * uninitialised. A parameter {@code mapping} is the address of a mapping's first byte, and {@code from} and {@code to}
+ * are byte offsets.
+ */
 public final class ChronicleLibrary {
     private static final int O_RDWR = 2;
     private static final int POSIX_FADV_DONTNEED = 4;
     private static final int MADV_POPULATE_WRITE = 23;
     private static final int EFAULT = 14;
-    /** One advice reads no more than the device's read-ahead, which has this size by default. */
+    /** The bytes requested by one {@code madvise}, which reads at most the device's read-ahead: 128 KiB by default. */
     private static final int LOAD_STEP = 128 << 10;
 
-    /** Asks for the page size at its first use, since that starts the library. */
+    /** Defers the query of the page size until its first use, because the query initialises Chronicle. */
     private static final class Page {
-        /** The kernel's page size, which is 16 or 64 KiB on some machines. Advice must begin at such a page. */
+        /** The kernel's page size, which is 16 or 64 KiB on some hosts. Advice must begin at a page boundary. */
         static final int BYTES;
 
         static {
@@ -40,7 +44,7 @@ public final class ChronicleLibrary {
         }
     }
 
-    /** The one call that the library's binding lacks. Public, since its implementation is generated elsewhere. */
+    /** Binds {@code posix_fadvise}, which Chronicle lacks. It is public so that JNR can generate its implementation. */
     public interface FileAdvice {
         FileAdvice LIBC = LibraryLoader.create(FileAdvice.class)
             .load(jnr.ffi.Platform.getNativePlatform().getStandardCLibraryName());
@@ -51,22 +55,31 @@ public final class ChronicleLibrary {
     private ChronicleLibrary() {
     }
 
-    /** Returns the modules that use the JDK's internals, the library's core first. */
+    /** Returns Chronicle's modules that use the JDK's internals, with Chronicle Core first. */
     static List<Module> modules() {
         return List.of(Jvm.class.getModule(), Bytes.class.getModule(), PosixAPI.class.getModule());
     }
 
-    /** With assertions on, Chronicle keeps the threads that have used it, and so their class loaders. */
+    /**
+     * Makes Chronicle drop its references to threads that have ended. With assertions on, it would keep those threads,
+     * and so their class loaders.
+     */
     public static void forgetEndedThreads() {
         CleaningThreadLocal.cleanupNonCleaningThreads();
     }
 
+    /** Initialises Chronicle, and returns whether it can make native calls on this host. */
     static boolean hasNativePart() {
         ChronicleStart.start(); // the first use of the library, which binds SLF4J
         return !PosixAPI.posix().getClass().getSimpleName().startsWith("NoOp");
     }
 
-    /** As {@link Disk#mapPages}. The advice is unknown before Linux 5.14. */
+    /**
+     * Faults the pages of a range in and makes them writable; see {@link Disk#mapPages}.
+     *
+     * @return false if the system refuses the advice, as all do but Linux 5.14 and later
+     * @throws IOException when a page cannot be read or has no disk space
+     */
     static boolean mapPages(long mapping, int from, int to) throws IOException {
         if (advise(mapping, from, to, MADV_POPULATE_WRITE)) {
             return true;
@@ -82,7 +95,10 @@ public final class ChronicleLibrary {
         return canMapPages(Page.BYTES);
     }
 
-    /** Tries the advice on two adjacent pages of this size: if the kernel's are larger, it refuses at least one. */
+    /**
+     * Returns whether the kernel takes the advice of {@link #mapPages} for two adjacent pages of {@code pageBytes}. If
+     * the kernel's pages are larger, it refuses at least one.
+     */
     public static boolean canMapPages(int pageBytes) {
         final ByteBuffer memory = ByteBuffer.allocateDirect(3 * pageBytes);
         try {
@@ -93,27 +109,30 @@ public final class ChronicleLibrary {
         }
     }
 
-    /** Returns whether the advice was taken. Its numbers are Linux's. */
+    /**
+     * Calls {@code madvise} with Linux's constant {@code advice}, from the start of the page that holds {@code from} up
+     * to {@code to}, and returns whether it succeeded. On other systems it returns false.
+     */
     public static boolean advise(long mapping, int from, int to, int advice) {
         final int start = from / Page.BYTES * Page.BYTES;
         return Platform.CURRENT == Platform.LINUX
             && PosixAPI.posix().madvise(mapping + start, to - start, advice) == 0;
     }
 
-    /** Lets the library unmap the segments that it has left, which it does on a thread of its own otherwise. */
+    /** Unmaps the segments that Chronicle has left now, without leaving that to its background thread. */
     static void releaseSegments() {
         ChronicleStart.start();
         BackgroundResourceReleaser.releasePendingResources();
     }
 
-    /** Ends the library's threads and removes its shutdown hook. */
+    /** Stops Chronicle's background threads and removes its shutdown hook. */
     static void stopThreads() {
         BackgroundResourceReleaser.stop();
         DiskSpaceMonitor.INSTANCE.close();
         PriorityHook.clear();
     }
 
-    /** As {@link Disk#isCached}. */
+    /** Returns whether the page cache holds the byte at the offset {@code at}, or false if the query is refused. */
     static boolean isCached(MappedByteBuffer mapped, int at) {
         try {
             return mapped.slice(at, 1).isLoaded();
@@ -122,21 +141,24 @@ public final class ChronicleLibrary {
         }
     }
 
-    /** As {@link Disk#dropPages}. The cache keeps a page while it is mapped. */
+    /**
+     * Drops the clean pages of a range from the page cache, as a best effort. It first removes them from
+     * {@code mapping}, because the cache keeps a page while it is mapped.
+     */
     static void dropPages(Path file, long mapping, int from, int to) {
         if (advise(mapping, from, to, MAdviseFlag.MADV_DONTNEED.value())) {
             dropCache(file, from, to - from);
         }
     }
 
-    /** As {@link Disk#loadPages}. */
+    /** Asks the kernel to read the pages of a range into the page cache, as a best effort. */
     static void loadPages(long mapping, int from, int to) {
         for (int at = from / LOAD_STEP * LOAD_STEP; at < to; at += LOAD_STEP) {
             advise(mapping, Math.max(at, from), Math.min(at + LOAD_STEP, to), MAdviseFlag.MADV_WILLNEED.value());
         }
     }
 
-    /** Takes the forced pages of a range out of the page cache. Best effort. */
+    /** Drops the clean, unmapped pages of a range of {@code file} from the page cache, as a best effort. */
     static void dropCache(Path file, long from, long length) {
         final PosixAPI posix = PosixAPI.posix();
         final int descriptor = posix.open(file.toString(), O_RDWR, 0);
@@ -151,7 +173,12 @@ public final class ChronicleLibrary {
         }
     }
 
-    /** Makes the call of this name, and returns whether it worked. */
+    /**
+     * Calls {@code fallocate} with {@code mode} on a range of {@code file}. Returns false if the call fails or is
+     * missing.
+     *
+     * @throws IOException when the file cannot be opened
+     */
     static boolean fallocate(Path file, int mode, long from, long length) throws IOException {
         final PosixAPI posix = PosixAPI.posix();
         final int descriptor = posix.open(file.toString(), O_RDWR, 0);

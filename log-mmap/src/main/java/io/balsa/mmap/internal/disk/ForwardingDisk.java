@@ -8,7 +8,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Leaves every call to another disk, for a class that does one of them in another way. */
+/** Forwards every call to another {@link Disk}, so that a subclass overrides only the calls that it changes. */
 public abstract class ForwardingDisk implements Disk {
     private final Disk disk;
 

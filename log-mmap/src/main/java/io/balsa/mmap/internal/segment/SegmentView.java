@@ -29,25 +29,26 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  word: bit 31 = not complete, bit 30 = Chronicle's own data (headers, index), bits 0-29 = length; 0 = nothing here
  * </pre>
  *
- * <p>The file is read by calls and is never mapped: a sector that the disk does not give ends a call with an error, and
- * would end the process if a checksum met it in a mapping. Every method that looks at the file may throw
- * {@link UnreadableException}.
+ * <p>The file is read by system calls and is never mapped: an unreadable sector fails a system call, but
+ * would end the process if a checksum met it in a mapping. Every method that reads the file may throw
+ * {@link UnreadableException}. A parameter {@code payload} is a record's file offset. A view is not thread-safe.
  */
 public final class SegmentView implements AutoCloseable {
-    /** No further payload of ours. */
+    /** Stands for the offset of a payload when there is none. */
     public static final int NONE = -1;
 
     /** The length of the word before a payload. */
     public static final int WORD = Integer.BYTES;
 
-    /** Bits of the word before a payload. */
+    /** The bit of a frame's word that marks Chronicle's own data. */
     public static final int META_DATA = 0x4000_0000;
+    /** The bits of a frame's word that hold the payload's length. */
     public static final int LENGTH = 0x3FFF_FFFF;
 
     private static final int NOT_COMPLETE = 0x8000_0000;
     private static final int WINDOW = 64 << 10;
     private static final int MAX_RECORD_BYTES = Records.ENTRY_OVERHEAD + RaftLog.MAX_COMMAND_BYTES;
-    /** Far beyond the end of the largest segment; what lies behind is none of the log's. */
+    /** The offset from which a file's bytes are ignored. It is far beyond the end of the largest segment. */
     private static final int MAX_FILE_BYTES = 3 << 29;
 
     private final Path file;
@@ -59,7 +60,7 @@ public final class SegmentView implements AutoCloseable {
     private int length;
     private ByteBuffer window;
     private ByteBuffer summed;
-    // The part of the file that the window holds.
+    // The window holds the file's bytes at the offsets [from, to).
     private int from;
     private int to;
 
@@ -76,6 +77,7 @@ public final class SegmentView implements AutoCloseable {
         return open(file, segment, RealDisk.REAL);
     }
 
+    /** Opens {@code file}, which holds the segment with the number {@code segment}. It reads no content yet. */
     public static SegmentView open(Path file, int segment, Disk disk) throws IOException {
         final FileChannel channel = disk.open(file, StandardOpenOption.READ);
         try {
@@ -91,7 +93,7 @@ public final class SegmentView implements AutoCloseable {
         summed = window.duplicate();
     }
 
-    /** Returns by how much a long record has enlarged the window. */
+    /** Returns the bytes by which long records have enlarged the window. */
     public int grownBytes() {
         return window.capacity() - WINDOW;
     }
@@ -104,18 +106,24 @@ public final class SegmentView implements AutoCloseable {
         return segment;
     }
 
+    /**
+     * Returns the file's length when it was opened, at most {@code MAX_FILE_BYTES}. The length falls when a read finds
+     * that the file has been truncated.
+     */
     public int length() {
         return length;
     }
 
-    /** The window. What lies in it changes with every look at another place in the file. */
+    /** Returns the window. Any call that reads another part of the file replaces its content. */
     public UnsafeBuffer buffer() {
         return buffer;
     }
 
     /**
-     * Returns where in {@link #buffer()} the record begins that lies at {@code payload} in the file: all of it after a
-     * call of {@link #isRecord} or {@link #computedCrc}, else its header.
+     * Returns the offset in {@link #buffer()} of the record at the file offset {@code payload}, and loads its header if
+     * needed. The whole record is there after a successful {@link #isRecord} or {@link #computedCrc}.
+     *
+     * @throws IndexOutOfBoundsException when the header does not lie within the file
      */
     public int at(int payload) {
         if (!holds(payload, Records.HEADER)) {
@@ -124,24 +132,28 @@ public final class SegmentView implements AutoCloseable {
         return payload - from;
     }
 
-    /** Whether these bytes of the file are known already. */
+    /** Returns whether the window holds the byte at the file offset {@code position}. */
     public boolean isInWindow(int position) {
         return position >= from && position < to;
     }
 
-    /** Forgets what was read: a log that is being written has moved on since. */
+    /** Empties the window, so that the next access reads the file again and sees the records written since. */
     public void lookAgain() {
         to = from;
     }
 
-    /** Brings these bytes into the window; false if the file ends before. */
+    /**
+     * Loads {@code bytes} bytes at the file offset {@code position} into the window, unless they are there. Returns
+     * false if they do not lie within the file.
+     */
     private boolean holds(int position, int bytes) {
         return position >= from && position + bytes <= to
             || position >= 0 && bytes <= length - position && load(position, bytes);
     }
 
+    /** Refills the window, and enlarges it if needed. Returns false if the file ends before the requested bytes do. */
     private boolean load(int position, int bytes) {
-        // with the word before a payload, which is asked for next to it
+        // The window includes the word before position, because callers read a payload together with its word.
         from = Math.max(0, position - WORD);
         to = from;
         final int needed = position - from + bytes;
@@ -162,7 +174,10 @@ public final class SegmentView implements AutoCloseable {
         return position + bytes <= to;
     }
 
-    /** Reads on as if the thread had not been interrupted, which closes a channel: the mark stays. */
+    /**
+     * Reads from the file offset {@code position} into the window, and returns the number of bytes, or -1 at the file's
+     * end. If an interrupt closes the channel, it reopens the file and retries. The interrupt flag is preserved.
+     */
     private int read(int position) {
         boolean interrupted = false;
         try {
@@ -183,15 +198,16 @@ public final class SegmentView implements AutoCloseable {
         }
     }
 
+    /** Returns the 32 bits at the file offset {@code position}, which must be in the window. */
     private int word(int position) {
         return buffer.getInt(position - from, ByteOrder.LITTLE_ENDIAN);
     }
 
     /**
-     * Finds the first payload whose word lies at or after {@code position}.
+     * Finds the first payload whose word lies at or after {@code position}, and skips Chronicle's own data.
      *
-     * @param position of a word
-     * @return where the payload begins, or {@link #NONE}
+     * @param position the file offset of a frame's word
+     * @return the payload's file offset, or {@link #NONE} at the file's end or an empty, incomplete or invalid frame
      */
     public int payloadFrom(int position) {
         int at = position;
@@ -209,17 +225,17 @@ public final class SegmentView implements AutoCloseable {
         return NONE;
     }
 
-    /** The first payload of the segment, or {@link #NONE}. */
+    /** Returns the file offset of the segment's first payload, or {@link #NONE}. */
     public int firstPayload() {
         return payloadFrom(0);
     }
 
-    /** The payload after the one at {@code payload}, or {@link #NONE}. */
+    /** Returns the file offset of the payload after the one at {@code payload}, or {@link #NONE}. */
     public int nextPayload(int payload) {
         return payloadFrom(wordAfter(payload));
     }
 
-    /** Where the word after the payload at {@code payload} lies. */
+    /** Returns the file offset of the word that follows the payload at {@code payload}. */
     public int wordAfter(int payload) {
         return after(payload, framedLength(payload));
     }
@@ -228,23 +244,27 @@ public final class SegmentView implements AutoCloseable {
         return payload + payloadLength + 3 & ~3;
     }
 
+    /** Returns the length in the word before {@code payload}, or 0 if that word lies outside the file. */
     private int framedLength(int payload) {
         return holds(payload - WORD, WORD) ? word(payload - WORD) & LENGTH : 0;
     }
 
-    /** Whether the framing states the length that the record at {@code payload} states, perhaps padded. */
+    /**
+     * Returns whether the record at {@code payload} {@link #fits}, and its frame states the same length apart from
+     * padding.
+     */
     public boolean isFramed(int payload) {
         final long padding = fits(payload) ? framedLength(payload) - recordLength(payload) : NONE;
         return padding >= 0 && padding < WORD;
     }
 
-    /** Whether a record of a believable length that lies within the file begins here, and its checksum is right. */
+    /** Returns whether the record at {@code payload} {@link #fits} and its checksum is right. */
     public boolean isRecord(int payload) {
         return fits(payload) && holds(payload, (int) recordLength(payload))
             && Records.storedCrc(buffer, payload - from) == crc(payload);
     }
 
-    /** Whether the length the record states is one that a record can have, and lies within the file. */
+    /** Returns whether the header at {@code payload} states a possible length, which ends within the file. */
     public boolean fits(int payload) {
         return holds(payload, Records.HEADER)
             && recordLength(payload) <= Math.min(length - payload, MAX_RECORD_BYTES);
@@ -254,7 +274,10 @@ public final class SegmentView implements AutoCloseable {
         return Records.recordLength(buffer, payload - from);
     }
 
-    /** The checksum the record at {@code payload} should carry; it {@link #fits}. */
+    /**
+     * Loads the record at {@code payload} and computes the checksum that it should carry. {@link #fits} must have just
+     * returned true for it.
+     */
     public int computedCrc(int payload) {
         if (!holds(payload, (int) recordLength(payload))) {
             throw new UnreadableException(file, payload, new IOException("the file ends at " + length + " now"));
@@ -267,10 +290,10 @@ public final class SegmentView implements AutoCloseable {
     }
 
     /**
-     * Searches for a sound record without trusting the framing.
+     * Searches for a record with {@code storeTag} and a right checksum, without trusting the framing.
      *
-     * @param from where to begin
-     * @return where the next record of this segment and store begins, or {@link #NONE}
+     * @param from the file offset at which the search begins
+     * @return the file offset of the first such record, or {@link #NONE}
      */
     public int search(int from, int storeTag) {
         for (int at = from + 3 & ~3; holds(at, Records.HEADER); at += WORD) {

@@ -27,24 +27,25 @@ import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Threads;
 
 /**
- * Allocates the next segment while the present one is being filled. On a full disk it fails here, cleanly, and tries
- * again; a write to an allocated segment cannot run out of space, where a write to a sparse mapping kills with SIGBUS.
+ * Allocates the next segment while the current one is being filled. A full disk therefore fails an allocation, which is
+ * retried, and not a write to a sparse mapping, which would raise SIGBUS.
  *
- * <p>It also gives back what is not needed: segments before the log's front, the front of the oldest one, and the
- * unused end of those that are full. Segments that {@link SegmentReuse} keeps stand ready in place of new ones.
- * And it is the thread of {@link ZeroedAhead} and {@link FileWatch}, and makes {@link LogLength} durable.
+ * <p>It also frees unneeded space: the segments before the log's first entry, the compacted front of the oldest
+ * segment, and the unused end of full ones. Files that {@link SegmentReuse} keeps are prepared in place of new ones.
+ * Its thread, or its task in a pooled log, also runs {@link ZeroedAhead} and {@link FileWatch}, and forces
+ * {@link LogLength}.
  */
 public final class SegmentPreparer implements Runnable {
     private static final System.Logger LOGGER = GuardedLogger.of(SegmentPreparer.class);
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LAST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** How often the free space is looked at while files are kept for their reuse. */
+    /** The interval between checks of the free space while files are kept for reuse. */
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** How long an idle log leaves the pool alone. It acknowledges nothing meanwhile, and a force ends the rest. */
+    /** The time between an idle log's runs on the pool. It acknowledges nothing meanwhile; a force ends the pause. */
     private static final long POOLED_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long ENDED = Long.MIN_VALUE;
-    /** Freeing a whole segment at once takes a core and the disk for long enough to delay the log's forces. */
+    /** The bytes freed in one step. Freeing a whole segment at once takes long enough to delay the log's forces. */
     private static final int GIVE_BACK_STEP = 4 << 20;
 
     private final Path runDirectory;
@@ -59,21 +60,24 @@ public final class SegmentPreparer implements Runnable {
     // One of these two does the work, and the other is null.
     private final Thread thread;
     private final PooledTask task;
-    /** When {@link #task} is to run again. */
+    /** The value of {@code System.nanoTime()} at which {@link #task} is to run again. */
     private volatile long dueNanos;
-    /** What the rest after the last step waits for; a thread dump shows it. */
+    /** The blocker on which the thread parks between steps, so that a thread dump shows what it waits for. */
     private Object awaited = this;
     private long retryNanos = FIRST_RETRY_NANOS;
     private volatile Runnable wakeWaiter = () -> {};
+    /** The number of the segment that the writer needs next. */
     private volatile int wanted;
+    /** The number of the last segment whose file is ready. Reused files can take it beyond {@code wanted}. */
     private volatile int prepared;
     /** The last segment whose file the log thread may have renamed. Guarded by this. */
     private int claimed;
-    /** Whether the log thread has missed the next file. Only the preparer changes {@link #prepared}. */
+    /** Whether the writer has found the next file lost. It is a flag since only the preparer sets {@link #prepared}. */
     private volatile boolean isNextLost;
     private volatile boolean refused;
+    /** The disk location from which the segments must be kept. */
     private volatile long needed;
-    // What was done: segments before this one are cut off, the front is given back up to this place.
+    // The segments before completeBefore are truncated, and the front is freed up to the disk location givenBack.
     private int completeBefore;
     private long givenBack;
     private boolean removalFailed;
@@ -98,7 +102,7 @@ public final class SegmentPreparer implements Runnable {
         disk.renewer(this::wake);
     }
 
-    /** Allocates {@code segment} on the caller's thread, and from then on the next ones ahead of time. */
+    /** Allocates {@code segment} on the caller's thread, and starts the thread or task that allocates later ones. */
     public void start(int segment) throws IOException {
         prepare(segment);
         prepared = segment;
@@ -119,21 +123,22 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Stands in for the timer that a pool lacks: starts the task if its rest is over. Any thread. */
+    /** Schedules the task of a pooled log if its pause is over, since a pool has no timer. Any thread may call this. */
     public void wakeIfDue(long nowNanos) {
         if (task != null && nowNanos - dueNanos >= 0) {
             task.wake();
         }
     }
 
-    /** Names what to run when a segment is ready. */
+    /** Sets the callback that runs when a segment becomes ready. */
     public void waiter(Runnable wake) {
         wakeWaiter = wake;
     }
 
     /**
-     * Gives the log thread the next segment, if its file is allocated, forced and still there. In place of a missing
-     * file the library would make a sparse one, and its folders too.
+     * Reserves the file of {@code segment} for the writer, without waiting for its allocation. Returns false unless the
+     * file is allocated, forced and still there. In place of a missing file Chronicle would create a sparse one, and
+     * its folders too.
      */
     boolean claim(int segment) {
         if (!isNextReady()) {
@@ -153,38 +158,39 @@ public final class SegmentPreparer implements Runnable {
         return false;
     }
 
+    /** Returns whether the prepared file of {@code segment} is missing or too short. */
     private boolean isLost(int segment) {
         return FileSpace.isLost(SegmentFiles.preparedFile(runDirectory, segment), segmentBytes);
     }
 
-    /** See {@link SegmentReuse#take}. */
+    /** Returns whether {@code segment} is a reused file, and forgets that fact: a second call returns false. */
     boolean isReused(int segment) {
         return reuse.take(segment);
     }
 
-    /** See {@link SegmentReuse#expectBytes}. */
+    /** Sets the bytes of entries expected between two compactions, which bound the space kept for reuse. */
     public void expectBytes(long bytes) {
         reuse.expectBytes(bytes);
     }
 
-    /** Whether the segment after the one in use is allocated and forced. */
+    /** Returns whether the segment after the one in use is allocated and forced. */
     public boolean isNextReady() {
-        // wanted first: it is raised when a prepared segment is taken, and prepared follows it
+        // The field wanted is read first: it is raised when a prepared segment is taken, and prepared follows it
         final int segment = wanted;
         return !isNextLost && prepared >= segment;
     }
 
-    /** Whether the last attempt to allocate the wanted segment failed. */
+    /** Returns whether the last attempt to allocate the wanted segment failed. */
     public boolean isRefused() {
         return refused;
     }
 
-    /** Whether others have taken the space that is kept for what must be written. */
+    /** Returns whether a full disk has used up the reserve of {@link SpareSpace}, which is not yet renewed. */
     public boolean isSpareSpent() {
         return disk.isSpent();
     }
 
-    /** The segment before {@code segment} is in use now, so {@code segment} is wanted next. */
+    /** Asks the preparer for {@code segment}. The writer calls it once it has begun the segment before. */
     synchronized void want(int segment) {
         wanted = segment;
         wake();
@@ -197,6 +203,7 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
+    /** Runs steps on the pool until a pause is due. Returns false if the preparer has ended for good. */
     private boolean doWhatIsDue() {
         dueNanos = System.nanoTime() + POOLED_IDLE_NANOS; // or a poll meanwhile would cut the next rest short
         for (long restNanos = step(); restNanos != ENDED; restNanos = step()) {
@@ -208,7 +215,10 @@ public final class SegmentPreparer implements Runnable {
         return false;
     }
 
-    /** Does a part of each duty, and returns the nanoseconds to rest unless woken, or {@link #ENDED}. */
+    /**
+     * Does a part of each duty, and returns the nanoseconds to pause unless woken. Returns {@link #ENDED} after
+     * {@link #stop}, a failed force of a directory, or the loss of a file that the log needs.
+     */
     private long step() {
         if (stopped || directories.failed()) {
             return ENDED;
@@ -225,7 +235,7 @@ public final class SegmentPreparer implements Runnable {
         final int segment = wanted;
         final boolean failed = prepared < segment && !givesFrontBackFirst() && !tryPrepare(segment);
         final boolean spent = !disk.renew();
-        // One at a time: a segment that is wanted meanwhile comes first. And a full disk gets space this way.
+        // Space is freed one step at a time, so that a newly wanted segment comes first. This runs on a full disk too.
         final boolean tidied = !directories.failed() && tidy();
         final long untilForce = length.forceWhenDue();
         awaited = this;
@@ -244,7 +254,7 @@ public final class SegmentPreparer implements Runnable {
         return prepared < wanted ? 0 : idleNanos(untilLook, untilForce);
     }
 
-    /** Notices the loss of files that hold only space, so that the space is taken again or a full disk shows. */
+    /** Checks whether prepared files or the spare file were lost, so that their space is allocated again. */
     private void lookAtKeptSpace() {
         try {
             for (int segment = wanted; segment <= prepared; segment++) {
@@ -260,11 +270,14 @@ public final class SegmentPreparer implements Runnable {
                 disk.replaceIfLost();
             }
         } catch (IOException | RuntimeException | Error e) {
-            // the preparer must go on, and looks again
+            // The preparer must go on, and checks again later.
         }
     }
 
-    /** Gives up a lost file and those behind it, since the ready ones have consecutive numbers. */
+    /**
+     * Deletes the prepared files from the segment {@code lost} on, since ready files must have consecutive numbers. It
+     * does nothing if the writer has claimed {@code lost}.
+     */
     private void dropReadyFrom(int lost) throws IOException {
         final int last = prepared;
         synchronized (this) {
@@ -281,6 +294,7 @@ public final class SegmentPreparer implements Runnable {
             + "short; it held no entries, and the log takes its space again, so free space elsewhere");
     }
 
+    /** Returns how long to pause without work, given the nanoseconds until the next file check and the next force. */
     private long idleNanos(long untilLook, long untilForce) {
         if (task != null && untilForce == LogLength.NOTHING_DUE) {
             return POOLED_IDLE_NANOS;
@@ -290,15 +304,17 @@ public final class SegmentPreparer implements Runnable {
         return Math.min(untilDue, untilLook);
     }
 
+    /** Returns whether space may be held only for reuse, in surplus prepared files or in a compacted front. */
     private boolean keepsSpace() {
         return prepared > wanted || (givenBack != needed && reuse.appliesTo(IndexMap.segment(needed)));
     }
 
+    /** Allocates {@code segment} and publishes it as ready. On failure it sets {@code refused} and returns false. */
     private boolean tryPrepare(int segment) {
         try {
             prepare(segment);
         } catch (IOException | RuntimeException | Error e) {
-            // Whatever it is: were this thread to end, the log would say for ever that it is merely busy.
+            // Every error is caught: if the preparer ended, the log would report for ever that it is merely busy.
             if (!refused) {
                 warn("the next segment cannot be allocated; the log will refuse entries when this one is full, and "
                     + "goes on when there is space", e);
@@ -310,6 +326,7 @@ public final class SegmentPreparer implements Runnable {
         return true;
     }
 
+    /** Publishes {@code segment} as ready, clears {@code refused}, and runs the callback of {@link #waiter}. */
     private void standReady(int segment) {
         if (refused) {
             LOGGER.log(System.Logger.Level.INFO, "there is space for the log again in " + runDirectory);
@@ -319,6 +336,7 @@ public final class SegmentPreparer implements Runnable {
         wakeWaiter.run();
     }
 
+    /** Allocates the file of {@code segment} and makes it durable. After an I/O error it deletes the file. */
     private void prepare(int segment) throws IOException {
         final Path file = SegmentFiles.preparedFile(runDirectory, segment);
         try {
@@ -329,7 +347,7 @@ public final class SegmentPreparer implements Runnable {
             }
             directories.force(runDirectory);
         } catch (IOException e) {
-            // What was allocated before the disk was full helps nobody here and may help somebody else.
+            // A partly allocated file is useless to the log, and others may need its space.
             try {
                 disk.delete(file);
             } catch (IOException kept) {
@@ -339,21 +357,24 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Says what can wait, where it happened, and why; what cannot wait has poisoned the log and is said there. */
+    /**
+     * Logs a warning, unless a directory's force has failed or a needed file is lost. Those fail the log, which reports
+     * them itself.
+     */
     private void warn(String what, Throwable why) {
         if (!directories.failed() && watch.look()) {
             LOGGER.log(System.Logger.Level.WARNING, what + ": " + runDirectory + ": " + Causes.of(why));
         }
     }
 
-    /** What lies before this place may go. */
+    /** Asks the preparer to free or reuse the space before the disk location {@code place}. It does not wait. */
     public void giveBackBefore(long place) {
         watch.neededFrom(IndexMap.segment(place));
         needed = place;
         wake();
     }
 
-    /** @return whether there was something to give back, and it is done */
+    /** Takes one step in freeing or reusing space. Returns false if there was nothing to do, or the step failed. */
     private boolean tidy() {
         try {
             zeros.letGo();
@@ -392,27 +413,30 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Returns whether the front of the oldest segment that stays is to be given back, up to a place. */
+    /** Returns whether the space before the disk location {@code place}, within its segment, is to be freed now. */
     private boolean isFrontDue(long place) throws IOException {
         final int segment = IndexMap.segment(place);
         return givenBack != place && segment < completeBefore && !isKeptWhole(segment, 0);
     }
 
-    /** A front that was kept for its file's reuse goes before a new segment takes the log beyond its budget. */
+    /**
+     * Returns whether a compacted front that was kept for its file's reuse must be freed before the next allocation,
+     * which could take the log beyond its budget.
+     */
     private boolean givesFrontBackFirst() {
         final long place = needed;
         try {
             return !removalFailed && reuse.appliesTo(IndexMap.segment(place))
                 && segments.oldestBefore(IndexMap.segment(place)).isEmpty() && isFrontDue(place);
         } catch (IOException | RuntimeException | Error e) {
-            return false; // tidy() meets the same, and says so
+            return false; // tidy() meets the same error, and logs it
         }
     }
 
     /**
-     * Returns whether the oldest segment stays without a hole, to be reused.
+     * Returns whether {@code segment}, the oldest one, is to stay without a hole so that its file can be reused.
      *
-     * @param readyBytes what it takes once it stands ready; 0 while it is a part of the log
+     * @param readyBytes the file's size once it is prepared again, or 0 while it remains a part of the log
      */
     private boolean isKeptWhole(int segment, long readyBytes) throws IOException {
         if (freed(segment) > 0 || !reuse.appliesTo(segment)) {
@@ -425,7 +449,7 @@ public final class SegmentPreparer implements Runnable {
         return reuse.keeps(segment, complete + (1L + ahead) * segmentBytes + readyBytes);
     }
 
-    /** Takes the oldest segment out of the log as {@link #remove} does, and lets its file stand ready. */
+    /** Takes the oldest segment out of the log, and prepares its file as a future segment or else deletes it. */
     private void reuse(int segment, Path file) throws IOException {
         final int next = prepared + 1;
         final Path renamed = SegmentFiles.preparedFile(runDirectory, next);
@@ -446,7 +470,7 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Deletes the last file that stands ready, unless it has become the next one meanwhile. */
+    /** Deletes the last prepared file, unless the writer has come to want it meanwhile. */
     private void dropLastReady() throws IOException {
         final int last = prepared;
         synchronized (this) {
@@ -459,7 +483,10 @@ public final class SegmentPreparer implements Runnable {
         disk.delete(SegmentFiles.preparedFile(runDirectory, last));
     }
 
-    /** Oldest first, each durably gone before the next, so that what is left is the log's end at any moment. */
+    /**
+     * Deletes {@code segment} durably, and a former run's directory if that becomes empty. Segments must be removed
+     * oldest first, so that a crash leaves no gap in the log.
+     */
     private void remove(int segment, Path file) throws IOException {
         disk.delete(file);
         final Path directory = file.getParent();
@@ -474,12 +501,12 @@ public final class SegmentPreparer implements Runnable {
         try {
             disk.delete(directory);
         } catch (DirectoryNotEmptyException e) {
-            return; // by a file that is none of the log's
+            return; // the directory holds a file that does not belong to the log
         }
         directories.force(directory.getParent());
     }
 
-    /** Gives the unused end of a segment back that is written to no more; if it is still there. */
+    /** Truncates the file of the full {@code segment} to its used length, if the file still exists. */
     private void cutOff(int segment) throws IOException {
         final Path file = SegmentFiles.segmentFile(runDirectory, segment);
         if (Files.exists(file)) {
@@ -489,14 +516,14 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Returns up to where the front of this segment was given back. */
+    /** Returns the file offset up to which the front of {@code segment}, the oldest one, was freed, or 0. */
     private int freed(int segment) {
         return IndexMap.segment(givenBack) == segment ? IndexMap.payload(givenBack) : 0;
     }
 
     /**
-     * Gives the front of the oldest segment back up to a place. Its header stays, so that a recovery knows the file for
-     * what it is. After a whole step this thread rests.
+     * Frees the front of {@code segment} up to the record at the file offset {@code end}. The header stays, so that
+     * recovery recognises the file. After a whole {@link #GIVE_BACK_STEP}, the calling thread pauses.
      */
     private void giveBackStep(int segment, int end) throws IOException {
         final long startNanos = System.nanoTime();
@@ -508,17 +535,20 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Returns how long to rest after a step: as long as it took, unless it met a stall of the disk. */
+    /** Returns the pause after a step: its duration {@code stepNanos}, but at most {@link #MAX_REST_NANOS}. */
     static long restAfter(long stepNanos) {
         return Math.min(stepNanos, MAX_REST_NANOS);
     }
 
-    /** See {@link FileWatch#look}. */
+    /** Checks now that the log's files are in place. If one is lost, it fails the log and returns false. */
     public boolean areFilesInPlace() {
         return watch.look();
     }
 
-    /** Ends the work and gives the unused segments free. */
+    /**
+     * Stops the preparer and waits for it to end. It then deletes the unused prepared files and the spare file, unless
+     * a file that the log needs was lost.
+     */
     public void stop() {
         stopped = true;
         if (task == null) {

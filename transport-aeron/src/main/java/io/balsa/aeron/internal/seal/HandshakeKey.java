@@ -12,11 +12,14 @@ import javax.crypto.spec.SecretKeySpec;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.aeron.internal.Hmac;
 
-/** Authenticates handshakes and derives session keys, for a client key or a cluster key's entry. For one thread. */
+/**
+ * Authenticates handshakes and derives session keys, for a client key or one entry of a cluster key. It is not
+ * thread-safe.
+ */
 final class HandshakeKey {
     private final Hmac messages;
     private final Hmac sessions;
-    /** The only stream of a client key; {@link StreamIds#NONE} for a cluster key, which may use all. */
+    /** The only stream that a client key may use, or {@link StreamIds#NONE} for a cluster key, which may use all. */
     private final int stream;
     private boolean isRevoked;
 
@@ -26,7 +29,7 @@ final class HandshakeKey {
         this.sessions = new Hmac(sessions);
     }
 
-    /** Returns one for each accepted key, in the order of the entries. */
+    /** Derives a handshake key from each entry of {@code key} other than {@code none}, in the entries' order. */
     static List<HandshakeKey> of(ClusterKey key) {
         final List<byte[]> messages = key.acceptedSecrets("datagram handshake 1");
         final List<byte[]> sessions = key.acceptedSecrets("datagram session 1");
@@ -34,28 +37,36 @@ final class HandshakeKey {
             .mapToObj(i -> new HandshakeKey(messages.get(i), sessions.get(i), StreamIds.NONE)).toList();
     }
 
+    /** Derives a handshake key from a client's {@code secret}. It is valid only for the stream id {@code stream}. */
     static HandshakeKey ofClient(int stream, byte[] secret) {
         final Hmac key = new Hmac(secret);
         return new HandshakeKey(key.derive("client handshake 1".getBytes(UTF_8)),
             key.derive("client session 1".getBytes(UTF_8)), stream);
     }
 
+    /** Returns the stream id of a client key, or {@link StreamIds#NONE} for a cluster key. */
     int stream() {
         return stream;
     }
 
-    /** Returns whether a holder of this key may send an opened datagram, which ends at the buffer's position. */
+    /**
+     * Returns whether this key may use the stream of the decrypted datagram {@code opened}, which lies between 0 and
+     * the buffer's position. It does not check for revocation.
+     */
     boolean covers(ByteBuffer opened) {
         return stream == StreamIds.NONE || stream == StreamIds.of(opened, 0, opened.position());
     }
 
-    /** Returns whether a holder of this key may read the remaining bytes. */
+    /**
+     * Returns whether a holder of this key may be sent the remaining bytes of {@code datagram}: the key is not revoked,
+     * and may use the datagram's stream.
+     */
     boolean mayRead(ByteBuffer datagram) {
         return !isRevoked && (stream == StreamIds.NONE
             || stream == StreamIds.of(datagram, datagram.position(), datagram.remaining()));
     }
 
-    /** Ends all sessions under this key, for good. */
+    /** Marks this key as revoked for good, so that its sessions refuse every datagram that they receive. */
     void revoke() {
         isRevoked = true;
     }
@@ -64,11 +75,16 @@ final class HandshakeKey {
         return isRevoked;
     }
 
+    /** Returns a new datagram, ready to send, with {@code handshake} as a message of {@code kind} and its HMAC. */
     ByteBuffer sign(Handshake handshake, int kind) {
         final byte[] body = handshake.body(kind);
         return ByteBuffer.allocate(Handshake.LENGTH).put(body).put(messages.derive(body)).flip();
     }
 
+    /**
+     * Returns whether {@code received}, between 0 and its position, has the length of a handshake message and a valid
+     * HMAC under this key.
+     */
     boolean hasSigned(ByteBuffer received) {
         if (received.position() != Handshake.LENGTH) {
             return false;
@@ -79,7 +95,7 @@ final class HandshakeKey {
         return MessageDigest.isEqual(messages.derive(body), signature);
     }
 
-    /** Derives the key for {@link Envelope#DATA} or for {@link Envelope#REPLY}. */
+    /** Derives a session's AES key for {@code direction}: {@link Envelope#DATA} or {@link Envelope#REPLY}. */
     SecretKey sessionKey(Handshake handshake, int direction) {
         return new SecretKeySpec(sessions.derive(handshake.body(direction)), "AES");
     }
