@@ -1,13 +1,13 @@
 package io.balsa.raft.core;
 
-/** Takes from an operator what only a leader does: another configuration (thesis §4), another leader (§3.10). */
+/** Handles an operator's requests to a leader: membership changes (thesis §4) and leadership transfers (§3.10). */
 public final class Administration {
     /**
-     * {@link #change}: ask again in the next cycle. The change before this one is not complete, this leader has not
-     * committed anything yet, or it waits for the voters to answer.
+     * {@link #change} returns this if the caller should retry in the next cycle. The previous change is incomplete,
+     * this leader has not committed an entry of its term, the log lacks room, or the voters have yet to answer.
      */
     public static final long NOT_NOW = -2;
-    /** {@link #change}: no majority of those that would decide then is there. */
+    /** {@link #change} returns this if a majority of the present voters or of the future voters is unavailable. */
     public static final long AT_RISK = -3;
 
     private final RaftState state;
@@ -21,11 +21,12 @@ public final class Administration {
     }
 
     /**
-     * Asks for another configuration. The core goes on with it step by step, here and wherever the next leader is;
-     * {@link Effects#configured} tells each.
+     * Starts a membership change by appending a configuration. This leader, or a later one, appends the remaining steps
+     * by itself, and {@link Effects#configured} reports each of them.
      *
-     * @param wanted as the newest one, but for {@link Configuration#next}, learners, and what the core does not know
-     * @return the index of its entry; {@link RaftCore#NOT_LEADER}, {@link #NOT_NOW} or {@link #AT_RISK}
+     * @param wanted must have the voters of the newest configuration; {@link Configuration#next} lists the future
+     *     voters
+     * @return the index of the new entry, or {@link RaftCore#NOT_LEADER}, {@link #NOT_NOW} or {@link #AT_RISK}
      */
     public long change(Configuration wanted, long nowNs) {
         invariants.beginInput();
@@ -34,16 +35,20 @@ public final class Administration {
         return index;
     }
 
-    /** Whether this server leads and {@link #change} would not answer {@link #NOT_NOW}. */
+    /**
+     * Returns whether this server leads, has committed an entry of its term and the newest configuration, and is
+     * outside a joint phase.
+     */
     public boolean mayChange() {
         return state.is(Role.LEADER) && leadership.mayChange();
     }
 
     /**
-     * Asks another server to lead in this one's place, without a pause for anybody.
+     * Starts a leadership transfer to {@code server}.
      *
-     * @param server -1 for the best there is
-     * @return whether it is under way: this server leads, there is such a voter, and no other was asked just now
+     * @param server the id of a voter, or -1 to let the leader choose
+     * @return whether the transfer is under way; false if this server does not lead, finds no such voter, or is already
+     *     handing over to another
      */
     public boolean handOver(int server, long nowNs) {
         return state.is(Role.LEADER) && leadership.handOver(server, nowNs);
@@ -56,12 +61,12 @@ public final class Administration {
         }
     }
 
-    /** Returns whether this server leads, and a majority has heard it since then, allowing for the round trip. */
+    /** Returns whether this server leads, and a majority has heard it since one round trip before {@code sinceNs}. */
     public boolean isHeardSince(long sinceNs) {
         return state.is(Role.LEADER) && leadership.isHeardSince(sinceNs);
     }
 
-    /** Who was asked to lead in this one's place, while that is under way; else -1. */
+    /** Returns the id of the target of the leadership transfer under way, or -1 if there is none. */
     public int successor() {
         return state.is(Role.LEADER) ? leadership.successor() : RaftState.NOBODY;
     }

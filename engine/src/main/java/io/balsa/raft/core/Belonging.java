@@ -1,6 +1,9 @@
 package io.balsa.raft.core;
 
-/** Tells whether this server belongs to the group or asks to, and takes what handshakes say of that. */
+/**
+ * Tells whether this server belongs to the group or asks to join it, and records what handshakes say about that. A data
+ * directory is <em>named</em> once a configuration lists its storage id.
+ */
 public final class Belonging {
     private final RaftState state;
     private final Rows rows;
@@ -18,22 +21,24 @@ public final class Belonging {
         this.election = election;
     }
 
-    /** Whether this server is a newcomer that waits to be named as a member. */
+    /** Returns whether this server is a newcomer that waits to be named as a member. */
     public boolean asksToJoin() {
         return rights.asksToJoin();
     }
 
-    /** Whether this server was rebuilt and could vote, except that the group lists another storage id for it. */
+    /**
+     * Returns whether this server was rebuilt and could vote, except that the group lists another storage id for it.
+     */
     public boolean asksToBeNamed() {
         return rights.asksToBeNamed();
     }
 
-    /** The leader that this server follows and has heard of late; -1 if there is none. */
+    /** Returns the id of this follower's leader if it was heard within an election timeout, and otherwise -1. */
     public int leaderHeard() {
         return state.is(Role.FOLLOWER) && election.leaderIsAliveNow() ? state.leaderId : RaftState.NOBODY;
     }
 
-    /** Whether this server neither leads nor has heard of a leader of late. */
+    /** Returns whether this server neither leads nor has heard a leader within an election timeout. */
     public boolean lacksLeader() {
         return !election.leaderIsAliveNow();
     }
@@ -48,27 +53,30 @@ public final class Belonging {
         group.onSecondFounding();
     }
 
-    /** Whether this directory has turned out to hold a second founding of its group. */
+    /** Returns whether this directory has turned out to hold a second founding of its group. */
     public boolean isSecondFounding() {
         return group.isSecondFounding();
     }
 
-    /** Whether this server has proof that its directory was removed, replaced or founded a second time. */
+    /** Returns whether this server has proof that its directory was removed, replaced or founded a second time. */
     public boolean isOut() {
         return group.isOut();
     }
 
-    /** Whether a configuration of this log has listed this server's storage id. */
+    /** Returns whether a configuration of this log has listed this server's storage id. */
     public boolean wasNamed() {
         return group.wasNamed();
     }
 
-    /** Whether the entry by which this directory replaces another may still be truncated. */
+    /** Returns whether the entry by which this directory replaces another may still be truncated. */
     public boolean isNamingOpen() {
         return group.isNamingOpen();
     }
 
-    /** Whether the storage must record that this directory's naming is committed: a crash loses the commit index. */
+    /**
+     * Returns whether the storage must record that this directory's naming is committed: a crash loses the commit
+     * index.
+     */
     public boolean isNamingToBeKept() {
         return group.isNamingToBeKept();
     }
@@ -83,25 +91,25 @@ public final class Belonging {
         group.onFoundedAlone();
     }
 
-    /** Whether this founding has listed another server's storage id, or a compaction may hide that. */
+    /** Returns whether this founding has listed another server's storage id, or a compaction may hide that. */
     public boolean mayHaveGrown() {
         return group.mayHaveGrown();
     }
 
-    /** Whether the log lists another storage id for this server, and has never listed its own. */
+    /** Returns whether the log lists another storage id for this server, and has never listed its own. */
     public boolean awaitsNaming() {
         return group.awaitsNaming();
     }
 
-    /** Whether a member has reported this server's removal since a leader last replicated to it. */
+    /** Returns whether a member has reported this server's removal since a leader last replicated to it. */
     public boolean wasRemoved() {
         return group.wasRemoved();
     }
 
     /**
-     * Takes the storage id in a peer's handshake.
+     * Records the storage id in the handshake of the peer {@code from}.
      *
-     * @param storeId 0 unless it is a newcomer's, which has promised nothing
+     * @param storeId the id if the peer is a newcomer, which has promised nothing; otherwise 0
      */
     public void onNewcomer(int from, long storeId) {
         final int row = rows.rowOf(from);
@@ -116,10 +124,10 @@ public final class Belonging {
     }
 
     /**
-     * Takes the voters of a member's configuration. Call it before {@link RaftCore#onMember}.
+     * Records the voters in the configuration of the member {@code from}. Call it before {@link RaftCore#onMember}.
      *
-     * @param voterRows    those that have rows here
-     * @param andStrangers whether there are others
+     * @param voterRows the bit mask of the voters that have a row in {@link Rows}
+     * @param andStrangers whether there are also voters without a row
      */
     public void onVoters(int from, long voterRows, boolean andStrangers) {
         rights.onVoters(from, voterRows, andStrangers);

@@ -11,7 +11,7 @@ final class CatchUp implements Rows.Table {
     private final LogTerms log;
     private final Peers peers;
     private final long timeoutNs;
-    /** The log ended here when the present round began. */
+    /** The leader's last index when the follower's present round began, at {@code roundNs}. */
     private final long[] goalIndex = new long[Rows.MAX];
     private final long[] roundNs = new long[Rows.MAX];
     /** When the last round that was short enough ended. */
@@ -31,7 +31,7 @@ final class CatchUp implements Rows.Table {
         closeNs[row] = Long.MIN_VALUE;
     }
 
-    /** This server has just been elected, and has heard nothing of anybody. */
+    /** Forgets the progress of all followers when this server becomes leader. */
     void begin() {
         Arrays.fill(goalIndex, Long.MAX_VALUE);
         Arrays.fill(closeNs, Long.MIN_VALUE);
@@ -49,6 +49,7 @@ final class CatchUp implements Rows.Table {
         }
     }
 
+    /** Returns whether the follower in {@code row} has completed a short round within the last election timeout. */
     boolean isClose(int row, long nowNs) {
         return closeNs[row] >= nowNs - timeoutNs;
     }

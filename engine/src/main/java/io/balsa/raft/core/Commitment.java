@@ -1,8 +1,8 @@
 package io.balsa.raft.core;
 
 /**
- * When is an entry committed? For a leader: once a majority stores it durably <em>and</em> it is of the current term
- * (§5.3, §5.4.2, Figure 8). For a follower: once the leader says so and we hold the leader's entry.
+ * Advances the commit index. A leader commits an entry once a majority stores it durably <em>and</em> it is of the
+ * current term (§5.3, §5.4.2, Figure 8). A follower commits an entry that it holds once the leader has committed it.
  */
 final class Commitment {
     private final RaftState state;
@@ -19,7 +19,10 @@ final class Commitment {
         this.effects = effects;
     }
 
-    /** The leader's own disk is one vote among others (thesis §10.2.1): it may commit what it has not yet forced. */
+    /**
+     * Commits up to the highest index that a majority stores, if that entry is of the current term. The leader's disk
+     * counts like any other (thesis §10.2.1), so a leader may commit entries that it has not yet forced.
+     */
     void advanceAsLeader() {
         final long agreed = electorate.reached(peers.matchIndex, peers.counts, log.persistedIndex());
         // An older term's entry on a majority may still be overwritten (Figure 8): only our own commits by counting.
@@ -28,7 +31,10 @@ final class Commitment {
         }
     }
 
-    /** Figure 2, AppendEntries RPC, receiver step 5. {@code verifiedIndex} bounds it, not the end of our log. */
+    /**
+     * Raises the commit index to the lesser of {@code leaderCommit} and {@code verifiedIndex} (Figure 2, AppendEntries
+     * RPC, receiver step 5). Entries after {@code verifiedIndex} may differ from the leader's.
+     */
     void advanceAsFollower(long leaderCommit, long verifiedIndex) {
         final long index = Math.min(leaderCommit, verifiedIndex);
         if (index > state.commitIndex) {
@@ -36,7 +42,7 @@ final class Commitment {
         }
     }
 
-    /** Figure 13, receiver step 8: a snapshot holds nothing but what was committed. */
+    /** Commits up to the last entry of an installed snapshot (Figure 13, receiver step 8). */
     void advanceToSnapshot(long lastIncludedIndex) {
         commit(lastIncludedIndex);
     }

@@ -1,26 +1,31 @@
 package io.balsa.raft.core;
 
 /**
- * The servers of a group and what each of them does, as one entry of the log says it. Ids are sorted. The core knows no
- * addresses: what implements this keeps them, and hands them on from step to step.
+ * Lists the servers of a group and their roles, as one log entry states them. Ids are sorted. The core knows no
+ * addresses: the implementation keeps them, and carries them over in {@link #joint} and {@link #settled}.
  */
 public interface Configuration {
     /** Returns the servers whose majority decides. */
     int[] voters();
 
-    /** Returns, in the joint phase, the voters before it, of which a majority must agree as well; else none. */
+    /** Returns the old voters during a joint phase, whose majority must agree too; otherwise an empty array. */
     int[] outgoing();
 
-    /** Returns the voters that the group is on its way to, while it waits for newcomers; else none. */
+    /** Returns the future voters while a change waits for its joint phase; otherwise an empty array. */
     int[] next();
 
-    /** Returns the servers that are in none of these: they hold the log and do not count. */
+    /** Returns the remaining servers, which receive the log and count toward no majority. */
     int[] learners();
 
-    /** Whether this server's storage id is listed, which tells it from a wiped one. Only then may it become a voter. */
+    /**
+     * Returns whether a storage id is listed for {@code server}. The id exposes a wiped directory, so a server needs
+     * one to become a voter.
+     */
     boolean knowsStoreOf(int server);
 
-    /** Whether votes and acknowledgements with this storage id count for the server; any does if none is listed. */
+    /**
+     * Returns whether votes and acknowledgements with this storage id count for the server; any does if none is listed.
+     */
     boolean isStoreOf(int server, long storeId);
 
     /** Returns for how long a server that has heard its leader helps to elect no other; 0 without leases. */
@@ -33,9 +38,9 @@ public interface Configuration {
         return 0;
     }
 
-    /** Returns the step after this one, once the newcomers have caught up: they vote, and so do the old voters. */
+    /** Returns the joint configuration that follows this one, in which both the old and the new voters decide. */
     Configuration joint();
 
-    /** Returns the step after the joint one: the old voters are gone. */
+    /** Returns the configuration that follows this joint one, in which only the new voters decide. */
     Configuration settled();
 }

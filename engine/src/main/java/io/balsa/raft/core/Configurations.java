@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The configurations of the log by their indexes, and the one that the log's base stands on. One counts from when it is
- * appended, committed or not (thesis §4.1), and no longer when its entry is truncated: the one before it counts again.
+ * Holds the configurations in the log by index, and the one in force at the log's base. A configuration is in force
+ * from when it is appended, committed or not (thesis §4.1). If its entry is truncated, the previous one applies again.
  */
 public final class Configurations {
     private record At(long index, Configuration configuration) {
@@ -14,22 +14,26 @@ public final class Configurations {
     private final List<At> entries = new ArrayList<>();
     private At newest;
 
-    /** @param index where the configuration comes from: an entry at or before the log's base, 0 for the founding one */
+    /**
+     * Starts with the configuration in force at the log's base.
+     *
+     * @param index the index of its entry, at or before the base; 0 for the founding configuration
+     */
     public Configurations(long index, Configuration configuration) {
         resetTo(index, configuration);
     }
 
-    /** Returns the one that counts. */
+    /** Returns the newest configuration, which is the one in force. */
     public Configuration newest() {
         return newest.configuration;
     }
 
-    /** Returns the one that counts again if the entry of the newest goes; the same where that cannot be. */
+    /** Returns the configuration before the newest, or the newest if no other is held. */
     Configuration beforeNewest() {
         return entries.get(Math.max(0, entries.size() - 2)).configuration;
     }
 
-    /** Returns the index of its entry; 0 for the founding one. */
+    /** Returns the log index of the newest configuration, or 0 for the founding one. */
     public long newestIndex() {
         return newest.index;
     }
@@ -39,20 +43,20 @@ public final class Configurations {
         return entries.get(placeOf(index)).configuration;
     }
 
-    /** Returns the index of its entry. */
+    /** Returns the log index of the configuration in force at {@code index}. */
     public long indexAt(long index) {
         return entries.get(placeOf(index)).index;
     }
 
     /**
-     * Returns the index of the newest one that is known to be committed. A leader appends one only when the one before
-     * is, which a server that has just started knows without a commit index.
+     * Returns the index of the newest configuration that is known to be committed. A leader appends a configuration
+     * only when the previous one is committed, so all but the newest are, whatever {@code commitIndex} says.
      */
     public long committedIndex(long commitIndex) {
         return entries.get(Math.max(placeOf(commitIndex), entries.size() - 2)).index;
     }
 
-    /** Whether any configuration lists this storage id for that server. */
+    /** Returns whether any configuration lists {@code storeId} for {@code server}. */
     public boolean nameStore(int server, long storeId) {
         for (final At entry : entries) {
             if (entry.configuration.knowsStoreOf(server) && entry.configuration.isStoreOf(server, storeId)) {
@@ -62,7 +66,7 @@ public final class Configurations {
         return false;
     }
 
-    /** Whether any configuration lists a storage id for another server, so that the founding has grown. */
+    /** Returns whether any configuration lists a storage id for a server other than {@code server}. */
     boolean nameStoreBeside(int server) {
         for (final At entry : entries) {
             if (namesStoreBeside(entry.configuration, server)) {
@@ -83,7 +87,9 @@ public final class Configurations {
         return false;
     }
 
-    /** Whether the first configuration is still here: only that of a founding or a restore lists no storage id. */
+    /**
+     * Returns whether the first configuration is still here: only that of a founding or a restore lists no storage id.
+     */
     boolean beginWithFounders() {
         return !namesStoreBeside(entries.getFirst().configuration, RaftState.NOBODY);
     }
@@ -96,7 +102,7 @@ public final class Configurations {
         return i;
     }
 
-    /** Whether any configuration lists this server. */
+    /** Returns whether any configuration lists {@code server}. */
     public boolean name(int server) {
         for (int i = 0; i < entries.size(); i++) { // an iterator would be garbage in every heartbeat interval
             if (names(entries.get(i).configuration, server)) {
@@ -106,6 +112,7 @@ public final class Configurations {
         return false;
     }
 
+    /** Returns whether {@code configuration} lists {@code server} in any role. */
     static boolean names(Configuration configuration, int server) {
         return contains(configuration.voters(), server) || contains(configuration.outgoing(), server)
             || contains(configuration.next(), server) || contains(configuration.learners(), server);
@@ -120,7 +127,7 @@ public final class Configurations {
         return false;
     }
 
-    /** Adds the next one: as it was recovered, or as it is appended. */
+    /** Adds a recovered or newly appended configuration. Its {@code index} must exceed {@link #newestIndex}. */
     public void append(long index, Configuration configuration) {
         if (index <= newest.index) {
             throw new SafetyViolation("a configuration at index " + index + " after that at " + newest.index);
@@ -129,7 +136,7 @@ public final class Configurations {
         entries.add(newest);
     }
 
-    /** Takes back the configurations from {@code index} on: their entries are gone. */
+    /** Removes the configurations from {@code index} on, whose entries were truncated. The oldest one always stays. */
     void truncateFrom(long index) {
         while (entries.size() > 1 && newest.index >= index) {
             entries.removeLast();
@@ -137,14 +144,14 @@ public final class Configurations {
         }
     }
 
-    /** The log has dropped its front: of the configurations there the last one is kept. */
+    /** Drops the configurations that are older than the one in force at {@code baseIndex}. */
     void compactTo(long baseIndex) {
         while (entries.size() > 1 && entries.get(1).index <= baseIndex) {
             entries.removeFirst();
         }
     }
 
-    /** A snapshot stands for everything: its configuration takes the place of all. */
+    /** Replaces all configurations by that of a snapshot. */
     void resetTo(long index, Configuration configuration) {
         newest = new At(index, configuration);
         entries.clear();

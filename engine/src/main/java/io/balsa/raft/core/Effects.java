@@ -1,58 +1,58 @@
 package io.balsa.raft.core;
 
 /**
- * Everything the core asks of the world, called in order while it handles one input. Implementations do it or stage it
- * and return; calling back into {@link RaftCore} from here is a bug that the core refuses.
+ * Receives the core's outputs, in order, while the core handles one input. An implementation performs or stages each
+ * effect and returns. It must not call back into {@link RaftCore}.
  *
  * <p>{@link #persistVote} and {@link #promote} alone return only when they are durable, so every message after them may
  * rely on it (thesis §3.8). Appends need no such promise: the core acknowledges an entry only after
  * {@link RaftCore#onPersisted}.
  */
 public interface Effects {
-    /** {@link #sendAppendEntries}: not now; call again in the next cycle. */
+    /** {@link #sendAppendEntries} returns this under back pressure. The core retries in the next cycle. */
     long NOT_NOW = -1;
-    /** {@link #sendAppendEntries}: nobody listens over there. */
+    /** {@link #sendAppendEntries} returns this if there is no connection to the follower. */
     long NOT_CONNECTED = -2;
 
     /** Makes the term and the vote durable before returning. */
     void persistVote(long currentTerm, int votedFor);
 
-    /** As {@link #persistVote}, and in the same step this server becomes a voter. */
+    /** Makes the term and the vote durable, and records in the same step that this server is a voter. */
     void promote(long currentTerm, int votedFor);
 
-    /** Tells a server that is being rebuilt how far it must have come to vote again. */
+    /** Tells a server that is being rebuilt that it must hold the log up to {@code confirmedIndex} to vote again. */
     void sendReadmission(int to, long term, long confirmedIndex);
 
     /**
-     * Appends the entries of the batch now being handled, from offset {@code from} on.
+     * Appends {@code entries} to the log, from offset {@code from} on.
      *
-     * @param index of the first of them
+     * @param index the log index of the entry at that offset
      */
     void append(long index, EntryBatch entries, int from);
 
-    /** Appends the no-op that opens this leader's term. */
+    /** Appends a no-op, which opens this leader's term or follows a failed leadership transfer. */
     void appendNoOp(long index, long term);
 
-    /** Whether the log has room for a no-op now. */
+    /** Returns whether the log has room for a no-op now. */
     default boolean mayAppendNoOp() {
         return true;
     }
 
-    /** Whether the log has room for this one now. */
+    /** Returns whether the log has room for {@code configuration} now. */
     default boolean mayAppend(Configuration configuration) {
         return true;
     }
 
-    /** Appends an entry that says who belongs to the group. */
+    /** Appends a configuration entry to the leader's log. */
     default void appendConfiguration(long index, long term, Configuration configuration) {
         throw new UnsupportedOperationException("this log takes no configurations");
     }
 
     /**
-     * This says who belongs to the group from now on: the newest configuration in the log, as entries have come or
-     * gone. The servers that it names have rows.
+     * Reports that {@code configuration} is now in force, after an append, a truncation or a snapshot. Each peer that
+     * it lists already has a row in {@link Rows}.
      *
-     * @param index of its entry, 0 for the founding one
+     * @param index the index of its entry, or 0 for the founding configuration
      */
     default void configured(long index, Configuration configuration) {
     }
@@ -60,15 +60,15 @@ public interface Effects {
     /** Removes {@code index} and all after it. */
     void truncateFrom(long index);
 
-    /** A durable snapshot stands for everything up to {@code index}; no entry of the log leads there. */
+    /** Discards the whole log, which goes on after the durable snapshot that ends at {@code (index, term)}. */
     void resetLog(long index, long term);
 
     void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote);
 
     /**
-     * As {@link #sendRequestVote}.
+     * Sends a RequestVote RPC.
      *
-     * @param handOver whether the leader has asked for this, so that nobody need wait until it is silent
+     * @param handOver whether the leader asked for this election, so that voters need not wait for its silence
      */
     default void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote,
                                  boolean handOver) {
@@ -80,7 +80,9 @@ public interface Effects {
         throw new UnsupportedOperationException("leadership cannot be handed over here");
     }
 
-    /** Whether the state machine has got so far, and all callers up to there have their answers. */
+    /**
+     * Returns whether the state machine has applied up to {@code index}, and the callers of those entries are answered.
+     */
     default boolean hasApplied(long index) {
         return true;
     }
@@ -98,32 +100,35 @@ public interface Effects {
     long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit,
                            long matchIndex, long lastIndex);
 
-    /** Whether the transport still holds messages of {@link #sendAppendEntries}, and repairs their loss itself. */
+    /**
+     * Returns whether the transport still holds messages of {@link #sendAppendEntries}, and repairs their loss itself.
+     */
     default boolean isDelivering(int to) {
         return false;
     }
 
     /**
-     * The entries that this follower needs next are gone. Called in every cycle until it answers that it has come far
-     * enough: sends a little more of the newest snapshot, or of the one that is on its way already.
+     * Sends the next part of a snapshot to a follower whose next entries were compacted away. It continues the transfer
+     * under way, or starts with the newest snapshot. The core calls it in every cycle until the follower reports enough
+     * progress.
      *
-     * @param nextIndex what it needs: a snapshot that ends before it is of no use
+     * @param nextIndex the first entry that the follower needs, which the snapshot must cover
      */
     void sendSnapshot(int to, long term, long nextIndex, long nowNs);
 
-    /** AppendEntries without entries, ahead of any bulk. */
+    /** Sends an AppendEntries RPC without entries, which may overtake queued entries. */
     void sendHeartbeat(int to, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit);
 
     /**
-     * AppendEntries RPC results, success.
+     * Answers AppendEntries RPCs with success.
      *
-     * @param matchIndex    equal to the leader's log and durable here, up to this index
-     * @param verifiedIndex equal to the leader's log, up to this index
+     * @param matchIndex the last index up to which this log equals the leader's and is durable
+     * @param verifiedIndex the last index up to which this log equals the leader's, durable or not
      */
     void sendAppendSuccess(int to, long term, long round, long matchIndex, long verifiedIndex);
 
     /**
-     * AppendEntries RPC results, failure.
+     * Answers an AppendEntries RPC with a rejection.
      *
      * @param prevLogIndex what did not match
      * @param lastLogIndex where this log ends
@@ -131,15 +136,16 @@ public interface Effects {
      */
     void sendAppendRejection(int to, long term, long round, long prevLogIndex, long lastLogIndex, TermRuns runs);
 
-    /** Everything up to {@code index} is committed. */
+    /** Reports that all entries up to {@code index} are committed. */
     void commitTo(long index);
 
-    /** Every read whose ticket is at most {@code round} was asked while this server led. */
+    /** Reports that a majority has confirmed this leader for every read whose ticket is at most {@code round}. */
     void readsConfirmed(long round);
 
-    /** This leader is about to step down, since no majority has answered it for an election timeout. */
+    /** Reports that this leader is about to step down, since no majority has answered for an election timeout. */
     default void quorumLost(long nowNs) {
     }
 
+    /** Reports a change of the role, the term or the leader. {@code leaderId} is -1 if no leader is known. */
     void roleChanged(Role role, long term, int leaderId);
 }

@@ -2,7 +2,10 @@ package io.balsa.raft.core;
 
 import java.util.random.RandomGenerator;
 
-/** Leader election: §5.2, the up-to-date check of §5.4.1, Pre-Vote and leader stickiness of thesis §9.6 and §4.2.3. */
+/**
+ * Runs the election timer, requests votes and counts them (§5.2), with Pre-Vote and leader stickiness (thesis §9.6 and
+ * §4.2.3).
+ */
 final class Election implements Rows.Table {
     private final RaftState state;
     private final LogTerms log;
@@ -46,9 +49,9 @@ final class Election implements Rows.Table {
     }
 
     /**
-     * Lets the timers stand still for as long as the last cycle took over a new term or vote: this server neither heard
-     * nor spoke while its disk forced it. A candidate then waits for the disks of the others as long as for its own. If
-     * it gave up before they can answer, no disk slower than a timeout would ever let anybody be elected.
+     * Begins a cycle. If the last cycle forced a new term or vote to disk, the timers are extended by its duration,
+     * since this server could neither receive nor send. A candidate adds that time again, up to {@code diskStallNs},
+     * for the voters' disks. Otherwise disks that are slower than the timeout would prevent every election.
      */
     void onCycle(long nowNs) {
         if (hasForced()) {
@@ -59,7 +62,7 @@ final class Election implements Rows.Table {
         beginCycle(nowNs);
     }
 
-    /** Whether this cycle has forced a new term or vote. */
+    /** Returns whether this cycle has forced a new term or vote. */
     boolean hasForced() {
         return state.currentTerm != cycleTerm || state.votedFor != cycleVote;
     }
@@ -70,6 +73,7 @@ final class Election implements Rows.Table {
         cycleVote = state.votedFor;
     }
 
+    /** Returns whether the election timeout has elapsed. */
     boolean isDue(long nowNs) {
         return nowNs - deadlineNs >= 0;
     }
@@ -78,35 +82,42 @@ final class Election implements Rows.Table {
         return deadlineNs;
     }
 
-    /** Timeouts are drawn from [T, 2T) afresh each time, so that split votes are rare (§5.2). Alone, nobody waits. */
+    /**
+     * Draws a new election timeout from [T, 2T), so that split votes are rare (§5.2). The timer of a sole voter expires
+     * at once.
+     */
     void restartTimer(long nowNs) {
         deadlineNs = electorate.isMajority(Electorate.SELF) ? nowNs : nowNs + timeoutNs + random.nextLong(timeoutNs);
     }
 
+    /** Records a message of the leader, which restarts the timer and discards the pre-votes collected so far. */
     void heardFromLeader(long nowNs) {
         heardFromLeaderNs = nowNs;
         askedTerm = 0;
         restartTimer(nowNs);
     }
 
-    /** A server that can hear its leader does not help to depose it (thesis §4.2.3). */
+    /**
+     * Returns whether this server leads, or has heard a leader within an election timeout. Such a server does not help
+     * to depose the leader (thesis §4.2.3).
+     */
     boolean leaderIsAlive(long nowNs) {
         return state.is(Role.LEADER) || nowNs - heardFromLeaderNs < timeoutNs;
     }
 
-    /** When a server that does not campaign gives up on a silent leader: no voter waits longer. */
+    /** Returns when a server that cannot campaign forgets a silent leader: after the longest election timeout. */
     long leaderIsGoneNs() {
         return heardFromLeaderNs + 2 * timeoutNs;
     }
 
-    /** As of the beginning of this cycle. */
+    /** Returns {@link #leaderIsAlive} as of the beginning of this cycle. */
     boolean leaderIsAliveNow() {
         return leaderIsAlive(cycleNs);
     }
 
     /**
-     * Asks who would vote for this server in {@code term}. Until it hears a leader again it asks the same again and
-     * again, and each yes holds: answers that take longer than a timeout add up.
+     * Asks the voters whether they would vote for this server in {@code term}. Grants accumulate over repeated requests
+     * for one term until a leader is heard, so answers that take longer than a timeout still count.
      */
     void requestPreVotes(long term, long nowNs) {
         if (term != askedTerm) {
@@ -135,19 +146,20 @@ final class Election implements Rows.Table {
         }
     }
 
-    /** Counts a pre-vote, each voter once; true when a majority, with this server, would vote for it. */
+    /** Counts the pre-vote of {@code from}, once. Returns whether a majority has now granted pre-votes. */
     boolean isPreWonWith(int from) {
         agreedRows |= bitOf(from);
         return isPreWon();
     }
 
+    /** Returns whether a majority has granted pre-votes, counting this server's own. */
     boolean isPreWon() {
         return electorate.isMajority(agreedRows);
     }
 
     /**
-     * Counts a vote granted in {@code term}, each voter once; true when a majority, with our own, has granted. A vote
-     * holds for its whole term, so it may come when this server already asks about the next one.
+     * Counts the vote of {@code from} in {@code term}, once. Returns whether a majority has now granted votes. A vote
+     * holds for its whole term, so it also counts while this server collects pre-votes for the next.
      */
     boolean isWonWith(int from, long term) {
         if (term != candidacyTerm) {
@@ -161,7 +173,7 @@ final class Election implements Rows.Table {
         return electorate.isMajority(grantedRows);
     }
 
-    /** The election is won, once: what still comes in for it does not make a leader of one that stepped down. */
+    /** Closes an election that was won, so that late votes cannot elect this server again after it steps down. */
     void end() {
         candidacyTerm = 0;
         askedTerm = 0;

@@ -10,41 +10,47 @@ import java.util.Arrays;
  * the sets that name it.
  */
 final class Electorate {
-    /** This server, in a set of rows. */
+    /** The bit that stands for this server in a mask of rows. */
     static final long SELF = 1L << 63;
 
     private VoterSet voters = new VoterSet(0);
     private VoterSet outgoing = voters;
     private boolean joint;
 
-    /** @param outgoingRows the voters before the joint phase; none outside one */
+    /**
+     * Replaces the voters. Both arguments are masks of rows.
+     *
+     * @param outgoingRows the old voters during a joint phase; otherwise 0
+     */
     void become(long voterRows, long outgoingRows) {
         voters = new VoterSet(voterRows);
         outgoing = new VoterSet(outgoingRows);
         joint = outgoingRows != 0;
     }
 
-    /** Whether this server is one of those that decide. */
+    /** Returns whether this server is a voter, or an old voter in a joint phase. */
     boolean namesSelf() {
         return ((voters.mask | outgoing.mask) & SELF) != 0;
     }
 
-    /** The voters other than this server. */
+    /** Returns the mask of all voters, old and new, except this server. */
     long others() {
         return (voters.mask | outgoing.mask) & ~SELF;
     }
 
-    /** Whether these servers decide. */
+    /**
+     * Returns whether the servers in the mask {@code rows} form a majority; in a joint phase, of both sets of voters.
+     */
     boolean isMajority(long rows) {
         return voters.isMajority(rows) && (!joint || outgoing.isMajority(rows));
     }
 
     /**
-     * Returns the greatest value that a majority has reached.
+     * Returns the greatest value that a majority has reached, or {@code Long.MIN_VALUE} if too few servers count.
      *
-     * @param values one per row
-     * @param counts whether each of them counts; one that does not has reached nothing
-     * @param own    this server's value
+     * @param values each peer's value, by row
+     * @param counts whether each peer counts toward a majority, by row
+     * @param own this server's value
      */
     long reached(long[] values, boolean[] counts, long own) {
         final long byVoters = voters.reached(values, counts, own);

@@ -17,15 +17,15 @@ public interface EntryBatch {
 
     int count();
 
-    /** The term of entry {@code prevLogIndex + 1 + offset}. */
+    /** Returns the term of entry {@code prevLogIndex + 1 + offset}. */
     long termAt(int offset);
 
-    /** The offset of the first entry from this one on that says who belongs to the group; -1 for nearly all batches. */
+    /** Returns the offset of the first configuration entry at or after {@code from}, or -1 if there is none. */
     default int nextConfiguration(int from) {
         return -1;
     }
 
-    /** What that entry says. */
+    /** Returns the configuration in the entry at {@code offset}. */
     default Configuration configurationAt(int offset) {
         throw new IllegalArgumentException("entry " + offset + " of this batch is no configuration");
     }

@@ -2,7 +2,7 @@ package io.balsa.raft.core;
 
 /** The follower's half of §5.3. Figure 2, AppendEntries RPC, receiver steps 2 to 4 are {@link #accept}. */
 final class FollowerReplication {
-    /** How many runs of terms a rejection shows: more than any log gathers without long trouble. */
+    /** A rejection carries at most this many runs of terms. A log has more only after many elections. */
     static final int RUNS_SHOWN = 64;
 
     private final RaftState state;
@@ -10,6 +10,7 @@ final class FollowerReplication {
     private final Group group;
     private final Effects effects;
 
+    /** This log is known to equal the present leader's up to this index. */
     private long verifiedIndex;
     private long acknowledgedIndex;
     private long newestRound;
@@ -22,7 +23,7 @@ final class FollowerReplication {
         this.effects = effects;
     }
 
-    /** A log verified against one leader says nothing about the next. */
+    /** Forgets what was verified and acknowledged, since that held only for the previous leader's log. */
     void resetForNewLeader() {
         verifiedIndex = 0;
         acknowledgedIndex = 0;
@@ -30,7 +31,12 @@ final class FollowerReplication {
         answerIsOwed = false;
     }
 
-    /** Returns false where our log has no entry {@code (prevLogIndex, prevLogTerm)}; then nothing was changed. */
+    /**
+     * Appends those of {@code entries} that the log lacks, after truncating any conflicting suffix. The answer leaves
+     * later, in {@link #acknowledge}.
+     *
+     * @return false if the log lacks the entry {@code (prevLogIndex, prevLogTerm)}; the log is then unchanged
+     */
     boolean accept(long prevLogIndex, long prevLogTerm, EntryBatch entries, long round) {
         newestRound = Math.max(newestRound, round);
         int held = 0;
@@ -56,14 +62,14 @@ final class FollowerReplication {
             effects.append(prevLogIndex + 1 + held, entries, held);
         }
         verifiedIndex = Math.max(verifiedIndex, prevLogIndex + entries.count());
-        // What was appended just now is answered when it is durable; anything else is a question, answered at once.
+        // New entries are acknowledged once they are durable. Any other message is answered in this cycle.
         answerIsOwed |= held == entries.count();
         return true;
     }
 
     /**
-     * How many of these entries a snapshot stands for here. They were committed, so every leader's log has them (Leader
-     * Completeness, §5.4.3): what we can still compare, the last of them, must be equal.
+     * Returns how many of {@code entries} lie at or before the log's base. They were committed, so every leader has
+     * them (Leader Completeness, §5.4.3). Only the term of the base is left to compare, and it must be equal.
      */
     private int covered(long prevLogIndex, EntryBatch entries) {
         final long base = log.baseIndex();
@@ -77,14 +83,15 @@ final class FollowerReplication {
     }
 
     /**
-     * Figure 13, InstallSnapshot RPC, receiver steps 6 to 8: a whole and durable snapshot that ends at this entry.
+     * Adopts a complete, durable snapshot (Figure 13, receiver steps 6 to 8). The log is discarded unless it holds the
+     * snapshot's last entry.
      *
-     * @param configuration who belonged to the group then, by the entry {@code configurationIndex}
-     * @return whether it is news: never goes back behind what is committed here
+     * @param configuration the snapshot's configuration, from the entry at {@code configurationIndex}
+     * @return false if the snapshot ends at or before the commit index; the log is then unchanged
      */
     boolean install(long lastIncludedIndex, long lastIncludedTerm, long configurationIndex,
                     Configuration configuration) {
-        // What a snapshot holds was committed, so it equals the log of whoever leads now; and it has been asked for.
+        // A snapshot holds only committed entries, so it matches the present leader's log.
         verifiedIndex = Math.max(verifiedIndex, lastIncludedIndex);
         answerIsOwed = true;
         if (lastIncludedIndex <= state.commitIndex) {
@@ -129,6 +136,9 @@ final class FollowerReplication {
         }
     }
 
+    /**
+     * Sends the leader a rejection of {@code prevLogIndex}, with the runs of terms that locate the last common entry.
+     */
     void reject(long prevLogIndex, long round) {
         effects.sendAppendRejection(state.leaderId, state.currentTerm, round, prevLogIndex, log.lastIndex(),
             log.newestRuns(prevLogIndex, RUNS_SHOWN));

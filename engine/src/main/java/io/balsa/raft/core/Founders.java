@@ -1,6 +1,6 @@
 package io.balsa.raft.core;
 
-/** The voters that a group was founded with, and has for ever where no entry of its log says anything else. */
+/** Lists the voters that a group was founded with. They apply until the log holds a configuration. */
 record Founders(int... voters) implements Configuration {
     private static final int[] NOBODY = {};
 

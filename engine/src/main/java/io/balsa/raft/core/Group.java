@@ -15,7 +15,7 @@ final class Group {
     private long leaseNs;
     private int ownPriority;
     private long preferredRows;
-    /** The other servers that the newest one names. */
+    /** The mask of the peers that the newest configuration lists. */
     private long memberRows;
     private boolean settled;
     private boolean removed;
@@ -26,8 +26,9 @@ final class Group {
     private boolean wasNamed;
     /** Whether the storage records that this directory's naming is committed. That ends when it is replaced. */
     private boolean isNamingKept;
-    /** What the newest one says of this server's id. */
+    /** Whether the newest configuration is an entry that omits this server's id. */
     private boolean lacksSelf;
+    /** Whether the newest configuration lists another storage id for this server. */
     private boolean namesAnother;
 
     Group(RaftState state, Rows rows, Peers peers, Electorate electorate, Configurations configurations,
@@ -46,13 +47,13 @@ final class Group {
         promise.make(leaseNs); // the former incarnation may have promised just now
     }
 
-    /** This entry of the log says who belongs to the group from here on. */
+    /** Puts the configuration that was appended at {@code index} into force. */
     void append(long index, Configuration configuration) {
         configurations.append(index, configuration);
         change();
     }
 
-    /** Entries from here on are gone; what they said about the group counts no longer. */
+    /** Rolls back the configurations from {@code index} on, whose entries were truncated. */
     void truncateFrom(long index) {
         if (configurations.newestIndex() >= index) {
             configurations.truncateFrom(index);
@@ -61,14 +62,14 @@ final class Group {
         }
     }
 
-    /** The log begins after this entry now. */
+    /** Drops the configurations that are older than the one in force at {@code baseIndex}. */
     void compactTo(long baseIndex) {
         configurations.compactTo(baseIndex);
     }
 
     /** Replaces all configurations by that of a snapshot which covers the whole log. */
     void resetTo(long index, Configuration configuration) {
-        // Under any other index, another leader may have written another one.
+        // Only index 0 proves that two configurations are equal: leaders may write different ones at any other.
         final boolean isThatOfTheFounders = index == 0 && configurations.newestIndex() == 0;
         wasNamed &= !isNamingOpen();
         configurations.resetTo(index, configuration);
@@ -77,6 +78,7 @@ final class Group {
         }
     }
 
+    /** Puts the newest configuration into force, and reports it to {@link Effects}. */
     private void change() {
         removed = secondFounding;
         count();
@@ -84,6 +86,7 @@ final class Group {
         effects.configured(configurations.newestIndex(), newest());
     }
 
+    /** Recomputes the electorate, the followers and all cached fields from the newest configuration. */
     private void count() {
         final Configuration newest = newest();
         final long voters = rowsOf(newest.voters());
@@ -104,6 +107,7 @@ final class Group {
         }
     }
 
+    /** Returns the mask of {@code servers}, and assigns a row to each peer that lacks one. */
     private long rowsOf(int... servers) {
         long those = 0;
         for (final int server : servers) {
@@ -129,7 +133,7 @@ final class Group {
         return configurations.newestIndex();
     }
 
-    /** The length of the lease by the newest configuration; 0 without one. */
+    /** Returns the length of the lease by the newest configuration; 0 without one. */
     long leaseNs() {
         return leaseNs;
     }
@@ -138,7 +142,7 @@ final class Group {
         return ownPriority > 0;
     }
 
-    /** The voters of a higher priority than this server's. */
+    /** Returns the mask of the voters whose priority is higher than this server's. */
     long preferredRows() {
         return preferredRows;
     }
@@ -153,24 +157,24 @@ final class Group {
         return configurations.newestIndex() <= state.commitIndex;
     }
 
-    /** The other servers that the newest configuration names, whatever they do. */
+    /** Returns the mask of the peers that the newest configuration lists in any role. */
     long memberRows() {
         return memberRows;
     }
 
-    /** Whether the newest configuration names this one. */
+    /** Returns whether the newest configuration lists the peer in {@code row}. */
     boolean isMember(int row) {
         return (memberRows >>> row & 1) != 0;
     }
 
-    /** Whether this server is one of those that decide. */
+    /** Returns whether the newest configuration lists this server as a voter, and no removal was reported. */
     boolean isVoter() {
         return !removed && electorate.namesSelf();
     }
 
     /**
-     * Whether this server may campaign. One that its newest configuration removes may be needed until that is
-     * committed: it may be the only one left that has the entry, and then no other can win (thesis §4.2.2).
+     * Returns whether this server may campaign. A voter that the newest configuration removes may do so until that
+     * entry is committed: if no other server has the entry, no other may be able to win (thesis §4.2.2).
      */
     boolean mayLead() {
         return !removed
@@ -201,11 +205,12 @@ final class Group {
         return secondFounding;
     }
 
+    /** Returns whether a configuration of this log has listed this directory's storage id. */
     boolean wasNamed() {
         return wasNamed;
     }
 
-    /** Returns whether the naming by which this directory replaces another may still be truncated. */
+    /** Returns whether the entry that lists this directory's storage id in place of another may still be truncated. */
     boolean isNamingOpen() {
         return !isNamingKept && isNamingOpenAt(state.commitIndex);
     }
@@ -220,6 +225,7 @@ final class Group {
         return isNamingKept || (isNamingOpenAt(0) && !isNamingOpenAt(state.commitIndex));
     }
 
+    /** Notes whether the storage records that this directory's naming is committed. */
     void onNamingKept(boolean isKept) {
         isNamingKept = isKept && !namesAnother;
     }
@@ -239,8 +245,8 @@ final class Group {
     }
 
     /**
-     * Returns whether this directory is out, by a member's notice or by its own log. A new directory replays older
-     * configurations while it catches up; they prove nothing.
+     * Returns whether this directory was removed or replaced, by a member's notice or by its own log. The older
+     * configurations that a new directory replays while it catches up prove nothing.
      */
     boolean isOut() {
         return removed || (isCommitted()

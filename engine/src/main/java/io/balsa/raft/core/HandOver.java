@@ -22,7 +22,9 @@ final class HandOver {
     private final long timeoutNs;
     private final long heartbeatNs;
     private Step step = Step.NONE;
+    /** The row of the successor. */
     private int target;
+    /** Whether this leader chooses {@code target}, and may choose again while it waits. */
     private boolean isAnybody;
     private long begunNs;
     /** What was committed when the hand-over began. */
@@ -44,16 +46,16 @@ final class HandOver {
         heartbeatNs = settings.heartbeatNs();
     }
 
-    /** Another leadership: nothing of the last one goes on. */
+    /** Abandons any transfer that is left from an earlier term. */
     void reset() {
         step = Step.NONE;
     }
 
     /**
-     * Begins, unless it is under way already.
+     * Starts a transfer, unless one is under way.
      *
-     * @param server who is to lead; {@link RaftState#NOBODY} for the best there is
-     * @return false if there is no such server, or another one was asked just now
+     * @param server the id of the successor, or {@link RaftState#NOBODY} to choose the best voter
+     * @return false if there is no such voter, or a transfer to another one is under way
      */
     boolean begin(int server, long nowNs) {
         if (step == Step.NONE) {
@@ -71,8 +73,9 @@ final class HandOver {
     }
 
     /**
-     * Returns the voter with most of the log, of those heard within an election timeout; one that can serve comes
-     * first. A shorter time would leave nobody after a pause of the leader.
+     * Returns the row of the best successor among the voters with disk space that were heard within an election
+     * timeout, or -1. A shorter time would leave nobody after a pause of the leader. Voters that can serve come first,
+     * and then the longest log.
      */
     private int best(long nowNs) {
         int best = -1;
@@ -90,7 +93,10 @@ final class HandOver {
         return canServe(row) == canServe(other) ? peers.matchIndex[row] > peers.matchIndex[other] : canServe(row);
     }
 
-    /** Whether it has answered since the hand-over began, has room, and is not still restoring or applying. */
+    /**
+     * Returns whether the peer in {@code row} has answered since {@code begunNs}, has disk space, and has stored and
+     * applied up to {@code neededIndex}.
+     */
     private boolean canServe(int row) {
         return peers.heardNs[row] > begunNs && !peers.full[row] && peers.matchIndex[row] >= neededIndex
             && peers.appliedIndex[row] >= neededIndex;
@@ -100,17 +106,17 @@ final class HandOver {
         return peers.counts[row] && (electorate.others() >>> row & 1) != 0;
     }
 
-    /** Whether commands are refused, since they would have to be answered first. */
+    /** Returns whether the leader refuses new commands, so that the successor can catch up with the whole log. */
     boolean isDraining() {
         return step == Step.DRAINING || step == Step.SENT;
     }
 
-    /** Who is to lead, while something is under way; else {@link RaftState#NOBODY}. */
+    /** Returns the id of the successor, or {@link RaftState#NOBODY} if no transfer is under way. */
     int target() {
         return step == Step.NONE ? RaftState.NOBODY : rows.id(target);
     }
 
-    /** The end of a cycle: the next step, if it is time. */
+    /** Advances the transfer at the end of a cycle, or abandons it at its deadline. */
     void onTime(long nowNs) {
         if (step == Step.NONE) {
             return;

@@ -1,9 +1,6 @@
 package io.balsa.raft.core;
 
-/**
- * What is true of one server between two inputs, and from one input to the next. What is true of a whole cluster is
- * checked by the simulator.
- */
+/** Asserts the invariants of one server after each input. The simulator checks those of a whole group. */
 final class Invariants {
     private final RaftState state;
     private final LogTerms log;
@@ -20,6 +17,7 @@ final class Invariants {
         this.peers = peers;
     }
 
+    /** Notes that the core handles an input, and throws if it already handles one. */
     void beginInput() {
         if (handling) {
             throw new IllegalStateException("Effects must not call back into the core");
@@ -32,6 +30,7 @@ final class Invariants {
         assert hold();
     }
 
+    /** Asserts all invariants, and saves the state for the next check. Returns true, for use in an assertion. */
     private boolean hold() {
         assert state.commitIndex <= log.lastIndex() : "what is committed is in the log";
         assert log.baseIndex() <= state.commitIndex : "a snapshot stands for nothing but what is committed";

@@ -1,13 +1,13 @@
 package io.balsa.raft.core;
 
 /**
- * The leader's half of §5.3: what to send to whom, and what an answer teaches about that follower's log.
+ * Implements the leader's half of §5.3: sends entries to followers, and tracks their logs by their answers.
  *
  * <p>The transport repairs the loss of what it holds. Entries go a second time only after a rejection, after a broken
  * connection, or when the transport has let go of them and the answer is overdue.
  */
 final class LeaderReplication {
-    /** Messages to one follower in one cycle: a bound on how long the others wait. */
+    /** One follower gets at most this many messages of entries in a cycle, which bounds the wait of the others. */
     private static final int MESSAGES_PER_CYCLE = 32;
 
     private final RaftState state;
@@ -47,7 +47,7 @@ final class LeaderReplication {
                 peers.meet(row, log.lastIndex(), nowNs, nowNs - silenceNs);
             }
             if (peers.nextIndex[row] <= log.baseIndex()) {
-                // §7: what it needs next is gone
+                // The entries that the follower needs next were compacted away (§7).
                 effects.sendSnapshot(peers.id(row), state.currentTerm, peers.nextIndex[row], nowNs);
             } else if (isStalled(row, nowNs)) {
                 peers.stalledNs[row] = nowNs;
@@ -62,7 +62,7 @@ final class LeaderReplication {
         }
     }
 
-    /** As {@link RaftCore#streamUpTo}. */
+    /** Sets the last index that may be streamed to followers; see {@link RaftCore#streamUpTo}. */
     void streamUpTo(long index) {
         streamLimit = index;
     }
@@ -80,7 +80,9 @@ final class LeaderReplication {
         }
     }
 
-    /** When {@link #replicate} has something to do again although nobody has answered. */
+    /**
+     * Returns when {@link #replicate} next has work if no answer arrives, or {@code Long.MAX_VALUE} without followers.
+     */
     long dueNs(long nowNs) {
         long dueNs = Long.MAX_VALUE;
         for (int row = 0; row < peers.count(); row++) {
@@ -95,7 +97,7 @@ final class LeaderReplication {
         // Room in the transport or the window comes with a message, which wakes the node sooner than this.
         final long retryNs = nowNs + peers.roundTripNs[row] / 4;
         if (peers.nextIndex[row] <= log.baseIndex()) {
-            // a snapshot goes at a pace of its own, but only to a peer that is there
+            // A snapshot paces itself, and needs a timer only while the follower answers.
             return nowNs - peers.heardNs[row] < silenceTimeoutNs(row) ? retryNs : Long.MAX_VALUE;
         }
         if (isStalled(row, nowNs)) {
@@ -111,20 +113,25 @@ final class LeaderReplication {
             ? Math.max(retryNs, Math.min(rewindDueNs(row), followUpDueNs(row))) : Long.MAX_VALUE;
     }
 
-    /** How long a follower that is there may be silent. */
+    /** Returns for how long a live follower may be silent: two heartbeat intervals and two round trips. */
     private long silenceTimeoutNs(int row) {
         return silenceNs + 2 * peers.roundTripNs[row];
     }
 
-    /** Whether a silent follower is left to the transport, which either delivers or gives up the connection. */
+    /**
+     * Returns whether the follower is silent while the transport still holds entries for it. The leader then sends no
+     * entries until the transport delivers them or gives up the connection.
+     */
     private boolean isStalled(int row, long nowNs) {
         return nowNs - peers.heardNs[row] >= silenceTimeoutNs(row) && effects.isDelivering(peers.id(row));
     }
 
+    /** Returns when a silent follower with unacknowledged entries goes back to probing after {@code matchIndex}. */
     private long rewindDueNs(int row) {
         return Math.max(peers.heardNs[row], peers.stalledNs[row]) + silenceTimeoutNs(row);
     }
 
+    /** Returns when an empty message should follow unacknowledged entries, to detect their loss. */
     private long followUpDueNs(int row) {
         return peers.sentNs[row] + resendNs + peers.roundTripNs[row];
     }
@@ -137,7 +144,8 @@ final class LeaderReplication {
     }
 
     /**
-     * Streaming: {@code nextIndex} advances by what the transport took, without waiting for answers (thesis §10.2.1).
+     * Pipelines entries to the follower in {@code row}: {@code nextIndex} advances by what the transport accepts,
+     * without waiting for answers (thesis §10.2.1). A lost connection or a long silence leads back to probing.
      */
     private void stream(int row, long round, long nowNs) {
         for (int i = 0; i < MESSAGES_PER_CYCLE && peers.nextIndex[row] <= lastToStream(); i++) {
@@ -163,16 +171,16 @@ final class LeaderReplication {
         } else if (peers.awaitsWordOf(row, state.commitIndex)) {
             // Unlike a heartbeat, an empty message stays behind the entries, so it need not wait for their answer.
             if (send(row, round, peers.nextIndex[row] - 1) == Effects.NOT_CONNECTED) {
-                // Heartbeats tell it when it is back. Trying until then would keep an idle leader awake.
+                // Heartbeats carry the commit index once the follower is back. Retries would keep an idle leader awake.
                 peers.toldIndex[row] = Math.min(state.commitIndex, peers.nextIndex[row] - 1);
             }
         }
     }
 
     /**
-     * Probing: one message in flight, repeated when no answer comes. A follower that answers and takes nothing, its
-     * disk being far behind, is asked again at the pace of resending: as fast as it answers would be a flood. One whose
-     * disk is full tells in its answers to heartbeats when it has room again.
+     * Sends one message from {@code nextIndex} if a probe is due, to find the last common entry. Repeats are paced by a
+     * timer, since a follower with a slow disk answers at once without accepting entries. A follower with a full disk
+     * reports in its answers to heartbeats when it has room again.
      */
     private void probe(int row, long round, long nowNs) {
         final boolean lacksOnlyRoom = peers.full[row] && peers.matchIndex[row] == peers.nextIndex[row] - 1;
@@ -196,6 +204,7 @@ final class LeaderReplication {
         return peers.heardNs[row] - peers.sentNs[row] > 0;
     }
 
+    /** Sends one message with entries from {@code nextIndex} on. Returns as {@link Effects#sendAppendEntries} does. */
     private long send(int row, long round, long lastIndex) {
         final long prevLogIndex = peers.nextIndex[row] - 1;
         final long last = effects.sendAppendEntries(peers.id(row), state.currentTerm, round, prevLogIndex,
@@ -205,8 +214,8 @@ final class LeaderReplication {
     }
 
     /**
-     * A heartbeat names the last entry known to match, so it is never rejected, whatever is still in flight; or where
-     * that entry is gone, the beginning of all logs.
+     * Sends a heartbeat, and to a non-voter also its readmission once that is due. The heartbeat's {@code prevLogIndex}
+     * is {@code matchIndex}, or 0 if that entry was compacted away, so entries in flight cannot cause a rejection.
      */
     private void heartbeat(int row, long round, long nowNs) {
         final long prevLogIndex = heartbeatIndex(row);
@@ -214,7 +223,7 @@ final class LeaderReplication {
             prevLogIndex == 0 ? 0 : log.termAt(prevLogIndex), state.commitIndex);
         peers.heartbeatNs[row] = nowNs;
         if (!peers.counts[row]) {
-            // The newest configuration tells it whether its directory has to be named.
+            // The follower needs the newest configuration to know whether its storage id has yet to be listed.
             final long neededIndex = Math.max(peers.lossIndex[row], group.newestIndex());
             if (electorate.reached(peers.matchIndex, peers.counts, log.persistedIndex()) >= neededIndex) {
                 effects.sendReadmission(peers.id(row), state.currentTerm, neededIndex);
@@ -226,7 +235,10 @@ final class LeaderReplication {
         return peers.matchIndex[row] < log.baseIndex() ? 0 : peers.matchIndex[row];
     }
 
-    /** Returns true if the follower is now known to hold more of our log durably than before. */
+    /**
+     * Records a follower's acknowledgement, and starts streaming if it answers the probe. Returns whether
+     * {@code matchIndex} has advanced.
+     */
     boolean onSuccess(int row, long matchIndex, long verifiedIndex, long nowNs) {
         if (matchIndex > verifiedIndex || verifiedIndex > log.lastIndex()) {
             throw new SafetyViolation("server " + peers.id(row) + " says it matches up to " + matchIndex + " and "
@@ -249,8 +261,9 @@ final class LeaderReplication {
     }
 
     /**
-     * A rejection is a hint: of a voter it never sets {@code matchIndex}, and never takes {@code nextIndex} to or below
-     * it. The runs it shows find the last common entry at once, where the paper steps back one by one.
+     * Goes back to probing after the last common entry, unless the rejection is stale. {@code runs} locate that entry
+     * at once, where the paper steps back one by one. A voter's rejection is only a hint: it leaves {@code matchIndex}
+     * unchanged, and {@code nextIndex} above it.
      */
     void onRejection(int row, long prevLogIndex, long lastLogIndex, TermRuns runs, long nowNs) {
         peers.heardNs[row] = nowNs;
@@ -268,14 +281,15 @@ final class LeaderReplication {
         }
     }
 
-    /** Whether it is not just the term of a late message that was refused: that shows no runs of the log there is. */
+    /** Returns whether a rejection is for a log mismatch. A rejection for a stale term carries no runs. */
     private static boolean refusesTheIndex(long lastLogIndex, TermRuns runs) {
         return runs.count() > 0 || lastLogIndex == 0;
     }
 
     /**
-     * A server that is no voter may have lost what it once acknowledged; it counts for nothing, so it may fall back:
-     * where its log is too short, and, see {@link #onRejection}, where it is not the one that was acknowledged.
+     * Stops counting a follower that answers as a non-voter. It may have lost acknowledged entries, so its
+     * {@code matchIndex} is reset if {@code lastLogIndex} is lower. {@link #onRejection} does the same for a log that
+     * differs.
      */
     void onNonVoter(int row, long lastLogIndex, long firstIndexOfTerm, long nowNs) {
         countNoMore(row, firstIndexOfTerm);
@@ -284,12 +298,13 @@ final class LeaderReplication {
         }
     }
 
-    /** What this server acknowledged it may hold no longer, however long its log is. */
+    /** Stops counting a follower that has lost data, and resets its {@code matchIndex} however long its log is. */
     void onLoss(int row, long lastLogIndex, long firstIndexOfTerm, long nowNs) {
         countNoMore(row, firstIndexOfTerm);
         fallBack(row, Math.min(lastLogIndex, log.lastIndex()), nowNs);
     }
 
+    /** Excludes the follower from majorities, and records once the {@code lossIndex} that it must reach to return. */
     private void countNoMore(int row, long firstIndexOfTerm) {
         if (peers.counts[row] || peers.lossIndex[row] == Peers.NOT_SAID) {
             peers.counts[row] = false;
@@ -297,12 +312,13 @@ final class LeaderReplication {
         }
     }
 
+    /** Resets the follower's {@code matchIndex} to 0, and probes after {@code lastLogIndex}. */
     private void fallBack(int row, long lastLogIndex, long nowNs) {
         peers.matchIndex[row] = 0;
         peers.probeFrom(row, lastLogIndex + 1, nowNs - silenceNs);
     }
 
-    /** It remembers again all that it ever promised, see {@link Readmission}. Returns whether that is news. */
+    /** Counts a follower that answers as a voter; see {@link Readmission}. Returns true if it did not count before. */
     boolean onVoter(int row) {
         final boolean isNews = !peers.counts[row];
         peers.counts[row] = true;

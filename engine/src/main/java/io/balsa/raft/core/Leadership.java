@@ -1,6 +1,6 @@
 package io.balsa.raft.core;
 
-/** What only a leader does: takes commands and reads, replicates, commits, and gives up when it is not heard. */
+/** Implements the rules for leaders: accepts commands and reads, replicates, commits, and decides when to step down. */
 final class Leadership {
     private final RaftState state;
     private final LogTerms log;
@@ -19,7 +19,7 @@ final class Leadership {
     private final Settings settings;
 
     private long firstIndexOfTerm;
-    /** Since when this leader has been removed; 0 while it is not. */
+    /** The time at which this leader found its own removal committed, or 0 while it is a voter. */
     private long removedNs;
 
     Leadership(RaftState state, LogTerms log, Rows rows, Peers peers, Electorate electorate, Group group,
@@ -42,7 +42,7 @@ final class Leadership {
         priorities = new Priorities(state, rows, peers, group, catchUp, settings.electionTimeoutNs());
     }
 
-    /** This server has just been elected. */
+    /** Starts to lead: resets the leader's state, appends the term's no-op if enabled, and contacts all followers. */
     void begin(long nowNs) {
         peers.resetForNewTerm(log.lastIndex(), nowNs, nowNs - settings.electionTimeoutNs());
         rounds.resetForNewTerm(nowNs);
@@ -63,8 +63,9 @@ final class Leadership {
     }
 
     /**
-     * Whether to step down. CheckQuorum (thesis §6.2): no majority hears this leader, so another one may lead already.
-     * Or another one should, or must, as this one has been removed and was given time to hand over.
+     * Returns whether this leader must step down: it has lost its majority (CheckQuorum, thesis §6.2), its disk is
+     * stuck or full while others work, or it was removed and has failed to hand over. Reports a lost majority to
+     * {@link Effects#quorumLost}.
      */
     boolean isOver(long nowNs) {
         if (settings.checkQuorum() && rounds.quorumIsLost(nowNs)) {
@@ -74,11 +75,12 @@ final class Leadership {
         return ownDisk.asksForAnotherLeader(nowNs) || isOverdue(nowNs);
     }
 
+    /** Returns whether this leader was removed at least two election timeouts ago. */
     private boolean isOverdue(long nowNs) {
         return removedNs != 0 && nowNs - removedNs >= 2 * settings.electionTimeoutNs();
     }
 
-    /** The end of a cycle: what is due goes out. */
+    /** Ends a cycle: advances membership changes and leadership transfers, replicates, and confirms reads. */
     void onTime(long nowNs) {
         reconfiguration.onTime(nowNs);
         if (removedNs == 0 && reconfiguration.isRemoved()) {
@@ -103,6 +105,7 @@ final class Leadership {
         }
     }
 
+    /** Returns when {@link #onTime} next has work if no input arrives. */
     long dueNs(long nowNs) {
         return reconfiguration.waitsForRoom() ? nowNs : replication.dueNs(nowNs);
     }
@@ -111,56 +114,58 @@ final class Leadership {
         replication.hastenHeartbeats();
     }
 
+    /** Returns whether a majority has heard this leader since one round trip before {@code sinceNs}. */
     boolean isHeardSince(long sinceNs) {
         return rounds.isEchoedSince(sinceNs);
     }
 
-    /** Takes one command into the log and returns its index. */
+    /** Adds an entry of the current term to {@link LogTerms}, and returns its index. The caller stores the command. */
     long propose() {
         log.append(state.currentTerm, 1);
         return log.lastIndex();
     }
 
-    /** As {@link RaftCore#streamUpTo}. */
+    /** Sets the last index that may be streamed to followers; see {@link RaftCore#streamUpTo}. */
     void streamUpTo(long index) {
         replication.streamUpTo(index);
     }
 
-    /** As {@link HandOver#begin}. */
+    /** Starts a leadership transfer, and returns whether it is under way; see {@link HandOver#begin}. */
     boolean handOver(int server, long nowNs) {
         return handOver.begin(server, nowNs);
     }
 
-    /** Whether this leader takes no commands, since another one is about to lead. */
+    /** Returns whether this leader takes no commands, since another one is about to lead. */
     boolean isLeaving() {
         return removedNs != 0 || handOver.isDraining();
     }
 
-    /** As {@link HandOver#target}. */
+    /** Returns the id of the target of the leadership transfer under way, or {@link RaftState#NOBODY}. */
     int successor() {
         return handOver.target();
     }
 
-    /** Takes a configuration into the log, or says why not, see {@link Reconfiguration#change}. */
+    /** Appends a configuration. Returns its index or a negative code; see {@link Reconfiguration#change}. */
     long change(Configuration wanted, long nowNs) {
         return reconfiguration.change(wanted, nowNs);
     }
 
-    /** As {@link Reconfiguration#onNewcomer}. */
+    /** Records the storage id of the peer in {@code row} if it is a newcomer; otherwise {@code storeId} is 0. */
     void onNewcomer(int row, long storeId) {
         reconfiguration.onNewcomer(row, storeId);
     }
 
+    /** Stops replicating to a removed peer that has returned with another storage id. */
     void onOtherDirectory(int row) {
         reconfiguration.onOtherDirectory(row);
     }
 
-    /** Whether this leader may append a configuration now. */
+    /** Returns whether this leader may append a configuration now. */
     boolean mayChange() {
         return reconfiguration.isPossible();
     }
 
-    /** As {@link Priorities#onLeaderHeard}. */
+    /** Tells {@link Priorities} that this server, as a follower, has heard its leader. */
     void onLeaderHeard(long nowNs) {
         priorities.onLeaderHeard(nowNs);
     }
@@ -169,19 +174,20 @@ final class Leadership {
         return lease;
     }
 
+    /** Requests a round of heartbeats for a read. Returns the ticket, which is the first round that can confirm it. */
     long requestRead() {
         return rounds.ticket();
     }
 
     /**
-     * What a read must see. Only an entry of its own term tells a leader how far its predecessors committed, so until
-     * one has committed, a read waits for the first of them.
+     * Returns the index that must be applied before a read: the commit index, and at least {@code firstIndexOfTerm}. A
+     * leader learns how far its predecessors committed only by committing an entry of its own term.
      */
     long readIndex() {
         return Math.max(state.commitIndex, firstIndexOfTerm);
     }
 
-    /** AppendEntries RPC, results: success. */
+    /** Handles a successful answer to AppendEntries, which may extend the lease and advance the commit index. */
     void onAppendSuccess(int row, long round, long matchIndex, long verifiedIndex, boolean voter, long nowNs) {
         final boolean countsAgain = onStanding(row, voter, verifiedIndex, nowNs);
         rounds.onEcho(row, round);
@@ -191,7 +197,7 @@ final class Leadership {
         }
     }
 
-    /** AppendEntries RPC, results: failure of {@code prevLogIndex}. */
+    /** Handles a follower's rejection of {@code prevLogIndex}. */
     void onAppendRejection(int row, long round, long prevLogIndex, long lastLogIndex, TermRuns runs, boolean voter,
                            long nowNs) {
         onStanding(row, voter, lastLogIndex, nowNs);
@@ -199,7 +205,7 @@ final class Leadership {
         replication.onRejection(row, prevLogIndex, lastLogIndex, runs, nowNs);
     }
 
-    /** Returns whether this server counts from here on, and did not before. */
+    /** Records whether the peer in {@code row} is a voter. Returns true if it counts now and did not before. */
     private boolean onStanding(int row, boolean voter, long lastLogIndex, long nowNs) {
         if (voter) {
             return replication.onVoter(row);
@@ -208,12 +214,12 @@ final class Leadership {
         return false;
     }
 
-    /** InstallSnapshot RPC, results. */
+    /** Records an answer to InstallSnapshot as a sign that the follower is alive. */
     void onSnapshotResult(int row, long nowNs) {
         peers.heardNs[row] = nowNs;
     }
 
-    /** What this peer acknowledged counts for nothing until it is a voter again. */
+    /** Discards the acknowledgements of a peer that has lost data, and stops counting it until it is a voter again. */
     void onLoss(int row, long lastLogIndex, long nowNs) {
         replication.onLoss(row, lastLogIndex, firstIndexOfTerm, nowNs);
     }

@@ -17,9 +17,12 @@ final class Lease implements Rows.Table {
     private final Group group;
     private final Rounds rounds;
     private final Effects effects;
-    /** Unlike the table of {@link Rounds}, this one holds only rounds that were really echoed. */
+    /**
+     * The newest round that each follower has echoed with a promise. Unlike in {@link Rounds}, an election counts as no
+     * echo.
+     */
     private final long[] promised = new long[Rows.MAX];
-    /** The configuration under which the table was filled. */
+    /** The index of the configuration under which {@code promised} was filled. */
     private long configurationIndex;
     private long firstIndexOfTerm;
     /** Where the log ended at the last TimeoutNow of this term; 0 before the first. */
@@ -44,7 +47,7 @@ final class Lease implements Rows.Table {
         promised[row] = NONE;
     }
 
-    /** This server has just been elected. */
+    /** Starts a term without a lease. {@code firstIndex} is the index of the term's first entry. */
     void begin(long firstIndex) {
         firstIndexOfTerm = firstIndex;
         calledIndex = 0;
@@ -52,8 +55,9 @@ final class Lease implements Rows.Table {
     }
 
     /**
-     * Counts a success if its sender knows the length of the lease. That takes the newest configuration, and an entry
-     * of this term: until then its log may end with a configuration of a deposed leader.
+     * Counts a follower's echo of {@code round} toward the lease, if the follower knows the lease's length. For that,
+     * {@code matchIndex} must cover the newest configuration and an entry of this term: until then the follower's log
+     * may end with a configuration of a deposed leader.
      */
     void onSuccess(int row, long round, long matchIndex) {
         if (group.leaseNs() == 0) {

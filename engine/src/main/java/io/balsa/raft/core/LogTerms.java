@@ -28,12 +28,12 @@ public final class LogTerms {
     private long persistedIndex;
     private final Newest newest = new Newest();
 
-    /** The recovered log begins after this entry, which a snapshot stands for; call before {@link #recovered}. */
+    /** Sets the base of the recovered log, which is the entry before its first. Call it before {@link #recovered}. */
     public void recoveredBase(long index, long term) {
         resetTo(index, term);
     }
 
-    /** Adds what was recovered from disk; call in index order before the core starts. */
+    /** Adds a run of durable entries of one term. Call it in index order, before the core starts. */
     public void recovered(long term, long firstIndex, long lastIndexOfRun) {
         if (firstIndex != lastIndex + 1 || lastIndexOfRun < firstIndex || term < lastTerm()) {
             throw new SafetyViolation("recovered log has run " + firstIndex + ".." + lastIndexOfRun + " of term " + term
@@ -44,10 +44,10 @@ public final class LogTerms {
     }
 
     /**
-     * A durable snapshot stands for everything up to this entry; call after {@link #recovered}. A log that does not
-     * lead there was to be given up when the process ended, and is given up now.
+     * Reconciles the log with the durable snapshot that ends at {@code (index, term)}. Call it after
+     * {@link #recovered}. A log without that entry is left from an interrupted installation, and is discarded.
      *
-     * @return whether it is: the log itself must be reset to this entry, too
+     * @return true if the entries were discarded; the caller must then reset the stored log too
      */
     public boolean recoveredSnapshot(long index, long term) {
         if (index < baseIndex()) {
@@ -69,17 +69,20 @@ public final class LogTerms {
         return runTerm[runs - 1];
     }
 
-    /** The entry before the first one held; 0 while the log is whole. */
+    /** Returns the entry before the first one held; 0 while the log is whole. */
     long baseIndex() {
         return runFirst[0];
     }
 
-    /** The last index that counts in this server's log, with everything before it: most often, what is on its disk. */
+    /**
+     * Returns the last index that this server may acknowledge. It is on disk, unless entries count before they are
+     * forced.
+     */
     long persistedIndex() {
         return persistedIndex;
     }
 
-    /** Whether the log has this entry, or begins right after it. */
+    /** Returns whether the log has this entry, or begins right after it. */
     public boolean holds(long index, long term) {
         return index >= baseIndex() && index <= lastIndex && termAt(index) == term;
     }
@@ -130,7 +133,7 @@ public final class LogTerms {
         }
     }
 
-    /** Forgets everything: a durable snapshot stands for what leads up to this entry, and nothing follows it. */
+    /** Discards all entries, and makes {@code (index, term)}, the last entry of a durable snapshot, the base. */
     void resetTo(long index, long term) {
         runs = 1;
         runFirst[0] = index;
@@ -140,8 +143,8 @@ public final class LogTerms {
     }
 
     /**
-     * The term matters: while (5, term 1) was on its way to disk, a new leader may have replaced it by (5, term 2). The
-     * old write's completion says nothing about the new entry.
+     * Raises {@code persistedIndex} to {@code index} if that entry still has {@code term}. While (5, term 1) was on its
+     * way to disk, a new leader may have replaced it by (5, term 2), about which the old write says nothing.
      */
     void onPersisted(long index, long term) {
         if (holds(index, term)) {
@@ -149,12 +152,15 @@ public final class LogTerms {
         }
     }
 
-    /** §5.4.1: is a log ending in (term, index) at least as up-to-date as this one? */
+    /** Returns whether a log that ends at {@code (index, term)} is at least as up-to-date as this one (§5.4.1). */
     boolean isCoveredBy(long index, long term) {
         return term > lastTerm() || (term == lastTerm() && index >= lastIndex);
     }
 
-    /** The newest runs up to {@code index}, at most {@code limit} of them, the base among them where a log has one. */
+    /**
+     * Returns a reused view of the newest runs up to {@code index}, at most {@code limit} of them. A base above 0
+     * counts as a run.
+     */
     TermRuns newestRuns(long index, int limit) {
         final int oldest = baseIndex() == 0 ? 1 : 0;
         newest.end = Math.min(index, lastIndex) < Math.max(1, baseIndex()) ? oldest
@@ -164,12 +170,12 @@ public final class LogTerms {
     }
 
     /**
-     * Where two logs part, found in one step: the last index at which this log has the term that the other log's runs
-     * show, which by Log Matching (§5.3) is the last common entry.
+     * Returns the last index at which this log and another have the same term. By Log Matching (§5.3), that is their
+     * last common entry.
      *
-     * @param theirs    the newest runs of the other log, up to {@code theirLast}
-     * @return the last common index; just below the oldest run shown when none of them has a part in common; below the
-     *         base when that is all that can be said
+     * @param theirs the newest runs of the other log, up to {@code theirLast}
+     * @return that index; if no run matches, an upper bound below the oldest of {@code theirs}, which may lie below the
+     *     base
      */
     long lastCommonIndex(TermRuns theirs, long theirLast) {
         long end = theirLast;

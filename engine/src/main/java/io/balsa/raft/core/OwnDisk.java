@@ -1,9 +1,9 @@
 package io.balsa.raft.core;
 
 /**
- * The disk of this server is one vote among others (thesis §10.2.1): a leader goes on through its followers while its
- * own disk is slow. One that stays stuck, or is full where others are not, had better follow: a leader without a disk
- * of its own has a majority with nothing to spare, and one that is full takes no commands at all.
+ * Decides when this server's disk makes it unfit to lead. A leader commits through its followers while its own disk is
+ * slow (thesis §10.2.1). It should step down if its disk stays stuck, which uses up a spare server, or is full while
+ * others have room, since it then accepts no commands.
  */
 final class OwnDisk {
     /** Election timeouts that others are given to campaign before a server whose disk is full or stuck. */
@@ -30,7 +30,7 @@ final class OwnDisk {
         movedNs = nowNs;
     }
 
-    /** What the log says of its room. */
+    /** Records whether the disk is full. */
     void fill(boolean isFull, long nowNs) {
         if (isFull && !full) {
             fullSinceNs = nowNs;
@@ -38,12 +38,15 @@ final class OwnDisk {
         full = isFull;
     }
 
-    /** Where entries count before they are forced: whether the log's memory is used up by what the disk lacks. */
+    /**
+     * Records whether unforced entries have used up the log's memory. This applies if entries count before they are
+     * forced.
+     */
     void fallBehind(boolean isBehind) {
         busy = isBehind;
     }
 
-    /** This server leads from now on: it knows nothing of the others' disks until they have answered. */
+    /** Records when this server became leader. The followers get an election timeout to report on their disks. */
     void lead(long nowNs) {
         leadsSinceNs = nowNs;
     }
@@ -57,16 +60,16 @@ final class OwnDisk {
     }
 
     /**
-     * How much later than others this server campaigns. It votes as ever, since a vote needs no room in the log, and
-     * campaigns if nobody else does: a leader that only serves reads is better than none.
+     * Returns the extra delay before this server campaigns, which is 0 unless its disk is full or stuck and there are
+     * other voters. It still campaigns in the end, since a leader that only serves reads is better than none.
      */
     long handicapNs(long nowNs) {
         return electorate.others() != 0 && (full || isStuck(nowNs)) ? HANDICAP * electionTimeoutNs : 0;
     }
 
     /**
-     * Whether a leader should let another one lead: only where there can be one that is better off. Where all disks
-     * hang, as those of virtual machines on one host do, leaders would but step down in turn.
+     * Returns whether this leader should step down, because its disk is stuck or full and those of a majority are not.
+     * If all disks hang, as with shared storage, leaders would only step down in turn.
      */
     boolean asksForAnotherLeader(long nowNs) {
         return nowNs - leadsSinceNs >= electionTimeoutNs
@@ -77,7 +80,7 @@ final class OwnDisk {
         return nowNs - movedNs >= stallNs;
     }
 
-    /** Long enough for the others to say whether they are full as well. */
+    /** Returns whether the disk has been full for an election timeout, in which the followers can report on theirs. */
     private boolean isKnownToBeFull(long nowNs) {
         return full && nowNs - fullSinceNs >= electionTimeoutNs;
     }
@@ -91,8 +94,9 @@ final class OwnDisk {
     }
 
     /**
-     * Whether that disk has nothing to do, or has done something lately. Not merely since ours got stuck: where all do
-     * at once, the last answers of the others are still under way then.
+     * Returns whether the follower in {@code row} stores the whole log, or has advanced within half of {@code stallNs}.
+     * The whole span would be too long: if all disks stall at once, the last acknowledgements arrive after the stall
+     * began.
      */
     private boolean getsOn(int row, long nowNs) {
         return peers.matchIndex[row] == log.lastIndex() || nowNs - peers.advancedNs[row] < stallNs / 2;

@@ -7,42 +7,43 @@ import java.util.Arrays;
  * <em>probing</em> for the last common entry with one message at a time, or <em>streaming</em> without waiting.
  */
 final class Peers implements Rows.Table {
-    /** {@link #lossIndex}: it has not said yet whether it is a voter. */
+    /** The value of {@link #lossIndex} until the peer has said whether it is a voter. */
     static final long NOT_SAID = Long.MAX_VALUE;
 
     private final Rows rows;
-    /** Whom a leader sends its log: the members, and those that are leaving until they know it. */
+    /** The mask of the peers that a leader replicates to: the members, and removed peers until they know of it. */
     long followerRows;
     final long[] nextIndex = new long[Rows.MAX];
     final long[] matchIndex = new long[Rows.MAX];
     final boolean[] streaming = new boolean[Rows.MAX];
     /** False for a server that said it is no voter: it is replicated to, and counts for nothing. */
     final boolean[] counts = new boolean[Rows.MAX];
-    /** Of a server that counts for nothing: where our log ended when we heard so; it may have acknowledged as much. */
+    /** The index that a non-voter must reach to count again. It covers the leader's log when it learned of the loss. */
     final long[] lossIndex = new long[Rows.MAX];
     /** True for a server that said its disk takes no more entries. */
     final boolean[] full = new boolean[Rows.MAX];
     /** True for a server that said it could lead now, see {@link Readiness}. */
     final boolean[] ready = new boolean[Rows.MAX];
-    /** How far it has applied, by its newest answer; {@link Long#MAX_VALUE} where it does not tell. */
+    /** The applied index in the peer's newest answer, or {@link Long#MAX_VALUE} if the peer reports none. */
     final long[] appliedIndex = new long[Rows.MAX];
-    /** While probing: the {@code verifiedIndex} from which on an answer says that the probe was received and taken. */
+    /** While probing, an answer whose {@code verifiedIndex} reaches this index shows that the probe was accepted. */
     final long[] probedIndex = new long[Rows.MAX];
     /** While probing: whether the transport has taken the whole probe, so that another one would be a repeat. */
     final boolean[] probeIsOut = new boolean[Rows.MAX];
-    /** Of the path to it, 0 if unknown. */
+    /** The round-trip time to the peer, or 0 if it is unknown. */
     final long[] roundTripNs = new long[Rows.MAX];
-    /** When it was last found silent while the transport still held entries for it. */
+    /** When the peer was last found silent while the transport still held entries for it. */
     final long[] stalledNs = new long[Rows.MAX];
     /** When entries, or an empty message in their place, were last sent. */
     final long[] sentNs = new long[Rows.MAX];
     final long[] heartbeatNs = new long[Rows.MAX];
-    /** When anything of this term was last heard from it. */
+    /** When the peer last answered in this term. */
     final long[] heardNs = new long[Rows.MAX];
-    /** When it was last heard to have made more of our log durable. */
+    /** When the peer's {@code matchIndex} last advanced. */
     final long[] advancedNs = new long[Rows.MAX];
-    /** The last entry whose commit its callers wait for, and up to where it needs no word of a commit. */
+    /** The last entry whose commit the peer's callers wait for. */
     final long[] awaitedIndex = new long[Rows.MAX];
+    /** The peer needs no further notice of commits up to this index. */
     final long[] toldIndex = new long[Rows.MAX];
 
     Peers(Rows rows) {
@@ -73,7 +74,7 @@ final class Peers implements Rows.Table {
         toldIndex[row] = 0;
     }
 
-    /** The rows up to the last one in use; see {@link #isFollower}. */
+    /** Returns one more than the highest row in use. {@link #isFollower} tells which rows are replicated to. */
     int count() {
         return rows.count();
     }
@@ -94,7 +95,12 @@ final class Peers implements Rows.Table {
         return longestNs;
     }
 
-    /** Figure 2: nextIndex starts just past the leader's log, matchIndex at 0. */
+    /**
+     * Resets all rows after an election: {@code nextIndex} is just past the leader's log, and {@code matchIndex} is 0
+     * (Figure 2).
+     *
+     * @param longAgoNs a time so far back that the first probes are due at once
+     */
     void resetForNewTerm(long leaderLastIndex, long nowNs, long longAgoNs) {
         Arrays.fill(nextIndex, leaderLastIndex + 1);
         Arrays.fill(matchIndex, 0);
@@ -111,7 +117,7 @@ final class Peers implements Rows.Table {
         Arrays.fill(toldIndex, 0);
     }
 
-    /** Begins with one that has come since this leader was elected, as Figure 2 says. */
+    /** Initializes the row of a follower that was added after this leader's election. */
     void meet(int row, long leaderLastIndex, long nowNs, long longAgoNs) {
         nextIndex[row] = leaderLastIndex + 1;
         probedIndex[row] = leaderLastIndex + 1;
@@ -121,7 +127,10 @@ final class Peers implements Rows.Table {
         advancedNs[row] = longAgoNs;
     }
 
-    /** Goes back to one message at a time, at once from {@code index}, never to what is already known to match. */
+    /**
+     * Switches to probing from {@code index}, or after {@code matchIndex} if that is later. {@code longAgoNs} counts as
+     * the time of the last send, and so decides when the probe is due.
+     */
     void probeFrom(int row, long index, long longAgoNs) {
         streaming[row] = false;
         nextIndex[row] = Math.max(index, matchIndex[row] + 1);
@@ -130,7 +139,9 @@ final class Peers implements Rows.Table {
         sentNs[row] = longAgoNs;
     }
 
-    /** Notes that a caller over there waits for the commit of this entry, which is the newest. */
+    /**
+     * Notes that a caller at the peer in {@code row} waits for the commit of {@code index}, which is the newest entry.
+     */
     void awaitCommit(int row, long index) {
         if (toldIndex[row] >= awaitedIndex[row]) {
             toldIndex[row] = index - 1;
@@ -138,11 +149,15 @@ final class Peers implements Rows.Table {
         awaitedIndex[row] = index;
     }
 
-    /** Whether a message behind the entries sent so far would tell it of a commit that its callers wait for. */
+    /**
+     * Returns whether an empty message, after the entries sent so far, would tell the peer of a commit that its callers
+     * wait for.
+     */
     boolean awaitsWordOf(int row, long commitIndex) {
         return toldIndex[row] < awaitedIndex[row] && toldIndex[row] < Math.min(commitIndex, nextIndex[row] - 1);
     }
 
+    /** Switches to streaming from {@code index}, or after {@code matchIndex} if that is later. */
     void streamFrom(int row, long index) {
         streaming[row] = true;
         nextIndex[row] = Math.max(index, matchIndex[row] + 1);

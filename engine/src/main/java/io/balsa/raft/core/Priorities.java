@@ -43,7 +43,7 @@ final class Priorities implements Rows.Table {
         waitNs[row] = firstWaitNs;
     }
 
-    /** This server has just been elected. */
+    /** Forgets since when each voter has been ready, after an election or a change of the preferred voters. */
     void begin() {
         Arrays.fill(readySinceNs, NOT_READY);
     }
@@ -71,13 +71,13 @@ final class Priorities implements Rows.Table {
         return group.newest().priorityOf(rows.id(row));
     }
 
-    /** A hand-over to this voter has begun. */
+    /** Records that a transfer to the voter in {@code row} has begun, and doubles the wait before the next. */
     void onAttempt(int row) {
         readySinceNs[row] = NOT_READY;
         waitNs[row] = Math.max(firstWaitNs, Math.min(2 * waitNs[row], MAX_WAIT_NS));
     }
 
-    /** This server has heard its leader. */
+    /** Records a message of the leader. Once that server has led for {@code firstWaitNs}, its back-off is reset. */
     void onLeaderHeard(long nowNs) {
         if (followedTerm != state.currentTerm) {
             followedTerm = state.currentTerm;

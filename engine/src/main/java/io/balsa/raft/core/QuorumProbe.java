@@ -42,7 +42,7 @@ final class QuorumProbe {
         ticket = NONE;
     }
 
-    /** Ends a cycle. A quorum probe that no caller asks for any more must not serve a later one. */
+    /** Ends a cycle, and drops the probe if nobody polled it, so that a later change cannot use its stale answers. */
     void onTime() {
         if (!wasAsked) {
             reset();

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * entries leave there, so that one message stands for everything that arrived together.
  */
 public final class RaftCore {
-    /** {@link #propose} and {@link #requestRead}: only a leader does that. */
+    /** {@link #propose} and {@link #requestRead} return this on a server that does not lead. */
     public static final long NOT_LEADER = -1;
 
     private final RaftState state;
@@ -52,11 +52,14 @@ public final class RaftCore {
     }
 
     /**
-     * @param rows                 the core clears its tables with the caller's, and gives rows to whom it meets
-     * @param configurations       as the log and the snapshot before it say them; the core goes on with it
-     * @param currentTerm,votedFor as they were last persisted
-     * @param log                  as it was recovered
-     * @param snapshotIndex        the last entry known to be committed, at least that of the newest durable snapshot
+     * Creates a follower from recovered state.
+     *
+     * @param rows the rows of the peers, shared with the caller; the core assigns rows to new members
+     * @param configurations those of the snapshot and the log; the core updates them from now on
+     * @param currentTerm the last persisted term
+     * @param votedFor the last persisted vote, or -1
+     * @param log the terms of the recovered log
+     * @param snapshotIndex the last entry known to be committed, at least that of the newest durable snapshot
      */
     public RaftCore(Settings settings, Rows rows, Configurations configurations, long currentTerm, int votedFor,
                     LogTerms log, long snapshotIndex, Effects effects, RandomGenerator random, long nowNs) {
@@ -94,18 +97,21 @@ public final class RaftCore {
 
     // ---- time, disk, clients ---------------------------------------------------------------------------------------
 
-    /** The beginning of a cycle, before its inputs. Without this call, the promises of a lease never end. */
+    /** Begins a cycle, before its inputs. Without this call, the promises of a lease never end. */
     public void onCycle(long nowNs) {
         promise.onCycle(nowNs);
         election.onCycle(nowNs);
     }
 
-    /** Whether this cycle has forced a new term or vote: then the next one follows at once. */
+    /** Returns whether this cycle has forced a new term or vote to disk. The next cycle should then follow at once. */
     public boolean hasForced() {
         return election.hasForced();
     }
 
-    /** The end of a cycle: what is due goes out. */
+    /**
+     * Ends a cycle. A leader replicates or steps down. Any other server acknowledges entries, and campaigns if its
+     * election timeout has elapsed.
+     */
     public void onTime(long nowNs) {
         begin();
         ownDisk.poll(nowNs);
@@ -132,7 +138,9 @@ public final class RaftCore {
         end();
     }
 
-    /** When {@link #onTime} has something to do again although nothing has come; it may be past. */
+    /**
+     * Returns when {@link #onTime} next has work if no input arrives. The time may be past, or {@code Long.MAX_VALUE}.
+     */
     public long dueNs(long nowNs) {
         if (state.is(Role.LEADER)) {
             return leadership.dueNs(nowNs);
@@ -140,11 +148,15 @@ public final class RaftCore {
         return Math.min(campaignsNs(nowNs), forgetsLeaderNs());
     }
 
+    /** Returns when this server will campaign, or {@code Long.MAX_VALUE} if it may not lead. */
     private long campaignsNs(long nowNs) {
         return mayLead() ? Math.max(election.deadlineNs() + ownDisk.handicapNs(nowNs), promise.endNs())
             : Long.MAX_VALUE;
     }
 
+    /**
+     * Returns when a follower that cannot campaign forgets its silent leader; {@code Long.MAX_VALUE} for other servers.
+     */
     private long forgetsLeaderNs() {
         return state.is(Role.FOLLOWER) && state.leaderId != RaftState.NOBODY && (!mayLead() || group.awaitsNaming())
             ? election.leaderIsGoneNs() : Long.MAX_VALUE;
@@ -154,7 +166,7 @@ public final class RaftCore {
         return state.voter && group.mayLead();
     }
 
-    /** In this server's log the entry {@code (index, term)} counts from now on, and everything before it. */
+    /** Records that this server's log is persisted up to {@code (index, term)}. A leader may commit as a result. */
     public void onPersisted(long index, long term) {
         begin();
         log.onPersisted(index, term);
@@ -164,17 +176,20 @@ public final class RaftCore {
         end();
     }
 
-    /** Where entries count before they are forced: whether the log takes no more until the disk has got on. */
+    /**
+     * Records whether the log refuses entries until the disk catches up. This applies if entries count before they are
+     * forced.
+     */
     public void onDiskBehind(boolean behind) {
         ownDisk.fallBehind(behind);
     }
 
-    /** Whether this server's disk takes no more entries. */
+    /** Records whether this server's disk is full. */
     public void onDiskFull(boolean full, long nowNs) {
         ownDisk.fill(full, nowNs);
     }
 
-    /** Takes whether a peer's disk is full, as its newest answer says. */
+    /** Records whether the disk of the peer {@code from} is full, as its newest answer says. */
     public void onPeerDiskFull(int from, boolean full) {
         final int row = rows.rowOf(from);
         if (row >= 0) {
@@ -182,27 +197,32 @@ public final class RaftCore {
         }
     }
 
-    /** Takes how far the peer in this row of {@link Rows} has applied; {@link Long#MAX_VALUE} if it does not tell. */
+    /**
+     * Records the applied index of the peer in {@code row}, which is {@link Long#MAX_VALUE} if the peer reports none.
+     */
     public void onPeerApplied(int row, long appliedIndex) {
         peers.appliedIndex[row] = appliedIndex;
     }
 
-    /** Takes whether the peer in this row of {@link Rows} says {@link #isReadyToLead}. */
+    /** Records whether the peer in {@code row} reports {@link #isReadyToLead}. */
     public void onPeerReady(int row, boolean ready) {
         peers.ready[row] = ready;
     }
 
-    /** Whether this server has a priority, a working disk and a state machine that keeps up. Ask in every cycle. */
+    /**
+     * Returns whether this server has a priority, a working disk and a state machine that keeps up. Call it in every
+     * cycle, since it also samples the state machine's progress.
+     */
     public boolean isReadyToLead(long nowNs) {
         return group.hasPriority() && readiness.isReady(nowNs);
     }
 
-    /** Takes the measured round trip to the peer in this row of {@link Rows}. A leader's timers allow for it. */
+    /** Records the measured round-trip time to the peer in {@code row}. A leader's timers allow for it. */
     public void onRoundTrip(int row, long roundTripNs) {
         peers.roundTripNs[row] = roundTripNs;
     }
 
-    /** The log has dropped its front; the first entry it holds now is the one after {@code baseIndex}. */
+    /** Records that the log has dropped its entries up to {@code baseIndex}, which must be committed. */
     public void onCompacted(long baseIndex) {
         begin();
         if (baseIndex > state.commitIndex) {
@@ -215,7 +235,7 @@ public final class RaftCore {
     }
 
     /**
-     * Takes one command into the leader's log; the caller appends its bytes under the index returned.
+     * Assigns the next index of the leader's log to a command. The caller appends the command's bytes there.
      *
      * @return its index, or {@link #NOT_LEADER}
      */
@@ -223,7 +243,7 @@ public final class RaftCore {
         return state.is(Role.LEADER) ? leadership.propose() : NOT_LEADER;
     }
 
-    /** Has this follower told at once when the entry that was proposed last is committed. */
+    /** Arranges that the follower {@code server} is told at once when the entry that was proposed last is committed. */
     public void announceCommitTo(int server) {
         final int row = rows.rowOf(server);
         if (row >= 0) {
@@ -231,17 +251,20 @@ public final class RaftCore {
         }
     }
 
-    /** Whether this server leads and takes commands; not while another one is about to lead. */
+    /** Returns whether this server leads and takes commands; not while another one is about to lead. */
     public boolean takesCommands() {
         return state.is(Role.LEADER) && !leadership.isLeaving();
     }
 
-    /** Keeps later entries from the followers, except in probes; {@link Long#MAX_VALUE} lifts the limit. */
+    /**
+     * Withholds entries after {@code index} from the followers, except in probes. {@link Long#MAX_VALUE} lifts the
+     * limit.
+     */
     public void streamUpTo(long index) {
         leadership.streamUpTo(index);
     }
 
-    /** Who leads, or is about to, as far as known here; -1 if nobody. */
+    /** Returns the id of the leader, or of its successor if this leader is leaving; -1 if none is known. */
     public int leaderHint() {
         return state.is(Role.LEADER) && leadership.isLeaving() ? leadership.successor() : state.leaderId;
     }
@@ -257,8 +280,8 @@ public final class RaftCore {
     }
 
     /**
-     * What a leader's read must see. Only an entry of its own term tells a leader how far its predecessors committed,
-     * so until one has committed, a read waits for the first of them.
+     * Returns the index that a leader must apply before a read: the commit index, and at least the first index of its
+     * term. A leader learns how far its predecessors committed only by committing an entry of its own.
      */
     public long readIndex() {
         return leadership.readIndex();
@@ -290,7 +313,7 @@ public final class RaftCore {
     }
 
     /**
-     * RequestVote RPC, and the question of thesis §9.6 whether one would be granted.
+     * Handles a RequestVote RPC, or with {@code preVote} the question whether a vote would be granted (thesis §9.6).
      *
      * @param admitted whether the candidate's configuration lists this server's storage id as a voter's
      * @param handOver whether the leader has asked the candidate to take its place
@@ -302,7 +325,7 @@ public final class RaftCore {
         end();
     }
 
-    /** The leader whose log ends so, as this server's does, asks it to campaign at once (thesis §3.10). */
+    /** Handles TimeoutNow: a voter campaigns at once if its log ends where the leader's does (thesis §3.10). */
     public void onTimeoutNow(int from, long term, long lastLogIndex, long lastLogTerm, long nowNs) {
         begin();
         if (term == state.currentTerm && from == state.leaderId && mayLead() && group.isVoter()
@@ -313,7 +336,7 @@ public final class RaftCore {
         end();
     }
 
-    /** RequestVote RPC, results. */
+    /** Handles an answer to a RequestVote RPC. Answers of non-members are ignored. */
     public void onVote(int from, long term, boolean granted, boolean preVote, long nowNs) {
         begin();
         if (isMember(from)) {
@@ -322,7 +345,7 @@ public final class RaftCore {
         end();
     }
 
-    /** AppendEntries RPC; without entries, a heartbeat. */
+    /** Handles an AppendEntries RPC, or a heartbeat. A rejection leaves at once, and a success in {@link #onTime}. */
     public void onAppendEntries(int from, long term, long round, long prevLogIndex, long prevLogTerm,
                                 long leaderCommit, EntryBatch entries, long nowNs) {
         if (isOfAnotherFounding(term)) {
@@ -345,8 +368,9 @@ public final class RaftCore {
     }
 
     /**
-     * Returns whether this leader belongs to another founding: within one, no leader follows the sole voter without its
-     * vote. A founding that has never grown assumes that it is the later one.
+     * Returns whether a leader's message must be ignored because it comes from another founding of the group. Within
+     * one founding, no leader can succeed a sole voter without its vote. If this server's founding has never grown, the
+     * call also records it as the second one, which takes this server out of the group.
      */
     private boolean isOfAnotherFounding(long leadersTerm) {
         final boolean isForeign = state.is(Role.LEADER) && leadersTerm >= state.currentTerm && electorate.others() == 0;
@@ -356,7 +380,7 @@ public final class RaftCore {
         return isForeign || group.isSecondFounding();
     }
 
-    /** AppendEntries RPC, results: success. */
+    /** Handles a successful answer to AppendEntries; {@link Effects#sendAppendSuccess} explains the indexes. */
     public void onAppendSuccess(int from, long term, long round, long matchIndex, long verifiedIndex, boolean voter,
                                 long nowNs) {
         begin();
@@ -367,7 +391,7 @@ public final class RaftCore {
         end();
     }
 
-    /** AppendEntries RPC, results: failure, of the term (then theirs is newer) or of {@code prevLogIndex}. */
+    /** Handles a rejection of AppendEntries, for a stale term or for a mismatch at {@code prevLogIndex}. */
     public void onAppendRejection(int from, long term, long round, long prevLogIndex, long lastLogIndex, TermRuns runs,
                                   boolean voter, long nowNs) {
         begin();
@@ -379,9 +403,9 @@ public final class RaftCore {
     }
 
     /**
-     * InstallSnapshot RPC (Figure 13): a message of some snapshot has come. What it carries is the caller's business.
+     * Handles the term and the sender of an InstallSnapshot RPC (Figure 13). The caller stores the bytes.
      *
-     * @return whether its sender leads the present term; the bytes of any other are not to be touched
+     * @return whether {@code from} leads the current term; otherwise the caller must discard the bytes
      */
     public boolean onInstallSnapshot(int from, long term, long nowNs) {
         if (isOfAnotherFounding(term)) {
@@ -403,11 +427,10 @@ public final class RaftCore {
     }
 
     /**
-     * InstallSnapshot RPC, the end of it: a snapshot that ends at this entry is here, whole and durable, whoever sent
-     * it. Also for one that was announced and that this server has no need of. Whether the state machine must take its
-     * state from it is for those to say who know how far it has come.
+     * Records that a snapshot is complete and durable here, and commits up to its last entry. Call it also for an
+     * offered snapshot that this server does not need. The caller decides whether to restore the state machine.
      *
-     * @param configuration who belonged to the group then, by the entry {@code configurationIndex}
+     * @param configuration the snapshot's configuration, from the entry at {@code configurationIndex}
      */
     public void onSnapshotInstalled(long lastIncludedIndex, long lastIncludedTerm, long configurationIndex,
                                     Configuration configuration) {
@@ -418,7 +441,10 @@ public final class RaftCore {
         end();
     }
 
-    /** InstallSnapshot RPC, results: of a term that may be newer than ours. How far it got is the caller's business. */
+    /**
+     * Handles the term of an answer to InstallSnapshot, and notes that {@code from} is alive. The caller tracks the
+     * transfer.
+     */
     public void onSnapshotResult(int from, long term, long nowNs) {
         begin();
         final int row = rowOfFollower(from, term, nowNs);
@@ -444,10 +470,10 @@ public final class RaftCore {
     }
 
     /**
-     * Checks the term of an answer. That of a server which is no member changes nothing here: it may have been removed
-     * and not know it.
+     * Checks the term of an answer, and adopts a newer term from a member. A non-member's term is ignored, since that
+     * server may not know of its removal.
      *
-     * @return the row of who sent it to the leader that this server still is; -1 if the answer is of no use
+     * @return the row of {@code from} if this server still leads {@code term}; otherwise -1
      */
     private int rowOfFollower(int from, long term, long nowNs) {
         final int row = rows.rowOf(from);
@@ -462,24 +488,27 @@ public final class RaftCore {
         return row >= 0 && group.isMember(row);
     }
 
-    /** Takes the term of a member that knows this server's present incarnation. */
+    /** Records, for {@link Readmission}, the term of a member that knows this server's present incarnation. */
     public void onTermOf(int from, long term) {
         rights.onTermOf(from, term);
     }
 
-    /** Takes a member's last entry, whether it votes, and whether it waits for {@link UnsafeRecovery}. */
+    /** Records a member's last entry, whether it votes, and whether it waits for {@link UnsafeRecovery}. */
     public void onMember(int from, long lastLogIndex, long lastLogTerm, boolean votes, boolean recovers) {
         begin();
         rights.onMember(from, lastLogIndex, lastLogTerm, votes, recovers);
         end();
     }
 
-    /** Whether this server needs that member's handshake before it votes again. */
+    /** Returns whether this server needs that member's handshake before it votes again. */
     public boolean awaitsWordOf(int member) {
         return rights.awaitsWordOf(member);
     }
 
-    /** The leader says how far a server that is being rebuilt must have come to be a voter again. */
+    /**
+     * Handles the leader's notice that this rebuilt server must hold the log up to {@code confirmedIndex} to vote
+     * again.
+     */
     public void onReadmission(int from, long term, long confirmedIndex, long nowNs) {
         begin();
         if (!roles.adoptTermIfNewer(term, nowNs) && term == state.currentTerm && from == state.leaderId) {
@@ -516,6 +545,10 @@ public final class RaftCore {
         return state.currentTerm;
     }
 
+    /**
+     * Returns whether this server has the right to vote, which a newcomer or a server that lost data has yet to get.
+     * {@link #isNamedVoter} tells what the configuration says.
+     */
     public boolean isVoter() {
         return state.voter;
     }
@@ -524,7 +557,7 @@ public final class RaftCore {
         return state.votedFor;
     }
 
-    /** The leader of the current term as far as known, or -1. */
+    /** Returns the leader of the current term as far as known, or -1. */
     public int leaderId() {
         return state.leaderId;
     }
@@ -537,12 +570,12 @@ public final class RaftCore {
         return log.lastIndex();
     }
 
-    /** The term of the last entry, or of the one that a snapshot stands for; 0 when there never was one. */
+    /** Returns the term of the last entry, or of the one that a snapshot stands for; 0 when there never was one. */
     public long lastTerm() {
         return log.lastTerm();
     }
 
-    /** The last entry that counts here. */
+    /** Returns the last index that this server may acknowledge; see {@link #onPersisted}. */
     public long persistedIndex() {
         return log.persistedIndex();
     }
@@ -551,18 +584,18 @@ public final class RaftCore {
         return log.termAt(index);
     }
 
-    /** The rows of the other servers that decide, alone or with others. */
+    /** Returns the mask of the rows of all other voters, including the old voters of a joint phase. */
     public long voterRows() {
         return electorate.others();
     }
 
-    /** Whether this server is one of those that decide. */
+    /** Returns whether the newest configuration lists this server as a voter, and no removal was reported. */
     public boolean isNamedVoter() {
         return group.isVoter();
     }
 
     /**
-     * Whether these servers decide for the group.
+     * Returns whether the servers in {@code rows} form a majority; in a joint phase, of both sets of voters.
      *
      * @param rows bit {@code i} is the peer in row {@code i} of {@link Rows}, bit 63 this server
      */
@@ -571,16 +604,17 @@ public final class RaftCore {
     }
 
     /**
-     * Returns the greatest value that a majority has reached.
+     * Returns the greatest value that a majority has reached, or {@code Long.MIN_VALUE} if too few servers count.
      *
-     * @param values,counts by rows of {@link Rows}; one that does not count has reached nothing
-     * @param own           this server's value
+     * @param values each peer's value, by row of {@link Rows}
+     * @param counts whether each peer counts toward a majority, by row
+     * @param own this server's value
      */
     public long reached(long[] values, boolean[] counts, long own) {
         return electorate.reached(values, counts, own);
     }
 
-    /** A leader's view of the peer in row {@code row} of {@link Rows}. */
+    /** Returns the last index that this leader knows the peer in {@code row} to have persisted. */
     public long matchIndex(int row) {
         return peers.matchIndex[row];
     }
@@ -589,6 +623,7 @@ public final class RaftCore {
         return peers.nextIndex[row];
     }
 
+    /** Returns whether this leader pipelines entries to the peer in {@code row}; otherwise it probes. */
     public boolean isStreaming(int row) {
         return peers.streaming[row];
     }

@@ -17,7 +17,10 @@ final class Readiness {
         this.timeoutNs = timeoutNs;
     }
 
-    /** To be asked in every cycle while this server has a priority. */
+    /**
+     * Samples the state machine's progress, and returns whether this server could lead now. Call it in every cycle
+     * while this server has a priority.
+     */
     boolean isReady(long nowNs) {
         if (effects.hasApplied(toldIndex)) {
             toldIndex = state.commitIndex;

@@ -42,34 +42,41 @@ final class Readmission implements Rows.Table {
         termOf[row] = Math.max(termOf[row], term);
     }
 
-    /** Whether this server waits to become a voter again. */
+    /** Returns whether this server waits to become a voter again. */
     boolean isPending() {
         return pending;
     }
 
-    /** Whether this member must still say which term it is in. */
+    /** Returns whether this member must still say which term it is in. */
     boolean awaitsTermOf(int row) {
         return pending && forgotVotes && (unheardRows() & 1L << row) != 0;
     }
 
     /**
-     * The leader of the current term says that a majority without this server holds its log up to some entry.
+     * Returns whether this waiting server may vote again. If it lost its vote, it must also have heard and reached the
+     * terms of all other voters.
      *
-     * @param confirmedIndex that entry
-     * @param heldIndex up to where this server durably holds the leader's log
+     * @param confirmedIndex the index up to which, by the leader's word, a majority without this server holds the log
+     * @param heldIndex the index up to which this server durably holds the leader's log
      */
     boolean isDue(long confirmedIndex, long heldIndex) {
         return pending && heldIndex >= confirmedIndex
             && (!forgotVotes || (unheardRows() == 0 && state.currentTerm >= highestTerm(electorate.others())));
     }
 
-    /** As {@link #isDue}, for a voter whose storage id differs from the listed one. */
+    /**
+     * Returns whether a voter whose storage id differs from the listed one may ask to replace that id. The conditions
+     * are those of {@link #isDue} after a lost vote.
+     */
     boolean isDueToReplace(long confirmedIndex, long heldIndex) {
         return heldIndex >= confirmedIndex && unheardRows() == 0
             && state.currentTerm >= highestTerm(electorate.others());
     }
 
-    /** Only voters are waited for: the term of a removed server deposes no leader, so none may ever reach it. */
+    /**
+     * Returns the highest term that the peers in the mask {@code rows} have reported. Readmission waits for the terms
+     * of voters only: that of a removed server deposes no leader, so the group may never reach it.
+     */
     private long highestTerm(long rows) {
         long highest = 0;
         for (long rest = rows; rest != 0; rest &= rest - 1) {
@@ -102,6 +109,7 @@ final class Readmission implements Rows.Table {
         return forgotVotes;
     }
 
+    /** Grants the right to vote. If the vote was lost, spends that of the current term on this server. */
     private void vote() {
         state.voter = true;
         if (forgotVotes && state.votedFor == RaftState.NOBODY) {

@@ -58,7 +58,7 @@ final class Reconfiguration implements Rows.Table {
         toldAfterRound[row] = Long.MAX_VALUE;
     }
 
-    /** Takes this peer's storage id if it is a newcomer; else 0. */
+    /** Records the storage id of the peer in {@code row} if it is a newcomer; otherwise {@code storeId} is 0. */
     void onNewcomer(int row, long storeId) {
         newStore[row] = storeId;
     }
@@ -70,7 +70,7 @@ final class Reconfiguration implements Rows.Table {
         }
     }
 
-    /** This server has just been elected, and has heard from no peer. */
+    /** Resets the state after an election. {@code firstIndex} is the index of the term's first entry. */
     void begin(long firstIndex) {
         firstIndexOfTerm = firstIndex;
         quorumProbe.reset();
@@ -78,25 +78,26 @@ final class Reconfiguration implements Rows.Table {
         Arrays.fill(toldAfterRound, Long.MAX_VALUE);
     }
 
-    /** Whether the next step waits for the disk: when that has room again, it does not wake the leader. */
+    /** Returns whether the next step waits for room in the log. The leader must poll, since new room wakes nobody. */
     boolean waitsForRoom() {
         return hadNoRoom && !group.isSettled();
     }
 
-    /** Whether this leader takes another configuration: it has taken over, and no joint phase is under way. */
+    /** Returns whether a change may start: {@link #isNextPossible} holds, and no joint phase is under way. */
     boolean isPossible() {
         return isNextPossible() && group.newest().outgoing().length == 0;
     }
 
-    /** Whether the newest configuration is committed, and an entry of this leader's own term as well. */
+    /** Returns whether the newest configuration is committed, and an entry of this leader's own term as well. */
     private boolean isNextPossible() {
         return group.isCommitted() && state.commitIndex >= firstIndexOfTerm;
     }
 
     /**
-     * Takes the next configuration into the log. One that changes who votes says so as {@link Configuration#next}.
+     * Appends {@code wanted}, or at once its joint phase if it only removes voters. A change of the voters is given as
+     * {@link Configuration#next}, and must pass a {@link QuorumProbe} first.
      *
-     * @return its index, or why it was not taken
+     * @return the index of the entry, or {@link Administration#NOT_NOW} or {@link Administration#AT_RISK}
      */
     long change(Configuration wanted, long nowNs) {
         if (!isPossible()) {
@@ -126,6 +127,7 @@ final class Reconfiguration implements Rows.Table {
         return false;
     }
 
+    /** Appends {@code next} and returns its index, or {@link Administration#NOT_NOW} if the log lacks room. */
     private long append(Configuration next) {
         hadNoRoom = !effects.mayAppend(next);
         if (hadNoRoom) {
@@ -138,7 +140,7 @@ final class Reconfiguration implements Rows.Table {
         return log.lastIndex();
     }
 
-    /** The end of a cycle: the next step, if it is time. */
+    /** Ends a cycle: releases removed servers, and appends the next step of a change if it is due. */
     void onTime(long nowNs) {
         final long leaving = peers.followerRows & ~group.memberRows();
         if (leaving != 0) {
@@ -150,6 +152,7 @@ final class Reconfiguration implements Rows.Table {
         quorumProbe.onTime();
     }
 
+    /** Appends the joint or the settled configuration, once the conditions for that step hold. */
     private void goOn(Configuration newest, long nowNs) {
         if (newest.next().length > 0) {
             final long newcomers = newcomers(newest);
@@ -171,7 +174,7 @@ final class Reconfiguration implements Rows.Table {
         }
     }
 
-    /** The others that will vote and do not yet. */
+    /** Returns the mask of the peers that are future voters of {@code configuration} and no present ones. */
     private long newcomers(Configuration configuration) {
         long those = 0;
         for (final int server : configuration.next()) {
@@ -182,6 +185,9 @@ final class Reconfiguration implements Rows.Table {
         return those;
     }
 
+    /**
+     * Returns whether all {@code newcomers} could vote, hold the newest configuration and keep pace with the leader.
+     */
     private boolean areClose(long newcomers, Configuration configuration, long nowNs) {
         for (long rest = newcomers; rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
@@ -196,7 +202,9 @@ final class Reconfiguration implements Rows.Table {
         return true;
     }
 
-    /** Replicates to removed servers until they know that this is committed, or are silent. */
+    /**
+     * Stops replicating to each peer in the mask {@code leaving} that knows its removal to be committed, or is silent.
+     */
     private void tellRemoved(long leaving, long nowNs) {
         for (long rest = leaving; rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
@@ -215,7 +223,7 @@ final class Reconfiguration implements Rows.Table {
         toldAfterRound[row] = Long.MAX_VALUE; // it may be added and removed again
     }
 
-    /** Whether this leader has removed itself, and that is committed: it has no more to do. */
+    /** Returns whether this leader has removed itself, and that is committed: it has no more to do. */
     boolean isRemoved() {
         return !electorate.namesSelf() && isNextPossible();
     }

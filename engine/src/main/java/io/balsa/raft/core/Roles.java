@@ -25,7 +25,10 @@ final class Roles {
         this.preVoteIsOn = preVoteIsOn;
     }
 
-    /** All servers: "if RPC request or response contains term T > currentTerm: set currentTerm = T, be follower". */
+    /**
+     * Becomes a follower in {@code term} and persists it, if it exceeds {@code currentTerm} (Figure 2, rules for all
+     * servers). Returns whether it did.
+     */
     boolean adoptTermIfNewer(long term, long nowNs) {
         final boolean newer = enterTermIfNewer(term, nowNs);
         if (newer) {
@@ -34,7 +37,10 @@ final class Roles {
         return newer;
     }
 
-    /** As {@link #adoptTermIfNewer}, but the caller persists: the term and the vote cast in it cost one force. */
+    /**
+     * Acts as {@link #adoptTermIfNewer}, but leaves persisting to the caller, so that a term and a vote share one
+     * force.
+     */
     boolean enterTermIfNewer(long term, long nowNs) {
         if (term <= state.currentTerm) {
             return false;
@@ -48,6 +54,10 @@ final class Roles {
         return true;
     }
 
+    /**
+     * Follows {@code leaderId}, restarts the election timer and renews the vote promise. Each AppendEntries and
+     * InstallSnapshot of the leader leads here.
+     */
     void becomeFollowerOf(int leaderId, long nowNs) {
         if (state.is(Role.LEADER)) {
             throw new SafetyViolation("server " + leaderId + " leads our own term " + state.currentTerm + " (§5.2)");
@@ -63,20 +73,23 @@ final class Roles {
         leadership.onLeaderHeard(nowNs);
     }
 
-    /** A leader stops leading within its term: the heartbeats that end here bring the next election about. */
+    /** Becomes a follower without a leader, in the same term. The missing heartbeats cause the next election. */
     void stepDown(long nowNs) {
         state.leaderId = RaftState.NOBODY;
         election.restartTimer(nowNs);
         become(Role.FOLLOWER);
     }
 
-    /** A server that cannot campaign stops naming a leader that it no longer hears. */
+    /** Forgets a silent leader, on a server that cannot campaign. */
     void forgetLeader() {
         state.leaderId = RaftState.NOBODY;
         become(Role.FOLLOWER);
     }
 
-    /** The election timeout has elapsed. Hearing a leader ends a campaign, so the promise is checked only here. */
+    /**
+     * Starts a pre-vote or an election after the election timeout, if the vote promise and the voting rights allow it.
+     * Hearing a leader ends a campaign, so the promise is checked only here.
+     */
     void campaign(long nowNs) {
         if (promise.holds()) {
             return;
@@ -95,7 +108,11 @@ final class Roles {
         }
     }
 
-    /** @param handOver whether the leader has asked for it */
+    /**
+     * Enters the next term, persists this server's vote for itself, and requests the other votes.
+     *
+     * @param handOver whether the leader has asked for this election
+     */
     void becomeCandidate(boolean handOver, long nowNs) {
         state.enterTerm(state.currentTerm + 1);
         state.voteFor(state.selfId);

@@ -3,9 +3,9 @@ package io.balsa.raft.core;
 import java.util.Arrays;
 
 /**
- * Whether this leader is still heard, and since when. Every message of a leader carries a round, every answer echoes
- * it. A round is named by the leader's own clock at its start and is strictly increasing, so an echo tells both the
- * order and the send time: a late answer of the same term proves nothing about a later round.
+ * Tracks when a majority last heard this leader. Every AppendEntries carries a round, and every answer echoes it. A
+ * round's number is the leader's clock at its start and strictly increases, so an echo tells both the order and the
+ * send time: a late answer of the same term proves nothing about a later round.
  *
  * <p>Two rules live on it. CheckQuorum (thesis §6.2): a leader that no majority has echoed for an election timeout
  * steps down. ReadIndex (thesis §6.4): a read is confirmed by a majority's echo of a round that began after the read
@@ -34,7 +34,9 @@ final class Rounds implements Rows.Table {
         echoed[row] = 0;
     }
 
-    /** A new leader was just elected by a majority: that is worth one timeout. No ticket is confirmed by it. */
+    /**
+     * Counts the election as an echo from all peers, which satisfies CheckQuorum for one timeout and confirms no read.
+     */
     void resetForNewTerm(long nowNs) {
         current = Math.max(current + 1, nowNs);
         Arrays.fill(echoed, current);
@@ -42,6 +44,7 @@ final class Rounds implements Rows.Table {
         confirmed = current;
     }
 
+    /** Starts the next round. */
     void begin(long nowNs) {
         current = Math.max(current + 1, nowNs);
     }
@@ -50,13 +53,15 @@ final class Rounds implements Rows.Table {
         return current;
     }
 
-    /** For a read asked now: any round up to the present one began too early to vouch for it. */
+    /**
+     * Registers a read and returns its ticket, the least round that can confirm it. The current round began too early.
+     */
     long ticket() {
         lastTicket = current + 1;
         return lastTicket;
     }
 
-    /** Whether a read waits that no round has been started for. Ask before {@link #begin}. */
+    /** Returns whether a read waits that no round has been started for. Ask before {@link #begin}. */
     boolean isWanted() {
         return lastTicket > current;
     }
@@ -67,12 +72,12 @@ final class Rounds implements Rows.Table {
         }
     }
 
-    /** The newest round that this peer has answered. */
+    /** Returns the newest round that this peer has answered. */
     long echoed(int row) {
         return echoed[row];
     }
 
-    /** Returns true if tickets up to {@link #confirmed()} are newly confirmed. */
+    /** Raises {@link #confirmed()} to the round that a majority has echoed, if reads wait. Returns whether it rose. */
     boolean advance() {
         if (confirmed >= lastTicket) {
             return false;
@@ -102,13 +107,14 @@ final class Rounds implements Rows.Table {
         return electorate.reached(echoed, peers.counts, current) >= sinceNs - peers.longestRoundTripNs();
     }
 
+    /** Returns whether no majority has echoed a round of the last election timeout, allowing for round trips. */
     boolean quorumIsLost(long nowNs) {
         if (nowNs < graceEndNs) {
             return false;
         }
         // An echo is a round trip old when it arrives, and the repair of a lost one takes another.
         final long oldestNs = nowNs - electionTimeoutNs - Math.min(2 * peers.longestRoundTripNs(), electionTimeoutNs);
-        // Compared, not subtracted: where most servers do not count, what a majority has reached is Long.MIN_VALUE.
+        // A subtraction could overflow, since reached returns Long.MIN_VALUE if too few servers count.
         return electorate.reached(echoed, peers.counts, nowNs) < oldestNs;
     }
 }

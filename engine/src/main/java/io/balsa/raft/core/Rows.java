@@ -13,18 +13,18 @@ import java.util.function.IntPredicate;
  * {@code Rows}. Each class that has one registers it here.
  */
 public final class Rows {
-    /** With this server, as many as a {@code long} has bits. */
+    /** The most peers that can have rows. With this server, they fill the 64 bits of a mask. */
     public static final int MAX = 63;
     private static final int FREE = -1;
 
-    /** Something that is kept for each peer. */
+    /** Holds state for each peer, by row. */
     public interface Table {
-        /** Forgets what this row holds: it belongs to another peer from now on. */
+        /** Resets the state in {@code row}, which was just assigned to a peer or freed. */
         void clear(int row);
     }
 
     private final List<Table> tables = new ArrayList<>();
-    /** As long as needed: every message looks its sender up here. */
+    /** The peer's id in each row. The array is kept short, since it is searched for the sender of every message. */
     private int[] id = {};
 
     /** @param ids the peers that have rows from the start, in this order */
@@ -34,7 +34,7 @@ public final class Rows {
         }
     }
 
-    /** Adds a table, which is told at once of the rows that are in use. */
+    /** Adds {@code table}, and calls its {@link Table#clear} for each row in use. */
     public void register(Table table) {
         tables.add(table);
         for (int row = 0; row < id.length; row++) {
@@ -44,7 +44,7 @@ public final class Rows {
         }
     }
 
-    /** The rows up to the last one in use. Some of them may be free. */
+    /** Returns one more than the highest row in use. Lower rows may be free. */
     public int count() {
         return id.length;
     }
@@ -57,7 +57,7 @@ public final class Rows {
         return id[row];
     }
 
-    /** The row of this peer, or -1 if it has none. */
+    /** Returns the row of this peer, or -1 if it has none. */
     public int rowOf(int serverId) {
         for (int row = 0; row < id.length; row++) {
             if (id[row] == serverId) {
@@ -67,7 +67,7 @@ public final class Rows {
         return -1;
     }
 
-    /** Whether one more peer can be given a row. */
+    /** Returns whether one more peer can be given a row. */
     public boolean haveRoom() {
         return firstFree() < MAX;
     }
@@ -80,7 +80,10 @@ public final class Rows {
         return row;
     }
 
-    /** As the other one; where no row is free, that of some peer is which may be passed over. */
+    /**
+     * Assigns a row to {@code serverId} and returns it. If none is free, first evicts a peer whose id {@code mayGo}
+     * accepts.
+     */
     int give(int serverId, IntPredicate mayGo) {
         for (int row = 0; row < id.length && !haveRoom(); row++) {
             if (mayGo.test(id[row])) {
@@ -90,7 +93,9 @@ public final class Rows {
         return give(serverId);
     }
 
-    /** Gives a peer that has no row the first free one, and returns that. */
+    /**
+     * Assigns the first free row to {@code serverId} and returns it. Throws if that peer has a row, or none is free.
+     */
     public int give(int serverId) {
         final int row = firstFree();
         if (row == MAX || rowOf(serverId) >= 0) {
@@ -107,7 +112,7 @@ public final class Rows {
         return row;
     }
 
-    /** Frees the row of a peer that has one, and whatever is held for it. */
+    /** Frees the row of {@code serverId}, which must have one, and clears it in all tables. */
     public void takeBack(int serverId) {
         final int row = rowOf(serverId);
         id[row] = FREE;

@@ -63,12 +63,17 @@ final class UnsafeRecovery implements Rows.Table {
         return asked && !open && (silentRows() & 1L << row) != 0;
     }
 
-    /** The voters that neither vote now nor wait for the same as this server, as far as was heard. */
+    /**
+     * Returns the mask of the voters that have reported neither that they vote nor that they wait for this recovery.
+     */
     private long silentRows() {
         return (electorate.others() | namedRows) & ~votingRows & ~recoveringRows;
     }
 
-    /** Whether this server may vote now; where a majority does without it, their leader makes it a voter. */
+    /**
+     * Returns whether the requested recovery may begin: all voters have reported, and those that still vote are no
+     * majority. A majority would elect a leader, which readmits this server safely.
+     */
     boolean isDue() {
         return asked && !open && silentRows() == 0 && namingStrangersRows == 0 && !electorate.isMajority(votingRows);
     }
@@ -86,12 +91,15 @@ final class UnsafeRecovery implements Rows.Table {
         }
     }
 
-    /** Whether a log that ends so covers the best one that was heard of; any does where there is no recovery. */
+    /**
+     * Returns whether a log with the given last entry is at least as up-to-date as the best reported one. Outside a
+     * recovery, every log is.
+     */
     boolean admits(long itsLastIndex, long itsLastTerm) {
         return itsLastTerm > bestTerm || (itsLastTerm == bestTerm && itsLastIndex >= bestIndex);
     }
 
-    /** Whether this server votes by this rule alone: its disk still says that it does not. */
+    /** Returns whether the recovery is under way: this server votes, while its disk still records a non-voter. */
     boolean isOpen() {
         return open;
     }

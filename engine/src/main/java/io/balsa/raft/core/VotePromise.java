@@ -11,18 +11,19 @@ package io.balsa.raft.core;
 final class VotePromise {
     private long cycleNs;
     private long endNs;
-    /** The longest promise made since the time last advanced. */
+    /** The length of the longest promise made since {@code cycleNs} last advanced. */
     private long madeNs;
 
     VotePromise(long nowNs) {
         cycleNs = nowNs;
     }
 
-    /** Promises for this long, or keeps an earlier promise that lasts longer. */
+    /** Promises not to vote for {@code lengthNs}. An earlier promise that lasts longer stays. */
     void make(long lengthNs) {
         madeNs = Math.max(madeNs, lengthNs);
     }
 
+    /** Begins a cycle. If the time has advanced, the promises made since the last advance count from {@code nowNs}. */
     void onCycle(long nowNs) {
         if (nowNs > cycleNs) {
             cycleNs = nowNs;
@@ -31,6 +32,7 @@ final class VotePromise {
         }
     }
 
+    /** Returns whether a promise forbids voting in this cycle. */
     boolean holds() {
         return cycleNs < endNs();
     }

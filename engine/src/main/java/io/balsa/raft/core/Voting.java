@@ -1,6 +1,6 @@
 package io.balsa.raft.core;
 
-/** RequestVote RPC (Figure 2), both sides, and the question of thesis §9.6 whether a vote would be granted. */
+/** Handles RequestVote RPCs and their answers (Figure 2), including pre-votes (thesis §9.6). */
 final class Voting {
     private final RaftState state;
     private final LogTerms log;
@@ -23,6 +23,10 @@ final class Voting {
         this.preVoteIsOn = preVoteIsOn;
     }
 
+    /**
+     * Answers a request for a vote or a pre-vote. With Pre-Vote on, a server whose leader is alive ignores a request
+     * for a real vote in a newer term, except in a leadership transfer.
+     */
     void onRequestVote(int from, long term, long lastLogIndex, long lastLogTerm, boolean preVote, boolean admitted,
                        boolean handOver, long nowNs) {
         if (preVote) {
@@ -45,12 +49,17 @@ final class Voting {
         }
     }
 
-    /** Pre-Vote asks "would you?", so it changes nothing here, promises nothing, and resets no timer. */
+    /**
+     * Returns whether the term, the log and the leader's silence allow a pre-vote. It changes no state and no timer.
+     */
     private boolean wouldVote(long term, long lastLogIndex, long lastLogTerm, long nowNs) {
         return term > state.currentTerm && !election.leaderIsAlive(nowNs) && log.isCoveredBy(lastLogIndex, lastLogTerm);
     }
 
-    /** Receiver steps 1 and 2. The caller makes a granted vote durable before it answers. */
+    /**
+     * Votes for {@code candidateId} if receiver steps 1 and 2 allow it, and returns whether it did. The caller makes
+     * the vote durable before it answers.
+     */
     private boolean grantVote(int candidateId, long term, long lastLogIndex, long lastLogTerm, long nowNs) {
         if (term < state.currentTerm) {
             return false;
@@ -64,6 +73,7 @@ final class Voting {
         return true;
     }
 
+    /** Counts a granted vote or pre-vote, and becomes leader or candidate once a majority has granted. */
     void onVote(int from, long term, boolean granted, boolean preVote, long nowNs) {
         if (preVote && granted) {
             // A granted pre-vote names the term asked about, which nobody is in yet.

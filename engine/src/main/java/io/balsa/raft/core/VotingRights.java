@@ -61,7 +61,7 @@ final class VotingRights {
         }
     }
 
-    /** Returns whether this server is a newcomer that waits for its first naming. */
+    /** Returns whether this server is a newcomer that waits for a configuration to list its storage id as a voter's. */
     boolean asksToJoin() {
         return joining;
     }
@@ -125,7 +125,9 @@ final class VotingRights {
         }
     }
 
-    /** Checks whether this server has become a voter. Called in every cycle. */
+    /**
+     * Makes this server a voter if its joining or its unsafe recovery is complete. The core calls it in every cycle.
+     */
     void poll() {
         if (joining) {
             joinIfNamed();
@@ -146,9 +148,11 @@ final class VotingRights {
     }
 
     /**
-     * Takes the index that this server must hold to vote again, from the current leader.
+     * Handles the leader's readmission. Once {@link Readmission} allows it, this server becomes a voter, or first asks
+     * to have its storage id listed.
      *
-     * @param heldIndex up to where it durably holds the leader's log
+     * @param confirmedIndex the index that this server must hold to vote again
+     * @param heldIndex the index up to which this server durably holds the leader's log
      */
     void onReadmission(long confirmedIndex, long heldIndex) {
         if (confirmedIndex < group.newestIndex()) {
@@ -176,6 +180,7 @@ final class VotingRights {
         asksToBeNamed = true;
     }
 
+    /** Ends the readmission, and durably records that this server is a voter. */
     private void complete() {
         readmission.complete();
         effects.promote(state.currentTerm, state.votedFor);
