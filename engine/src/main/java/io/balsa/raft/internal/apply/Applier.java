@@ -25,21 +25,24 @@ import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Timed;
 
 /**
- * Shows committed commands to the state machine, in order, each once, and the results to whoever waits. Inline, as the
- * last thing of a duty cycle: a result that comes at once needs no other thread. A call that lasts may lose the loop to
- * another thread, see {@link LoopOwner}; nothing is applied until it is back. The next call waits for the next cycle,
- * so that every part of the loop finds the machine at rest between the two.
+ * Applies committed entries to the state machine, in order and once each, and passes the results to their callers. It
+ * also makes the other calls of {@link ApplyCall.Kind}. It runs inline, late in a duty cycle, so a quick result needs
+ * no other thread. During a slow call another thread may take over the loop (see {@link LoopOwner}). That call is then
+ * <em>away</em>, and nothing is applied until it is back. The next call waits one more cycle, so that every part of the
+ * loop finds the state machine at rest between the two.
  */
 public final class Applier<R> implements Shrinkable {
-    /** {@link #doWork}: the calling thread has lost the loop and must not touch the node any more. */
+    /** {@link #doWork} returns this if the calling thread has lost the loop, and must not touch the node any more. */
     public static final int LOOP_IS_GONE = -1;
 
-    /** What an entry counts for beside its command, as it travels: term, kind and length. */
+    /** The bytes that an entry takes on the wire beside its command: term, kind and length. */
     public static final int ENTRY_BYTES = 13;
 
-    /** A call that lasts for so many times what is slow may never return, and is told of before. */
+    /** A call that lasts this many times {@code slowNs} may never return, so it is reported while it still runs. */
     private static final int STUCK = 100;
-    /** While the process runs, no call escapes the watcher for so many times what is slow. */
+    /**
+     * The watching thread notices any call that lasts this many times {@code slowNs}, unless the whole process pauses.
+     */
     private static final int UNSEEN = 4;
     private static final long MAX_STRETCH_NS = 10_000_000;
 
@@ -75,14 +78,20 @@ public final class Applier<R> implements Shrinkable {
     private volatile Slow worthTelling;
 
     /**
-     * A call that kept the loop waiting. A restore may: until it is over there is nothing else to apply to.
+     * Describes a call that kept the loop waiting. Restores are exempt, since nothing can be applied until they end.
      *
-     * @param over false while it goes on
+     * @param over whether the call has returned
      */
     public record Slow(ApplyCall.Kind kind, long index, long tookNs, boolean over) {
     }
 
-    /** @param clock tells whoever applies how long it took */
+    /**
+     * Creates an applier that has applied nothing yet.
+     *
+     * @param clock the monotonic clock that times the calls, in nanoseconds
+     * @param budgetNs the time that one cycle may spend in calls
+     * @param slowNs the duration above which a call counts as slow
+     */
     public Applier(RaftLog log, SnapshotStore store, Snapshots snapshots, Looks looks, StateMachine<R> stateMachine,
                    StateChecks checks, LoopOwner loopOwner, LongSupplier clock, long budgetNs, long slowNs) {
         this.log = log;
@@ -98,20 +107,25 @@ public final class Applier<R> implements Shrinkable {
         checkIndex = checks.nextAfter(appliedIndex);
     }
 
+    /** Sets the receiver of the results of commands without a session. */
     public void answerTo(Proposals<R> waiting) {
         proposals = waiting;
     }
 
+    /** Sets the receiver of the results of session entries. */
     public void answerTo(Submissions waiting) {
         submissions = waiting;
     }
 
-    /** Names the source of the group's level as of an index. */
+    /** Sets the function that returns the group's level as of a log index. */
     public void takeLevelsFrom(LongToIntFunction levels) {
         levelAt = levels;
     }
 
-    /** Goes on from this mark of a state on disk, and has the state committed from now on. Needs the levels. */
+    /**
+     * Turns on checkpoints for a state on disk, and resumes after the entry of {@code mark} if there is one. Call
+     * {@link #takeLevelsFrom} first.
+     */
     public void keepOnDisk(MarkedState state, Optional<StateMark> mark, Checkpoints schedule) {
         call.marked = state;
         checkpoints = schedule;
@@ -123,22 +137,26 @@ public final class Applier<R> implements Shrinkable {
         });
     }
 
-    /** Lets the budget grow with the rest of the cycle while entries are left over. For a loop of this member alone. */
+    /**
+     * Lets the time budget grow with the cycle's length while entries are left over. Use it only if the loop serves no
+     * other member.
+     */
     public void allowStretching() {
         stopwatch.stretchUpTo(Math.min(MAX_STRETCH_NS, slowNs / 2));
     }
 
+    /** Sets the commit index, up to which {@link #doWork} applies. */
     public void commitTo(long index) {
         commitIndex = index;
     }
 
-    /** The state machine is to take its state from here before it sees another command: from what is durable. */
+    /** Schedules a restore from the durable {@code snapshot}, which {@link #doWork} runs before any further command. */
     public void restore(Snapshot snapshot) {
         toRestore = snapshot;
         commitIndex = Math.max(commitIndex, snapshot.index());
     }
 
-    /** Restores from an installed snapshot, unless the log has taken the state that far meanwhile. */
+    /** Schedules a restore from an installed snapshot, unless its last entry has been applied meanwhile. */
     public void catchUpTo(Snapshot snapshot) {
         if (appliedIndex < snapshot.index()) {
             restore(snapshot);
@@ -149,17 +167,20 @@ public final class Applier<R> implements Shrinkable {
         return appliedIndex;
     }
 
-    /** The term of that entry. */
+    /** Returns the term of the entry at {@link #appliedIndex()}. */
     public long appliedTerm() {
         return appliedTerm;
     }
 
-    /** Whether a call goes on without the loop: {@link #call} is its own until it is back. */
+    /**
+     * Returns whether a call has lost the loop and was not picked up yet. Its thread owns {@link #call} until it
+     * returns.
+     */
     boolean isAway() {
         return loopOwner.isAway();
     }
 
-    /** Whether the last {@link #doWork} picked up a call that was away. */
+    /** Returns whether the last {@link #doWork} picked up a call that was away. */
     boolean isJustBack() {
         return isJustBack;
     }
@@ -169,7 +190,7 @@ public final class Applier<R> implements Shrinkable {
         return overrunNs;
     }
 
-    /** Whether a restore is due or under way, so that the log may not fit {@link #appliedIndex}. */
+    /** Returns whether a restore is due or under way, so that the log may not fit {@link #appliedIndex}. */
     boolean restores() {
         return toRestore != null;
     }
@@ -186,14 +207,16 @@ public final class Applier<R> implements Shrinkable {
         }
     }
 
+    /** Returns the reused object that describes the current call of the state machine. */
     public ApplyCall<R> call() {
         return call;
     }
 
     /**
-     * Applies what is committed until the cycle's budget is spent, at least one entry.
+     * Applies committed entries and makes the other calls that are due, until the cycle's budget is spent. It takes at
+     * least one step if any is due. While a call is away, it only checks for that call's result.
      *
-     * @return how much was done, or {@link #LOOP_IS_GONE}
+     * @return the number of steps taken, or {@link #LOOP_IS_GONE}
      */
     public int doWork() {
         isJustBack = false;
@@ -228,7 +251,7 @@ public final class Applier<R> implements Shrinkable {
         return done;
     }
 
-    /** Wakes the callers that a former owner of the loop has answered, where no {@link #doWork} follows. */
+    /** Wakes the callers that a former owner of the loop has answered. Call it if no {@link #doWork} follows. */
     public void wakeCallers() {
         wakeups.flush();
     }
@@ -245,7 +268,10 @@ public final class Applier<R> implements Shrinkable {
             || (checkpoints != null && checkpoints.isDue());
     }
 
-    /** Returns how much was done, or {@link #LOOP_IS_GONE}: then this was the last it may do. */
+    /**
+     * Runs the first that is due of a restore, a checkpoint, a freeze, a {@link Look} and a run of entries. Returns the
+     * number of steps taken, or {@link #LOOP_IS_GONE}.
+     */
     private int callNext() {
         if (toRestore != null) {
             call.prepareRestore(toRestore);
@@ -269,12 +295,16 @@ public final class Applier<R> implements Shrinkable {
         return appliedIndex == commitIndex ? 1 : applyRun();
     }
 
+    /** Runs the prepared call, and times it separately. Returns 1, or {@link #LOOP_IS_GONE}. */
     private int runAlone() {
         stopwatch.timeNextAlone();
         return runCall() ? 1 : LOOP_IS_GONE;
     }
 
-    /** Applies entries that were read together, while nothing else is due. Returns as {@link #callNext} does. */
+    /**
+     * Applies entries that were read together, while time is left and nothing else is due. Returns their number, or
+     * {@link #LOOP_IS_GONE}.
+     */
     private int applyRun() {
         if (!entries.goTo(appliedIndex + 1)) {
             entries.read(log, appliedIndex + 1, commitIndex);
@@ -298,6 +328,7 @@ public final class Applier<R> implements Shrinkable {
         return done;
     }
 
+    /** Applies the entry after {@code appliedIndex}. Returns false if this thread has lost the loop. */
     private boolean applyNext() {
         if (entries.kind() == RaftLog.CONFIGURATION) {
             call.level = levelAt.applyAsInt(appliedIndex + 1);
@@ -311,7 +342,10 @@ public final class Applier<R> implements Shrinkable {
         return runCall();
     }
 
-    /** Returns false when the loop is gone. */
+    /**
+     * Runs the prepared call and handles its result. Returns false if this thread has lost the loop meanwhile, which
+     * leaves the result to the new owner.
+     */
     private boolean runCall() {
         isInCall = true;
         call.startedNs = stopwatch.beforeCall();
@@ -334,7 +368,12 @@ public final class Applier<R> implements Shrinkable {
         return true;
     }
 
-    /** Takes a call's result. One that was not {@code seen} to last may have stood still with the whole process. */
+    /**
+     * Handles the result of the call that has returned, and counts the call if it was slow.
+     *
+     * @param seen false if a watching thread exists and noticed no delay, so that a long time may be a pause of the
+     *     whole process
+     */
     private void finish(boolean seen) {
         final long tookNs = call.endedNs - call.startedNs;
         if (tookNs > slowNs && (seen || tookNs / UNSEEN <= slowNs) && call.kind != ApplyCall.Kind.RESTORE) {
@@ -376,7 +415,9 @@ public final class Applier<R> implements Shrinkable {
         }
     }
 
-    /** To the entry that {@link #entries} is at. */
+    /**
+     * Records the current one of {@link #entries} as applied, and counts its bytes toward snapshots and checkpoints.
+     */
     private void advanceTo(long index, long tookNs) {
         appliedIndex = index;
         appliedTerm = entries.term();
@@ -472,6 +513,7 @@ public final class Applier<R> implements Shrinkable {
         }
     }
 
+    /** Publishes the call that is away as a slow call, once it has lasted {@code STUCK * slowNs}. */
     private void checkStuck() {
         final long soFarNs = clock.getAsLong() - call.startedNs;
         if (soFarNs > STUCK * slowNs && call.kind != ApplyCall.Kind.RESTORE
@@ -480,17 +522,20 @@ public final class Applier<R> implements Shrinkable {
         }
     }
 
-    /** The first slow call, later each that took more than twice as long as the one told of; null: none. Any thread. */
+    /**
+     * Returns the latest slow call to warn of, or null. That is the first one, then each that took over twice as long
+     * as the last reported, and a call that seems stuck. Any thread may call this.
+     */
     public Slow worthTelling() {
         return worthTelling;
     }
 
-    /** The entry that the state machine is at while the loop goes on without it, or 0. */
+    /** Returns the log index of the call that is away and still running, or 0 if there is none. */
     public long heldUpAt() {
         return loopOwner.isAway() && !loopOwner.isBack() ? call.index : 0;
     }
 
-    /** How often and how long the state machine kept the loop waiting, the call under way included. */
+    /** Returns how often and how long the state machine kept the loop waiting, the call under way included. */
     public RaftStatus.SlowApplies status() {
         final boolean counts = loopOwner.isAway() && call.kind != ApplyCall.Kind.RESTORE;
         final long soFarNs = counts ? clock.getAsLong() - call.startedNs : 0;

@@ -24,9 +24,9 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
 
 /**
- * One call of the state machine, with a command, for a view of its state, with a snapshot to take its state from, or
- * for a caller's function of its state, and what came of it. While it runs it belongs to the thread that makes it, and
- * is all that this thread may touch; before and after it belongs to the owner of the loop. See {@link LoopOwner}.
+ * Holds the arguments and the results of one call of the state machine, and is reused for all calls. A {@code prepare}
+ * method sets the arguments, and {@link #run} makes the call. During the call this object belongs to the calling
+ * thread, which may touch nothing else. At other times it belongs to the owner of the loop; see {@link LoopOwner}.
  */
 public class ApplyCall<R> {
     /** What the state machine is called for. */
@@ -53,7 +53,7 @@ public class ApplyCall<R> {
     boolean passesOver;
     PassedOver passedOver = PassedOver.NONE;
     boolean digestsState;
-    /** When its lap of the {@link Stopwatch} began. */
+    /** The start of the {@link Stopwatch} lap that contains this call. */
     long startedNs;
     SnapshotStore.Snapshot snapshot;
     Look<?> look;
@@ -71,7 +71,7 @@ public class ApplyCall<R> {
     Throwable failure;
     /** Identifies the command of an entry that failed; empty for other entries. */
     String failedCommand = "";
-    /** Equals {@link #startedNs} where the lap went on. */
+    /** The time at which this call ended, or {@link #startedNs} if its lap went on. */
     long endedNs;
 
     ApplyCall(StateMachine<R> stateMachine, SnapshotStore snapshots) {
@@ -80,16 +80,19 @@ public class ApplyCall<R> {
         digests = new StateDigests(stateMachine);
     }
 
-    /** Names the member in the warnings, before the first call. */
+    /** Sets the member's name for warnings. Call it before the first {@link #run}. */
     public void warnAs(String member) {
         log = new NodeLog(LOGGER, member);
     }
 
-    /** Names the entries whose commands are passed over, before the first call. */
+    /** Sets the entries whose commands are kept from the state machine. Call it before the first {@link #run}. */
     public void passOver(Set<EntryId> named) {
         passedOver = new PassedOver(named);
     }
 
+    /**
+     * Prepares to apply the current one of {@code entries}, and then to compute the state hash if {@code digestIsDue}.
+     */
     void prepare(long entryIndex, CommittedEntries entries, boolean digestIsDue) {
         kind = Kind.APPLY;
         index = entryIndex;
@@ -133,7 +136,7 @@ public class ApplyCall<R> {
         failure = null;
     }
 
-    /** Returns what to do about the {@link #failure} of an entry. */
+    /** Returns the advice for the error message about an entry's {@link #failure}. */
     String cure() {
         if (failure instanceof OutOfMemoryError) {
             return "give it more heap (-Xmx) and start it again";
@@ -143,12 +146,15 @@ public class ApplyCall<R> {
             + named + ", or give a Rescue that option; otherwise " : "") + "fix the state machine and start it again";
     }
 
-    /** What the snapshot's state should be digested to. */
+    /** Returns the state hash that is stored with the snapshot being restored. */
     long expectedHash() {
         return snapshot.stateHash();
     }
 
-    /** Whatever is thrown is kept: only the owner of the loop can act upon it. */
+    /**
+     * Makes the prepared call. Anything thrown is stored in {@link #failure}, since only the loop's owner can act on
+     * it.
+     */
     void run(CommittedEntries entries) {
         NodeThread.enterUserCode();
         try {
@@ -199,6 +205,7 @@ public class ApplyCall<R> {
         }
     }
 
+    /** Returns one line that describes the current entry's command, or an empty string if it has none. */
     private String describe(CommittedEntries entries) {
         if (!appliesCommand && !(entries.kind() == RaftLog.SESSION
             && sessionEntry.wrap(entries.buffer(), entries.offset(), entries.length()).isWellFormed()
@@ -214,19 +221,22 @@ public class ApplyCall<R> {
         }
     }
 
-    /** Whether the state machine is to be shown entries of this kind, commands apart. */
+    /**
+     * Returns whether entries of {@code entryKind} need a call of the state machine although they are no plain
+     * commands.
+     */
     boolean isFor(byte entryKind) {
         return entryKind == RaftLog.SESSION;
     }
 
-    /** Shows the machine an entry that is no command. */
+    /** Applies an entry that is neither a command nor a session entry. Only {@link TimedCall} does anything here. */
     void applyOther(CommittedEntries entries) {
-        // it concerns the engine alone
+        // Such an entry concerns only the engine.
     }
 
-    /** The state may have changed. */
+    /** Lets {@link TimedCall} cache values of the state machine, after an entry or a restore. */
     void seeState() {
-        // nobody asks
+        // A state machine without time has nothing to cache.
     }
 
     private void applyInSession(SessionEntry entry) {

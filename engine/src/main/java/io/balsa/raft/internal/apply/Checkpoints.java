@@ -24,7 +24,7 @@ public final class Checkpoints {
     /** Guarded by {@link #disk}. A force after a failed one could report pages as durable that the kernel dropped. */
     private boolean mayForce = true;
 
-    /** Of the entries applied since the last checkpoint. */
+    /** The size of the entries applied since the last checkpoint. */
     private long bytes;
     private long polledNs;
     private long unchangedNs;
@@ -38,6 +38,8 @@ public final class Checkpoints {
     }
 
     /**
+     * Creates a schedule whose forces run on {@code lane}.
+     *
      * @param snapshotEveryBytes makes checkpoints more frequent, if it is below 16 MiB and not 0
      * @param onForced           is told the index of each mark that has become durable
      */
@@ -54,16 +56,17 @@ public final class Checkpoints {
         return everyBytes;
     }
 
+    /** Counts an applied entry toward the next checkpoint. */
     void applied(int entryBytes) {
         bytes += entryBytes;
     }
 
-    /** The state was restored, and has no mark. */
+    /** Makes a checkpoint due, since a state that was just restored has none. */
     void restored() {
         bytes = everyBytes;
     }
 
-    /** Lets changes age; called once in a heartbeat interval. */
+    /** Makes a checkpoint due once changes are {@code MAX_NS} old. The loop calls it once in a heartbeat interval. */
     public void poll(long nowNs) {
         polledNs = nowNs;
         if (!hasChanges()) {
@@ -84,7 +87,7 @@ public final class Checkpoints {
         return isForcing;
     }
 
-    /** The state after this entry is committed. Its force takes the place of one that still waits. */
+    /** Records a checkpoint after the entry {@code index}. Its {@code force} replaces any that has not begun. */
     void committed(long index, OnDisk.Force force) {
         bytes = 0;
         unchangedNs = polledNs;
@@ -93,6 +96,7 @@ public final class Checkpoints {
         newest = waiting;
     }
 
+    /** Starts the waiting force outside the loop, unless another one is running. */
     void forceNext() {
         if (isForcing || waiting == null) {
             return;
@@ -111,7 +115,9 @@ public final class Checkpoints {
         });
     }
 
-    /** Returns false if it was left out. Any thread. */
+    /**
+     * Forces {@code checkpoint}, on any thread. Returns false without forcing after {@link #stop} or a failed force.
+     */
     private boolean force(Unforced checkpoint) throws IOException {
         disk.lock();
         try {
@@ -139,7 +145,9 @@ public final class Checkpoints {
         }
     }
 
-    /** Forces the newest checkpoint on the calling thread, unless that was done. Follows a sound {@link #stop}. */
+    /**
+     * Forces the newest checkpoint on the calling thread, unless that was done. {@link #stop} must have returned true.
+     */
     void forceLast() {
         if (isForcing || waiting != null) {
             try {

@@ -12,7 +12,10 @@ import io.balsa.raft.internal.peer.Links;
 
 /** Compares a leader's wall clock with those of its followers and with the group's date, for metrics and warnings. */
 public final class ClockWatch {
-    /** A difference is told of above the first, and is over below the second. */
+    /**
+     * A clock counts as wrong once it differs by more than {@code WRONG_MS}, and until it is within {@code RIGHT_MS}
+     * again.
+     */
     private static final long WRONG_MS = 1_000;
     private static final long RIGHT_MS = 500;
 
@@ -37,7 +40,11 @@ public final class ClockWatch {
         poll(dateAheadMs);
     }
 
-    /** @param dateAheadMs how far the group's date is ahead of this node's clock, or {@link Clocks#UNKNOWN} */
+    /**
+     * Compares the followers' clocks and the group's date with this node's clock, and updates the warning.
+     *
+     * @param dateAheadMs how far the group's date is ahead of this node's clock, or {@link Clocks#UNKNOWN}
+     */
     void poll(long dateAheadMs) {
         this.dateAheadMs = dateAheadMs;
         long rows = 0;
@@ -88,13 +95,13 @@ public final class ClockWatch {
         return Collections.unmodifiableMap(offsets);
     }
 
-    /** Returns the differences; only those of a leader mean anything. */
+    /** Returns how far the group's date and each peer's clock are ahead of this node's. Only a leader measures them. */
     public RaftMetrics.ClockOffsets read() {
         return new RaftMetrics.ClockOffsets(
             dateAheadMs == Clocks.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(dateAheadMs), offsets());
     }
 
-    /** Returns what was found wrong last, or null while all is right. Any thread. */
+    /** Returns the latest warning about the clocks, or null while they agree. Any thread may call this. */
     public String worthTelling() {
         return worthTelling;
     }

@@ -15,9 +15,9 @@ import io.balsa.raft.spi.Timed;
  * interval. A reading counts for an election timeout: an older one may be of a clock that was wrong.
  */
 public final class Clocks implements Rows.Table {
-    /** {@link #agreedMs}: too few clocks are known. */
+    /** Stands for a time that too few readings are known for, as in {@link #agreedMs}. */
     static final long UNKNOWN = Long.MIN_VALUE;
-    /** {@link #latestMs}: the same. */
+    /** {@link #latestMs} returns this if too few clocks are known. */
     static final long UNBOUNDED = Long.MAX_VALUE;
     /** Keeps the rounding of two clocks from moving the date back and forth against the time. */
     private static final long ROUNDING_MS = 5;
@@ -30,20 +30,21 @@ public final class Clocks implements Rows.Table {
     private final LongSupplier cycleNs;
     private final long heartbeatNs;
     private final long timeoutNs;
-    /** What each peer's clock showed last, and when that came. */
+    /** Each peer's last reading, which arrived at {@code heardNs}. */
     private final long[] toldMs = new long[Rows.MAX];
     private final long[] heardNs = new long[Rows.MAX];
     private final boolean[] isKnown = new boolean[Rows.MAX];
-    /** What it may show now. */
+    /** Each peer's last reading, extrapolated to the present by {@link #agreedMs}. */
     private final long[] shownMs = new long[Rows.MAX];
     /**
-     * The most that it was ahead of this node's monotonic clock, in the present election timeout and in the one before.
-     * A reading that was late makes a clock look slow; the greatest of many does not.
+     * The greatest lead of each peer's clock over this node's monotonic clock in the present election timeout;
+     * {@code wasAheadMs} is that of the one before. The maximum filters out late readings, which make a clock look
+     * slow.
      */
     private final long[] mostAheadMs = new long[Rows.MAX];
     private final long[] wasAheadMs = new long[Rows.MAX];
     private final long[] windowNs = new long[Rows.MAX];
-    /** Negated times, of which the majority's greatest is the least of the times themselves. */
+    /** Holds negated times, so that {@link RaftCore#reached} yields the least time that a majority has not passed. */
     private final long[] negatedMs = new long[Rows.MAX];
     private final boolean[] isSettled = new boolean[Rows.MAX];
     private long sentNs;
@@ -72,11 +73,12 @@ public final class Clocks implements Rows.Table {
         return links;
     }
 
+    /** Returns this node's wall clock, in milliseconds since 1970. */
     long ownMs() {
         return machine.ownClock();
     }
 
-    /** The time of the present cycle, by this node's monotonic clock. */
+    /** Returns the time of the present cycle, by this node's monotonic clock. */
     long nowNs() {
         return cycleNs.getAsLong();
     }
@@ -91,18 +93,18 @@ public final class Clocks implements Rows.Table {
         }
     }
 
-    /** When {@link #tellLeader} sends the next reading. */
+    /** Returns when {@link #tellLeader} sends the next reading, or {@code Long.MAX_VALUE} without a leader. */
     long readingDueNs() {
         return leaderRow() < 0 ? Long.MAX_VALUE : sentNs + heartbeatNs;
     }
 
-    /** Negative once the leader is silent, so that a removed server falls silent too. */
+    /** Returns the leader's row, or -1 once the leader is silent, so that a removed server stops sending. */
     private int leaderRow() {
         final int leader = core.belonging().leaderHeard();
         return leader < 0 ? -1 : links.rowOf(leader);
     }
 
-    /** Takes a follower's reading. */
+    /** Records that the wall clock of the follower in {@code row} shows {@code millis}. */
     void onClock(int row, long millis) {
         final long aheadMs = millis - nowNs() / NS_PER_MS;
         if (!isFresh(row) || nowNs() - windowNs[row] >= timeoutNs) {
@@ -156,7 +158,10 @@ public final class Clocks implements Rows.Table {
         return negated == UNKNOWN ? UNBOUNDED : ROUNDING_MS - negated;
     }
 
-    /** Tells whether the true date may be over an election timeout ahead of both this and the agreed time. */
+    /**
+     * Returns whether the true date may be over an election timeout ahead of both {@code writtenMs} and
+     * {@link #agreedMs}.
+     */
     boolean lags(long writtenMs) {
         final long timeMs = Math.max(writtenMs, agreedMs());
         for (int row = 0; row < links.rows().count(); row++) {
@@ -166,7 +171,10 @@ public final class Clocks implements Rows.Table {
         return negated == UNKNOWN || -negated - timeMs > timeoutNs / NS_PER_MS;
     }
 
-    /** Whether this result of {@link #agreedMs} is far behind the leader's clock, and a voter's reading is missing. */
+    /**
+     * Returns whether a voter's reading is missing, and {@code agreedMs} is over an election timeout behind this node's
+     * clock.
+     */
     boolean mayLag(long agreedMs) {
         for (long rest = core.voterRows(); rest != 0; rest &= rest - 1) {
             if (!isKnown[Long.numberOfTrailingZeros(rest)]) {
@@ -176,7 +184,10 @@ public final class Clocks implements Rows.Table {
         return false;
     }
 
-    /** When to check again whether {@link #agreedMs} has reached this time; within a heartbeat interval. */
+    /**
+     * Returns when to check again whether {@link #agreedMs} has reached {@code millis}: at most a heartbeat interval
+     * from now.
+     */
     long dueNs(long millis) {
         final long agreedMs = agreedMs();
         final long longestMs = heartbeatNs / NS_PER_MS;

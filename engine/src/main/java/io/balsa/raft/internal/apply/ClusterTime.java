@@ -18,8 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Writes the time that all members agree on into the leader's log, before commands and for timers: see {@link Timed}.
- * For a machine that counts lifetimes, from {@link Levels#MONOTONIC_TIME} on, it writes how much has elapsed. Otherwise
- * it writes the time of {@link Clocks}, if that is later than what was written before.
+ * For a state machine that counts lifetimes, from {@link Levels#MONOTONIC_TIME} on, it writes how much has elapsed.
+ * Otherwise it writes the time of {@link Clocks}, if that is later than what was written before.
  *
  * <p>A new leader writes none before the entry that opens its term is applied: only then it has seen all times that its
  * predecessors wrote. Commands wait for that, since the last time in the log of an idle group may be days old. It
@@ -27,7 +27,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class ClusterTime {
     private static final long NS_PER_MS = 1_000_000;
-    /** While a timer runs, the time is written after so many election timeouts at the latest: a restart loses that. */
+    /**
+     * While a timer runs, the time is written at least once in this many election timeouts, to bound what a restart
+     * loses.
+     */
     private static final int TIMEOUTS_UNWRITTEN = 10;
 
     private final RaftCore core;
@@ -43,19 +46,19 @@ public final class ClusterTime {
     private final long electionTimeoutNs;
     private final long heartbeatNs;
     private final UnsafeBuffer entry = new UnsafeBuffer(new byte[FieldRanges.ELAPSED_TIME_BYTES]);
-    /** The last time that was written; of elapsed times, only that there is one. */
+    /** The last time written, or 0. Once entries hold elapsed times, it matters only that this is positive. */
     private long writtenMs;
     private long writtenIndex;
     private long writtenTerm;
     /** How far the agreed time was ahead of the monotonic clock at the last entry of this term. */
     private long writtenAheadMs = Clocks.UNKNOWN;
-    /** Up to when the log accounts for the time. */
+    /** The log accounts for the time up to this reading of the monotonic clock. */
     private long countedNs;
-    /** The machine's last change, and a moment after it. */
+    /** The last value seen of {@link TimedCall#changes}, which was first seen at {@code seenNs}. */
     private long seenChanges = -1;
     private long seenNs;
     private long reviewNs;
-    /** Whether the last review could not read the machine's date, since a call was away. */
+    /** Whether the last {@link #review} could not read the state machine's date, since a call was away. */
     private boolean isReviewOwed;
     private boolean isOverdue;
     /** The term in which commands began to wait for other members, and when; 0 while the time is known. */
@@ -79,7 +82,7 @@ public final class ClusterTime {
         reviewNs = clocks.nowNs();
     }
 
-    /** A follower tells what its clock shows. */
+    /** Records that the wall clock of the follower in {@code row} shows {@code millis}. */
     public void onClock(int row, long millis) {
         clocks.onClock(row, millis);
     }
@@ -89,7 +92,8 @@ public final class ClusterTime {
     }
 
     /**
-     * Writes the time if a timer is due. Called in every cycle before commands are taken.
+     * Appends a time entry on a leader if a timer is due, and sends the clock's reading on a follower. The loop calls
+     * it in every cycle, before it takes commands.
      *
      * @return how many entries were written
      */
@@ -136,9 +140,9 @@ public final class ClusterTime {
     }
 
     /**
-     * Writes the time for the commands that the leader is about to append, if it has moved.
+     * Appends a time entry ahead of the commands that the leader is about to append, if the time has moved.
      *
-     * @return false if they are to wait
+     * @return false if the commands must wait
      */
     boolean precedeCommands() {
         if (lacksLevel()) {
@@ -197,7 +201,10 @@ public final class ClusterTime {
         return agreedMs == Clocks.UNKNOWN ? Clocks.UNKNOWN : agreedMs - clocks.nowNs() / NS_PER_MS;
     }
 
-    /** Bounds the wait for other members: those whose state machine wants no time never tell their clocks. */
+    /**
+     * Starts the wait for other members if necessary, and returns whether it has lasted an election timeout. The bound
+     * is needed because a member whose state machine is not {@link Timed} never reports its clock.
+     */
     private boolean hasWaitedEnough() {
         if (waitTerm != core.currentTerm()) {
             waitTerm = core.currentTerm();
@@ -206,20 +213,27 @@ public final class ClusterTime {
         return clocks.nowNs() - waitNs >= electionTimeoutNs;
     }
 
+    /** Returns whether the group's level is too low for time entries. */
     private boolean lacksLevel() {
         return ((Members) configurations.newest()).level() < Levels.SESSIONS;
     }
 
-    /** An entry behind the one that raises the level is committed only with it. */
+    /**
+     * Returns whether time entries take the elapsed form. The level may be uncommitted, since a later entry is
+     * committed only together with the one that raises it.
+     */
     private boolean isMonotonic() {
         return call.countsLifetimes && ((Members) configurations.newest()).level() >= Levels.MONOTONIC_TIME;
     }
 
-    /** Tells whether the monotonic clock moves the time. The first time of all comes from the wall clocks. */
+    /** Returns whether the monotonic clock advances the time. A group's very first time comes from the wall clocks. */
     private boolean counts() {
         return writtenMs > 0 && isMonotonic();
     }
 
+    /**
+     * Sets {@code seenNs} to the present if the state machine has applied or restored anything since the last check.
+     */
     private void seeChanges() {
         if (!applier.isAway() && seenChanges != call.changes) {
             seenChanges = call.changes;
@@ -227,6 +241,10 @@ public final class ClusterTime {
         }
     }
 
+    /**
+     * Returns whether this leader has applied all time entries of its predecessors. The first such call in a term takes
+     * over the state machine's time as {@code writtenMs}.
+     */
     private boolean knowsLastTime() {
         if (writtenTerm != core.currentTerm()) {
             if (applier.isAway() || applier.appliedTerm() != core.currentTerm()) {
@@ -242,7 +260,7 @@ public final class ClusterTime {
         return true;
     }
 
-    /** Returns false if the log has no room now. */
+    /** Appends a time entry. Returns false if the log has no room now. */
     private boolean write(long agreedMs) {
         if (log.roomFor(entry.capacity()) != RaftLog.Room.YES) {
             return false;
@@ -259,13 +277,16 @@ public final class ClusterTime {
         return true;
     }
 
-    /** A timer whose time was written down, but is not applied yet, still stands in the machine's state. */
+    /**
+     * Returns whether the state machine is known to wait for a timer. That is false while the last time entry is
+     * unapplied, since that entry may fire the timer.
+     */
     private boolean hasTimer() {
         return !applier.isAway() && call.wakeAt != Timed.NEVER
             && (writtenTerm != core.currentTerm() || writtenIndex <= applier.appliedIndex());
     }
 
-    /** When {@link #poll} has something to do although nothing has come. */
+    /** Returns when {@link #poll} next has work if no input arrives, or {@code Long.MAX_VALUE} for never. */
     long dueNs() {
         if (core.role() != Role.LEADER) {
             return clocks.readingDueNs();

@@ -7,8 +7,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The next committed entries, copied out of the log. A call of the state machine may outlast the loop's stay with it,
- * and then the loop, which reads and writes the log meanwhile, must not pull the bytes from under the call.
+ * Holds a copy of the next committed entries, and a cursor whose entry the accessors describe. The copy keeps the bytes
+ * valid during a slow call of the state machine, while another thread runs the loop and uses the log.
  */
 final class CommittedEntries {
     private static final int MAX_ENTRIES = 256;
@@ -26,13 +26,16 @@ final class CommittedEntries {
     private int bytes;
     private int wanted = MAX_ENTRIES;
 
-    /** Goes to this entry, if it was read. */
+    /** Moves the cursor to {@code index}. Returns false if the copy lacks that entry. */
     boolean goTo(long index) {
         at = (int) (index - firstIndex);
         return at >= 0 && at < count;
     }
 
-    /** Reads as many entries as fit, at least the first, and goes to that one. */
+    /**
+     * Copies as many of the entries {@code first..lastIndex} as fit, at least one, and moves the cursor to
+     * {@code first}.
+     */
     void read(RaftLog log, long first, long lastIndex) {
         firstIndex = first;
         count = 0;
@@ -42,10 +45,11 @@ final class CommittedEntries {
         if (count == 0) {
             throw new IllegalStateException("the log does not hand over entry " + first + ", which is committed");
         }
-        // The log has checked what it hands over; asking for more long entries than fit would have it done twice.
+        // The log verifies each entry that it reads, so entries that do not fit would be verified twice.
         wanted = bytes < MANY_BYTES / 2 ? Math.min(2 * wanted, MAX_ENTRIES) : Math.max(1, Math.min(count, wanted));
     }
 
+    /** Adds one entry to the copy. Returns false if it does not fit; the buffer grows only for the first entry. */
     private boolean copy(long index, long entryTerm, byte entryKind, DirectBuffer source, int from, int bytesOfEntry) {
         if (index != firstIndex + count) {
             throw new IllegalStateException("the log hands over entry " + index + " for entry " + (firstIndex + count));
@@ -66,6 +70,7 @@ final class CommittedEntries {
         return true;
     }
 
+    /** Returns by how many bytes the buffer exceeds its initial size. */
     int grownBytes() {
         return buffer.capacity() - MANY_BYTES;
     }

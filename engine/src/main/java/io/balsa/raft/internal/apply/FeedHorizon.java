@@ -23,7 +23,10 @@ final class FeedHorizon {
         sessions = machine instanceof SessionMachine<?> withSessions ? withSessions : null;
     }
 
-    /** Called in every cycle, after the applier and before the other methods. */
+    /**
+     * Chooses between the live record and its copy, and renews the copy after a call that was away. Call it in every
+     * cycle, after the applier and before the other methods.
+     */
     void poll() {
         usesCopy = sessions != null && applier.isAway();
         if (sessions != null && applier.isJustBack()) {
@@ -33,7 +36,7 @@ final class FeedHorizon {
         }
     }
 
-    /** Returns the last entry that the feed may tell. */
+    /** Returns the last index that the feed may deliver. */
     long lastIndex() {
         return usesCopy ? copiedIndex : applier.appliedIndex();
     }
@@ -43,6 +46,7 @@ final class FeedHorizon {
         return sessions != null && index > (usesCopy ? copiedKnownFrom : sessions.feedKnownFrom());
     }
 
+    /** Returns whether the session command at {@code index} had no effect, as a duplicate has. */
     boolean hasSkipped(long index) {
         return usesCopy ? copiedSkips.test(index) : sessions.hasSkipped(index);
     }

@@ -26,7 +26,7 @@ public final class FeedOrigin {
     /** An id that was presented while the group had none. */
     private long disproved;
 
-    /** Whose a position is. */
+    /** Says whether a position belongs to this founding. */
     enum Verdict {
         OWN, FOREIGN,
         /** The group may have committed this id without this member. */
@@ -42,7 +42,7 @@ public final class FeedOrigin {
         this.linearizableRead = linearizableRead;
     }
 
-    /** Returns the first component of new positions. */
+    /** Returns the id for new positions: that of the founding once it is committed, and until then the cluster id. */
     long id() {
         final long founding = founding();
         return founding == Membership.NO_FOUNDING ? clusterId : founding;
@@ -61,7 +61,10 @@ public final class FeedOrigin {
         return founding() != membershipAt(Long.MAX_VALUE).founding();
     }
 
-    /** Judges the first component of a position. While it is undecided, the caller asks again. */
+    /**
+     * Decides whether a position with this {@code id} belongs to this founding. It may start a linearizable read to
+     * find out, and the caller asks again while the verdict is {@code UNDECIDED}.
+     */
     Verdict judge(long id) {
         if (id == 0 || id == clusterId || id == founding()) {
             return Verdict.OWN;

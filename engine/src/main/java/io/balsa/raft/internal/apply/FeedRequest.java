@@ -20,13 +20,13 @@ final class FeedRequest {
     final List<Feed.Entry<byte[]>> entries = new ArrayList<>();
 
     long deadlineNs;
-    /** The last entry of the log that is dealt with, and its term. */
+    /** The index of the last log entry that was read for this request; {@code term} is its term. */
     long index;
     long term;
-    /** How much of the log that is. */
+    /** The size of the log entries read so far. */
     long bytes;
     boolean isFull;
-    /** Why the next entry cannot be told, or null. */
+    /** The reason why the next entry cannot be delivered, or null. */
     String gone;
 
     FeedRequest(Feed.Position from, int maxBytes, Duration timeout) {
@@ -40,6 +40,7 @@ final class FeedRequest {
         term = from.term();
     }
 
+    /** Returns whether the request has advanced past its starting position. */
     boolean hasMoved() {
         return index > from.index();
     }

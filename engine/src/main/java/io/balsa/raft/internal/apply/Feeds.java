@@ -18,12 +18,12 @@ import org.agrona.DirectBuffer;
  * requests of a consumer. Belongs to the loop, except where it says otherwise.
  */
 public final class Feeds {
-    /** For all consumers together, so that they delay commands and heartbeats little. */
+    /** All consumers together get this many bytes in a cycle, so that they delay commands and heartbeats little. */
     private static final int BYTES_PER_CYCLE = 64 << 10;
-    /** A slow call that keeps the loop makes cycles rare. Then a byte more is copied for each such span of its time. */
+    /** Slow calls make cycles rare, so a cycle may copy one byte for this many nanoseconds of the applier's overrun. */
     private static final int NS_PER_BYTE = 2;
     private static final int MAX_BYTES_PER_CYCLE = 16 << 20;
-    /** How often a request that waits for the id of the founding is looked at. */
+    /** The interval at which a request that waits for the id of the founding is checked. */
     private static final long RECHECK_NS = 20_000_000;
     private static final String STOPPED = "this member has stopped; ask another member";
     private static final String RELOAD = "; load the state, and go on after its index";
@@ -44,7 +44,7 @@ public final class Feeds {
     private long seenIndex = -1;
     private long dueNs = Long.MAX_VALUE;
 
-    /** @param most so many requests may wait at once */
+    /** Creates a feed at which up to {@code maxWaiting} requests may wait at once. */
     public Feeds(FeedOrigin origin, int most, RaftCore core, RaftLog log, Applier<?> applier, StateMachine<?> machine) {
         this.origin = origin;
         this.most = most;
@@ -54,14 +54,14 @@ public final class Feeds {
         horizon = new FeedHorizon(applier, machine);
     }
 
-    /** Asks for the entries behind a position. Any thread. */
+    /** Requests the entries after the position {@code from}. Any thread may call this. */
     public CompletableFuture<Feed<byte[]>> ask(Feed.Position from, int maxBytes, Duration timeout) {
         final FeedRequest request = new FeedRequest(from, maxBytes, timeout);
         asked.post(request);
         return request.outcome;
     }
 
-    /** Serves the requests; after the applier. Returns how much was done. */
+    /** Serves the waiting requests, and returns how many arrived or made progress. Call it after the applier. */
     public int doWork(long nowNs) {
         int work = take(nowNs);
         horizon.poll();
@@ -89,6 +89,7 @@ public final class Feeds {
         return work;
     }
 
+    /** Moves new requests into {@code waiting}, and refuses those beyond its limit. Returns how many it handled. */
     private int take(long nowNs) {
         int taken = 0;
         for (FeedRequest request = asked.poll(); request != null; request = taken < most ? asked.poll() : null) {
@@ -104,7 +105,10 @@ public final class Feeds {
         return taken;
     }
 
-    /** Returns whether anything was copied or answered. */
+    /**
+     * Copies entries for {@code request}, and answers it if it is complete or has timed out. Returns whether it did
+     * either.
+     */
     private boolean serve(FeedRequest request, boolean mayRead, long nowNs) {
         final long before = request.index;
         final long lastIndex = horizon.lastIndex();
@@ -154,6 +158,7 @@ public final class Feeds {
             + request.term + ", as after an unsafe recovery" + RELOAD;
     }
 
+    /** Adds a log entry to the request being served, if consumers see its kind. Returns false to stop reading. */
     private boolean copy(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
         final FeedRequest request = served;
         final int bytes = Applier.ENTRY_BYTES + length;
@@ -190,7 +195,7 @@ public final class Feeds {
         return new Feed.Command<>(index, term, command);
     }
 
-    /** Returns when the next request's time is over. */
+    /** Returns when {@link #doWork} must next check the waiting requests, or {@code Long.MAX_VALUE} if none waits. */
     public long dueNs() {
         return waiting.isEmpty() ? Long.MAX_VALUE : dueNs;
     }

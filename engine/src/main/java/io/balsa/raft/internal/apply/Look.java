@@ -10,7 +10,10 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.internal.thread.NodeThread;
 
-/** A function of the state that a caller wants to have run between two commands, once the state is new enough. */
+/**
+ * Holds one call of {@code RaftNode.look}: a read-only function that runs between two commands, once the state is fresh
+ * enough for the requested kind of read.
+ */
 public final class Look<T> implements ReadCompletion {
     /** The timeout of a caller that has named none. */
     public static final long NO_TIMEOUT = Long.MAX_VALUE;
@@ -21,7 +24,7 @@ public final class Look<T> implements ReadCompletion {
     private final CompletableFuture<LookOutcome<T>> outcome = new CompletableFuture<>();
     private T value;
 
-    /** @param queue takes this once the state is new enough */
+    /** Creates a look that passes itself to {@code queue} once the state is fresh enough. */
     public Look(Supplier<? extends T> function, long timeoutNs, Consumer<Look<?>> queue) {
         this.function = Objects.requireNonNull(function, "function");
         this.timeoutNs = timeoutNs;
@@ -32,7 +35,7 @@ public final class Look<T> implements ReadCompletion {
         return timeoutNs;
     }
 
-    /** Completed on the loop; exceptionally with what the function threw. Who cancels it wants no answer any more. */
+    /** Returns the caller's future, which fails with whatever the function throws. Cancelling it abandons the look. */
     public CompletableFuture<LookOutcome<T>> outcome() {
         return outcome;
     }
@@ -53,10 +56,10 @@ public final class Look<T> implements ReadCompletion {
     }
 
     /**
-     * Tells the caller. The owner of the loop.
+     * Completes the caller's future. Only the owner of the loop calls this.
      *
-     * @param index   of the state that the function saw
-     * @param failure what it threw, or null
+     * @param index the applied index of the state that the function saw
+     * @param failure what the function threw, or null
      */
     void finish(long index, Throwable failure) {
         NodeThread.enterUserCode(); // what is chained to the future runs here

@@ -11,6 +11,7 @@ final class LookTimes {
     private int next;
     private long sumNs;
 
+    /** Records the delay that one {@link Look} has caused. Only the newest {@code KEPT} delays count. */
     void add(long delayNs) {
         sumNs += delayNs - delaysNs[next];
         delaysNs[next] = delayNs;
@@ -18,7 +19,7 @@ final class LookTimes {
         count = Math.min(count + 1, KEPT);
     }
 
-    /** Forgets the looks if none has followed them for longer than they took together: that load is over. */
+    /** Forgets the recorded delays if {@code idleNs} exceeds their sum, since that load is over. */
     void onIdle(long idleNs) {
         if (sumNs > 0 && idleNs > sumNs) {
             Arrays.fill(delaysNs, 0);
@@ -27,7 +28,9 @@ final class LookTimes {
         }
     }
 
-    /** Returns the mean without the longest, so that one slow look gets no others refused; 0 while it is unknown. */
+    /**
+     * Returns the mean delay without the longest, so that one slow look gets no others refused; 0 with fewer than two.
+     */
     long usualNs() {
         long longestNs = 0;
         for (final long delayNs : delaysNs) {

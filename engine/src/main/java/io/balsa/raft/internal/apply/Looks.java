@@ -14,14 +14,14 @@ import io.balsa.raft.internal.call.Backlog;
 import io.balsa.raft.internal.call.Proposals;
 
 /**
- * Queues the functions of the state that may run now, until it is their {@linkplain Turns turn}. It refuses one that
+ * Queues each {@link Look} whose state is fresh enough, until it is its {@linkplain Turns turn}. It refuses one that
  * would wait for more than half of its caller's timeout: in a longer queue each look would begin just before its caller
  * leaves, and end too late. Belongs to the loop.
  */
 public final class Looks {
     private final int most;
     private final SequencedSet<Look<?>> waiting = new LinkedHashSet<>();
-    /** Those whose callers have left. Any thread adds to it. */
+    /** The looks whose callers have cancelled them. Any thread adds to it. */
     private final Queue<Look<?>> abandoned = new ConcurrentLinkedQueue<>();
     private final Turns turns = new Turns();
     private final LookTimes times = new LookTimes();
@@ -31,18 +31,23 @@ public final class Looks {
     private long beganNs;
     private long endedNs;
 
-    /** @param most may wait at once */
+    /** Creates a queue in which up to {@code maxWaiting} looks may wait. */
     public Looks(int most) {
         this.most = most;
     }
 
-    /** Asks for leave to read, after which the function waits here for its turn. Any thread. */
+    /**
+     * Requests a read of the kind {@code reading}, and queues {@code function} once that is confirmed. Any thread may
+     * call this.
+     */
     public <T> CompletableFuture<LookOutcome<T>> ask(Supplier<? extends T> function, Reading reading,
                                                      Proposals<?> proposals) {
         return ask(function, reading, Look.NO_TIMEOUT, proposals);
     }
 
-    /** As above, for a caller who cancels the future after {@code timeoutNs}. */
+    /**
+     * Requests a read and then queues {@code function}, for a caller who cancels the future after {@code timeoutNs}.
+     */
     public <T> CompletableFuture<LookOutcome<T>> ask(Supplier<? extends T> function, Reading reading, long timeoutNs,
                                                      Proposals<?> proposals) {
         final Look<T> look = new Look<>(function, timeoutNs, this::add);
@@ -53,13 +58,14 @@ public final class Looks {
         return look.outcome();
     }
 
-    /** A cycle begins. */
+    /** Begins a cycle: records its time, and drops the cancelled looks. */
     public void at(long cycleNowNs) {
         nowNs = cycleNowNs;
         turns.at(nowNs);
         dropAbandoned();
     }
 
+    /** Queues {@code look}, or refuses it as overloaded if the queue is full or the wait would be too long. */
     public void add(Look<?> look) {
         dropAbandoned();
         if (running == null && waiting.isEmpty()) {
@@ -88,7 +94,7 @@ public final class Looks {
     }
 
     /**
-     * Returns whether one waits and may begin now.
+     * Returns whether a look waits and may begin now.
      *
      * @param commandsWait whether there is a command to be applied
      */
@@ -96,12 +102,12 @@ public final class Looks {
         return !waiting.isEmpty() && turns.isLooksTurn(commandsWait);
     }
 
-    /** Returns when one may begin although nothing has come. */
+    /** Returns when the pause of the waiting looks ends, or {@code Long.MAX_VALUE} if none is paused. */
     public long dueNs() {
         return waiting.isEmpty() ? Long.MAX_VALUE : turns.dueNs();
     }
 
-    /** Takes the next one that is {@linkplain #areDue due} and that its caller still waits for; null if none is. */
+    /** Removes and returns the next look that is {@linkplain #areDue due} and not cancelled; null if there is none. */
     Look<?> next(boolean commandsWait) {
         while (areDue(commandsWait)) {
             final Look<?> look = waiting.removeFirst();
@@ -114,19 +120,22 @@ public final class Looks {
         return null;
     }
 
-    /** The function has returned. */
+    /** Records that the running look has returned after {@code tookNs}. */
     void finished(long tookNs) {
         running = null;
         endedNs = Math.max(nowNs, beganNs + tookNs); // the cycle is older than a look that kept the loop
         times.add(turns.onLook(tookNs));
     }
 
-    /** An entry was applied. */
+    /** Charges the {@code tookNs} of an applied entry to the commands' share of the time. */
     void onEntry(long tookNs) {
         turns.onEntry(tookNs, !waiting.isEmpty());
     }
 
-    /** Tells all who wait that the node has stopped, also whose function is running. The loop, or whoever ends it. */
+    /**
+     * Answers the running look and all waiting ones with {@code STOPPED}. The loop calls this, or the thread that ends
+     * it.
+     */
     public void stop() {
         if (running != null) {
             running.onNotReadable(Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);

@@ -20,7 +20,10 @@ import io.balsa.raft.spi.Timed;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.io.DirectBufferInputStream;
 
-/** Writes and checks the marks of a machine whose state is on disk. Used at the start and within its calls only. */
+/**
+ * Writes and checks the {@link StateMark} that each checkpoint stores with a state on disk. It is used only at the
+ * start and within calls of the state machine.
+ */
 public final class MarkedState {
     private static final String REBUILD = "start this node with BalsaNode.rebuild(true), so that its peers restore it";
     private static final String REPLACE =
@@ -39,9 +42,9 @@ public final class MarkedState {
     }
 
     /**
-     * Opens the state and returns its mark.
+     * Opens the state, and returns the mark of its last checkpoint if it has one.
      *
-     * @param currentTerm as the directory has kept it
+     * @param currentTerm the term that is stored in the node's directory
      * @throws RaftException when the mark does not belong to this directory
      */
     public Optional<StateMark> open(long currentTerm) {
@@ -61,10 +64,10 @@ public final class MarkedState {
     }
 
     /**
-     * Prepares the machine for its first command.
+     * Prepares the state machine for its first command.
      *
-     * @param mark the state to go on with; empty to begin from nothing or from a snapshot
-     * @throws RaftException when the state contradicts the mark, or the machine offers no view
+     * @param mark the checkpoint to resume from; if it is empty, the state on disk is cleared
+     * @throws RaftException when the state contradicts the mark, or the state machine offers no view
      */
     public void begin(Optional<StateMark> mark) {
         try {
@@ -83,6 +86,7 @@ public final class MarkedState {
             + " member that lags could never catch up; implement freeze and restore")).release();
     }
 
+    /** Restores the sessions from {@code mark}, checks the state against it, and forces a new checkpoint. */
     private void resume(StateMark mark) throws IOException {
         final int level = mark.members().map(entry -> entry.membership().level()).orElse(Levels.FIRST);
         machine.onLevel(level);
@@ -106,13 +110,18 @@ public final class MarkedState {
         disk.checkpoint(withKeptReplies(mark).encode()).run();
     }
 
-    /** A mark may bring more replies than this member keeps. */
+    /**
+     * Returns {@code mark} with the present session table, since this member may keep fewer replies than the mark has.
+     */
     private StateMark withKeptReplies(StateMark mark) throws IOException {
         return new StateMark(mark.clusterId(), mark.nodeId(), mark.storeId(), mark.index(), mark.term(),
             mark.stateHash(), mark.time(), mark.date(), mark.members(), writeSessions());
     }
 
-    /** A rebuild never clears such a state: a changed program would meet this at every member, and lose them all. */
+    /**
+     * Returns the exception for a state that contradicts its mark. A rebuild never clears such a state by itself: a
+     * changed program would find the contradiction at every member, and lose all copies.
+     */
     private static LogCorruptException contradiction(StateMark mark, String finding, String cure) {
         return new LogCorruptException("the state on disk is not the one after entry " + mark.index() + " (" + finding
             + "): " + cure + ", delete the state, and " + REBUILD);
@@ -135,12 +144,13 @@ public final class MarkedState {
         return new UnsafeBuffer(table.toByteArray());
     }
 
-    /** Commits the state after this entry with its mark. */
+    /** Commits the state after the entry {@code index} with its mark. Returns the action that makes both durable. */
     OnDisk.Force checkpoint(long index, long term, int level, Optional<Membership.Entry> members) throws IOException {
         return disk.checkpoint(new StateMark(owner.clusterId(), owner.nodeId(), owner.storeId(), index, term,
             digests.stored(level), time(), date(), members, writeSessions()).encode());
     }
 
+    /** Deletes the state on disk, before a restore. */
     void clear() throws IOException {
         disk.clear();
     }

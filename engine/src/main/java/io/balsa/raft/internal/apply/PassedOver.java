@@ -9,7 +9,7 @@ final class PassedOver {
     static final PassedOver NONE = new PassedOver(Set.of());
 
     private final EntryId[] named;
-    /** A pipelined caller may have left a thousand such entries, and later entries must not pay for their names. */
+    /** The highest index in {@code named}. It spares later entries the search, which may cover a thousand ids. */
     private final long lastIndex;
 
     PassedOver(Set<EntryId> entries) {

@@ -35,7 +35,10 @@ final class StateDigests {
         return compared != stored && HashVersions.areComparable(compared, stored) && stored != ofSessionsAlone();
     }
 
-    /** Older members expect this in the snapshot of a machine without a digest. */
+    /**
+     * Returns the digest of the sessions alone, which older members expect in the snapshot of a state machine without a
+     * digest; {@link StateMachine#NO_HASH} without sessions.
+     */
     private long ofSessionsAlone() {
         return machine instanceof SessionMachine<?> sessions ? sessions.withSessions(StateMachine.NO_HASH)
             : StateMachine.NO_HASH;

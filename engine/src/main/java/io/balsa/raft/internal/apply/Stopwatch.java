@@ -14,9 +14,9 @@ import io.balsa.raft.internal.thread.LoopOwner;
  */
 final class Stopwatch {
     private static final int MAX_CALLS = 16;
-    /** A lap is quick while the budget holds so many of it. */
+    /** A lap is quick if it takes less than the budget divided by this number. */
     private static final int LAPS_IN_BUDGET = 8;
-    /** A stretched batch lasts so many times the rest of the cycle before it. */
+    /** A stretched batch may last this many times as long as the gap since the previous batch. */
     private static final int STRETCH = 4;
 
     private final LongSupplier clock;
@@ -38,10 +38,12 @@ final class Stopwatch {
         longestNs = budgetNs;
     }
 
+    /** Allows a batch to last up to {@code limitNs} if the previous one has left work. */
     void stretchUpTo(long limitNs) {
         longestNs = Math.max(budgetNs, limitNs);
     }
 
+    /** Starts the calls of one cycle, and sets their deadline. */
     void beginBatch() {
         final long lastEndNs = readNs;
         lapCalls = 1;
@@ -51,7 +53,10 @@ final class Stopwatch {
         hasLeftWork = false;
     }
 
-    /** With work left the loop stays awake, so the time until the next batch is the rest of a cycle. */
+    /**
+     * Ends a batch. If it {@code leavesWork}, the loop stays awake, so the gap until the next batch measures the rest
+     * of a cycle.
+     */
     void endBatch(boolean leavesWork) {
         hasLeftWork = leavesWork;
     }
@@ -62,7 +67,7 @@ final class Stopwatch {
         callsLeft = 0;
     }
 
-    /** Returns when the lap of the call that begins now began. */
+    /** Starts a new lap if one is due, and returns the start time of the current lap. */
     long beforeCall() {
         if (callsLeft == 0 || polls != loopOwner.polls()) {
             beginLap();
@@ -70,7 +75,7 @@ final class Stopwatch {
         return readNs;
     }
 
-    /** Returns the time if the call has ended its lap, and otherwise when that lap began. */
+    /** Counts a call. Returns the present time if that ends the lap, and otherwise the lap's start time. */
     long afterCall() {
         if (--callsLeft == 0 || polls != loopOwner.polls()) {
             final long beganNs = readNs;
@@ -82,6 +87,7 @@ final class Stopwatch {
         return readNs;
     }
 
+    /** Returns whether the last reading of the clock was before the batch's deadline. */
     boolean hasTimeLeft() {
         return readNs - deadlineNs < 0;
     }
@@ -91,7 +97,7 @@ final class Stopwatch {
         return Math.max(0, readNs - batchStartNs - budgetNs);
     }
 
-    /** Whether the last lap of this batch was quick. */
+    /** Returns whether the last lap of this batch was quick. */
     boolean areCallsQuick() {
         return lapCalls > 1;
     }

@@ -28,13 +28,15 @@ final class TimeEntry {
     private TimeEntry() {
     }
 
-    /** Returns the length. */
+    /** Writes an entry with the time since 1970 at offset 0, and returns its length in bytes. */
     static int putAbsolute(MutableDirectBuffer entry, long millis) {
         entry.putLong(0, millis, LITTLE_ENDIAN);
         return FieldRanges.ABSOLUTE_TIME_BYTES;
     }
 
-    /** Returns the length. */
+    /**
+     * Writes an entry with the elapsed time and the bounds of the date at offset 0, and returns its length in bytes.
+     */
     static int putElapsed(MutableDirectBuffer entry, long elapsedMs, long earliestMs, long latestMs) {
         entry.putLong(0, elapsedMs, LITTLE_ENDIAN);
         entry.putLong(Long.BYTES, earliestMs, LITTLE_ENDIAN);

@@ -5,17 +5,17 @@ import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 
-/** A call of a state machine that is told the time as well. */
+/** Extends the calls of a {@link Timed} state machine: applies time entries, and caches its times for the loop. */
 public final class TimedCall<R> extends ApplyCall<R> {
     private final Timed timed;
     final boolean countsLifetimes;
-    /** What the machine said after the last call that may have changed it. */
+    /** The state machine's time after the last entry or restore; {@code date} and {@code wakeAt} are read with it. */
     long now;
     long date;
     long wakeAt;
-    /** Counts those calls. */
+    /** Counts how often those values were read. */
     long changes;
-    /** What the machine was told last; belongs to the loop. */
+    /** The last value passed to {@link Timed#onLag}. It belongs to the loop. */
     private boolean lags;
 
     TimedCall(StateMachine<R> stateMachine, SnapshotStore snapshots) {
@@ -25,7 +25,7 @@ public final class TimedCall<R> extends ApplyCall<R> {
         seeState();
     }
 
-    /** Tells the machine when the time begins or ceases to lag. */
+    /** Tells the state machine when the time begins or ceases to lag. */
     void tellLag(boolean lagsNow) {
         if (lags != lagsNow) {
             lags = lagsNow;

@@ -11,7 +11,10 @@ import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.RaftLog;
 import org.jspecify.annotations.Nullable;
 
-/** Commands for a state machine that is told the time: an entry that says it goes before those of a millisecond. */
+/**
+ * Appends commands for a {@link io.balsa.raft.Timed} state machine, with a time entry before them whenever the time has
+ * moved.
+ */
 public final class TimedProposals<R> extends Proposals<R> {
     private final ClusterTime time;
     private boolean cycleHasTime;
@@ -22,12 +25,17 @@ public final class TimedProposals<R> extends Proposals<R> {
         this.time = time;
     }
 
+    /** Polls {@link ClusterTime} for timers that are due, and then drains the commands. */
     @Override
     public int drain(int limit) {
         cycleHasTime = false;
         return time.poll() + super.drain(limit);
     }
 
+    /**
+     * Returns whether the log has room for a command, after appending the time entry that must precede it. The answer
+     * is also {@code BUSY} while the leader waits to learn the time.
+     */
     @Override
     public RaftLog.@Nullable Room roomFor(int commandLength) {
         final RaftLog.Room room = super.roomFor(commandLength);

@@ -10,7 +10,7 @@ package io.balsa.raft.internal.apply;
  */
 final class Turns {
     private static final int PAUSES_IN_A_LOOK = 10;
-    /** The loop sleeps no shorter. */
+    /** Shorter pauses are skipped, since the loop cannot sleep for less. */
     private static final long SHORTEST_PAUSE_NS = 1_000_000;
 
     /** The time that commands are owed; negative where looks are owed some. */
@@ -23,7 +23,7 @@ final class Turns {
     private boolean mayPause;
     private boolean haveCommandsFollowed;
 
-    /** A cycle begins. */
+    /** Begins a cycle, which starts or ends the pause after a slow look. */
     void at(long nowNs) {
         if (nextPauseNs > 0) {
             pauseEndNs = nowNs + nextPauseNs;
@@ -42,12 +42,12 @@ final class Turns {
         return mayPause && haveCommandsFollowed;
     }
 
-    /** Returns when a pause of the looks ends. */
+    /** Returns when the pause of the looks ends, or {@code Long.MAX_VALUE} outside a pause. */
     long dueNs() {
         return isPaused() ? pauseEndNs : Long.MAX_VALUE;
     }
 
-    /** An entry was applied. */
+    /** Deducts the {@code tookNs} of an applied entry from the time that commands are owed. */
     void onEntry(long tookNs, boolean looksWait) {
         haveCommandsFollowed = true;
         if (looksWait) {
@@ -58,7 +58,10 @@ final class Turns {
         }
     }
 
-    /** A look has ended. Returns for how long it has delayed the next one, with the commands' share. */
+    /**
+     * Credits the {@code tookNs} of a look to the commands. Returns for how long it delays the next look, with the
+     * commands' share.
+     */
     long onLook(long tookNs) {
         final long delayNs = tookNs + Math.min(tookNs, commandsNs);
         owedNs = Math.min(owedNs, 0) + Math.max(1, tookNs);

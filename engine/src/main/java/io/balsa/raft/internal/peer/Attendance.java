@@ -10,7 +10,7 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Transport;
 
-/** Notes for the log, once each, when a leader loses a follower, has it back, or loses its majority. */
+/** Queues one log message each time a follower falls silent or answers again, or the leader loses its majority. */
 public final class Attendance implements Rows.Table {
     /** Further notices are dropped: a node without threads of its own has no reader for them. */
     private static final int MAX_NOTICES = 2 * Rows.MAX;
@@ -21,9 +21,9 @@ public final class Attendance implements Rows.Table {
     private final Transport transport;
     private final long electionTimeoutNs;
     private final Queue<Notice> notices = new ArrayBlockingQueue<>(MAX_NOTICES);
-    /** Since when this node has led that member, and expects its answers. */
+    /** The time since which this node has led each member, or {@code NEVER}. */
     private final long[] expectedNs = new long[Rows.MAX];
-    /** Since when a follower has been silent that was reported as lost. */
+    /** When each follower that was reported as lost was last heard; {@code NEVER} for the others. */
     private final long[] lostNs = new long[Rows.MAX];
     /** Null unless the member is hosted. */
     private SilentHosts hosts;
@@ -37,7 +37,7 @@ public final class Attendance implements Rows.Table {
         }
     }
 
-    /** One line of the log. Its reader makes the words, which would take the loop's time. */
+    /** Holds the facts of one log message. The thread that logs it formats the text, which saves the loop's time. */
     public record Notice(Kind kind, List<Peer> peers, long silentNs, long madeNs) {
         public String describe() {
             final String names = peers.stream().map(Peer::describe).collect(Collectors.joining(", "));
@@ -71,7 +71,10 @@ public final class Attendance implements Rows.Table {
         lostNs[row] = NEVER;
     }
 
-    /** Called at intervals, after the frames that have arrived were read. */
+    /**
+     * Queues a notice for each follower that has been silent for two election timeouts, or is back. Call it at
+     * intervals, after reading the frames that have arrived.
+     */
     public void poll(boolean leads, Members members, long nowNs) {
         for (int row = 0; row < links.rows().count(); row++) {
             if (!leads || links.isFree(row)) {
@@ -100,12 +103,16 @@ public final class Attendance implements Rows.Table {
         return hosts != null && (silentNs < SilentHosts.MIN_SILENCE_NS || hosts.explains(id, transport.addressOf(id)));
     }
 
-    /** Returns whether this notice is of a majority on silent hosts, which are logged in its place. Any thread. */
+    /**
+     * Returns whether {@code notice} reports a majority that was lost to silent hosts alone. The call reports such
+     * hosts to {@link SilentHosts}, which logs them in place of the notice. Any thread may call this.
+     */
     public boolean isLeftToHost(Notice notice) {
         return hosts != null && notice.kind == Kind.NO_MAJORITY && !notice.peers.isEmpty()
             && notice.peers.stream().allMatch(peer -> hosts.reportIfSilent(peer.id, peer.address));
     }
 
+    /** Queues a notice that this leader has lost its majority, which lists the silent voters. */
     public void onQuorumLost(Members members, long nowNs) {
         final List<Peer> silent = new ArrayList<>();
         for (int row = 0; row < links.rows().count(); row++) {
@@ -121,7 +128,9 @@ public final class Attendance implements Rows.Table {
         return new Peer(links.id(row), transport.addressOf(links.id(row)));
     }
 
-    /** Removes the oldest notice; null if none was made by this time. Any thread. */
+    /**
+     * Removes and returns the oldest notice, or null if none was made by {@code madeByNs}. Any thread may call this.
+     */
     public synchronized Notice nextNotice(long madeByNs) {
         final Notice oldest = notices.peek();
         return oldest != null && oldest.madeNs() <= madeByNs ? notices.poll() : null;

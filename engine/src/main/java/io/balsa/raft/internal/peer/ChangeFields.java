@@ -68,12 +68,12 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
             : Optional.empty();
     }
 
-    /** Whether it sets the lease or the priorities, which leaves the members as they are. */
+    /** Returns whether this change sets the lease or the priorities, which leaves the members as they are. */
     public boolean isPolicy() {
         return kind == ChangeKind.LEASE || kind == ChangeKind.PRIORITIES;
     }
 
-    /** As {@link Change#isDone}. */
+    /** Returns whether the membership {@code now} already reflects this change; see {@link Change#isDone}. */
     public boolean isDone(Membership now) {
         return switch (kind) {
             case LEASE -> now.lease().toMillis() == member;
@@ -86,7 +86,7 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
         };
     }
 
-    /** As {@link Change#from}. */
+    /** Returns the membership that this change asks for, starting from {@code now}; see {@link Change#from}. */
     public Membership from(Membership now) {
         return switch (kind) {
             case LEASE -> now.withLease(Duration.ofMillis(member));

@@ -14,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * window again. To Raft these frames are merely late, and those that are dropped here are lost.
  */
 public final class DeferredAppends {
-    /** The part offset of a message without entries, which so precedes the entries behind the same index. */
+    /** The part offset of a message without entries. It sorts before entries with the same {@code prevLogIndex}. */
     public static final int EMPTY = -1;
 
     private final IntPredicate isBusy;
@@ -55,9 +55,9 @@ public final class DeferredAppends {
     }
 
     /**
-     * Notes a message of a leader, heartbeats too, and drops the frames of earlier terms.
+     * Notes any message of a leader, including a heartbeat, and drops the frames of earlier terms.
      *
-     * @return whether it may be deferred: it has just arrived, and is of the newest term
+     * @return whether the message may be deferred; false if it is being replayed, or is of an earlier term
      */
     public boolean onArrival(long leaderTerm, long nowNs) {
         if (replaying || leaderTerm < term) {
@@ -72,11 +72,11 @@ public final class DeferredAppends {
     }
 
     /**
-     * Takes a frame if it has to wait, for room in the log or behind others. Repeats are dropped, and so is what
-     * exceeds the memory.
+     * Queues a copy of a frame that must wait, for room in the log or behind other frames. Such a frame is dropped if
+     * it is a duplicate or exceeds the memory limit.
      *
-     * @param commandBytes the room that it needs
-     * @return false if the caller is to handle it now
+     * @param commandBytes the room that the frame needs in the log
+     * @return true if the frame was queued or dropped; false if the caller must handle it now
      */
     public boolean defer(DirectBuffer buffer, int offset, int length, long prevLogIndex, int partOffset,
                          int commandBytes) {
@@ -109,11 +109,15 @@ public final class DeferredAppends {
         return new UnsafeBuffer(copy);
     }
 
+    /** Returns whether any frames are queued. */
     public boolean areWaiting() {
         return !frames.isEmpty();
     }
 
-    /** Hands over the frames whose wait has ended, at most {@code limit}. Returns how many. */
+    /**
+     * Passes up to {@code limit} queued frames to {@code handler} while the log has room, and returns their number.
+     * Drops all frames instead once the leader has been silent for half an election timeout.
+     */
     public int replay(Transport.FrameHandler handler, int limit, long nowNs) {
         if (areWaiting() && nowNs - heardNs >= electionTimeoutNs / 2) {
             clear(); // each would count as a sign of life, and put off the election

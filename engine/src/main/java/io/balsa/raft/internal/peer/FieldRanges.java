@@ -15,8 +15,9 @@ import io.balsa.raft.wire.VoteDecoder;
 import io.balsa.raft.wire.Wish;
 
 /**
- * Checks that the fixed fields of a message hold values that a peer can have written. The decoders throw at an unknown
- * enum value, and the core computes with terms and indexes unchecked. Fields that are only compared may hold anything.
+ * Checks that the fixed fields of a message have values that a peer can have written; each {@code hold} method returns
+ * whether they do. The decoders throw at an unknown enum value, and the core computes with terms and indexes unchecked.
+ * Fields that are only compared may have any value.
  */
 public final class FieldRanges {
     /** The lengths of the two forms of a {@link RaftLog#TIME} entry. */
@@ -78,16 +79,21 @@ public final class FieldRanges {
         return areNumbers(result.term() | result.position() | result.written());
     }
 
-    /** Whether a leader of {@code leaderTerm} can have this entry behind one of {@code termBefore}. */
+    /** Returns whether a leader of {@code leaderTerm} can have this entry behind one of {@code termBefore}. */
     public static boolean isEntry(long termBefore, long term, long leaderTerm, byte kind, int length) {
         return term > 0 && term >= termBefore && term <= leaderTerm
             && (kind != RaftLog.TIME || length == ABSOLUTE_TIME_BYTES || length == ELAPSED_TIME_BYTES);
     }
 
+    /**
+     * Returns whether all values that were ORed into {@code bitsOfAll} are non-negative and fit into
+     * {@code NUMBER_BITS}.
+     */
     private static boolean areNumbers(long bitsOfAll) {
         return bitsOfAll >>> NUMBER_BITS == 0;
     }
 
+    /** Returns whether all values that were ORed into {@code bitsOfAll} are 0 or 1. */
     private static boolean areFlags(int bitsOfAll) {
         return bitsOfAll >>> 1 == 0;
     }

@@ -19,9 +19,9 @@ import io.balsa.raft.core.Rows;
  * the copy grants before its detection count.
  */
 public final class Links implements Rows.Table {
-    /** In place of an incarnation or a storage id that is not known yet. */
+    /** Stands for an incarnation or a storage id that is not known yet. */
     public static final long UNKNOWN = 0;
-    /** In place of a recovered term or index: the peer knows that it lost data, and does not count. */
+    /** Stands for a recovered term or index if the peer knows that it lost data, and does not count. */
     public static final long NO_CLAIM = Long.MAX_VALUE;
 
     public final String[] advertised = new String[Rows.MAX];
@@ -61,6 +61,7 @@ public final class Links implements Rows.Table {
         roundTripNs[row] = 0;
     }
 
+    /** Returns the id of this member's present incarnation. */
     public long ownBoot() {
         return ownBoot;
     }
@@ -81,6 +82,7 @@ public final class Links implements Rows.Table {
         return rows.isFree(row);
     }
 
+    /** Returns the id of the present incarnation of the peer in {@code row}, or {@link #UNKNOWN}. */
     public long boot(int row) {
         return boot[row];
     }
@@ -138,7 +140,10 @@ public final class Links implements Rows.Table {
         return promisedTerm[row] == term ? promisedIndex[row] : 0;
     }
 
-    /** Returns whether a frame names both present incarnations. May learn the sender's. */
+    /**
+     * Returns whether a frame names the present incarnations of both sides, and its sender is no older copy. Before the
+     * first handshake, the call also adopts a newer {@code fromBoot}.
+     */
     public boolean fits(int row, long fromBoot, long toBoot) {
         if (toBoot != ownBoot) {
             return false;
@@ -191,8 +196,9 @@ public final class Links implements Rows.Table {
     }
 
     /**
-     * Returns whether to send this peer a handshake now: at intervals, until its own names this member's present
-     * incarnation. Only then has it compared that incarnation with the promises that it remembers.
+     * Returns whether the caller must send this peer a handshake now, and if so counts it as sent. Handshakes repeat
+     * until the peer's own names this member's present incarnation. Only then has the peer compared that incarnation
+     * with the promises that it remembers.
      */
     public boolean handshakeIsDue(int row, long nowNs) {
         return !answered[row] && mayHandshake(row, nowNs);
@@ -208,7 +214,7 @@ public final class Links implements Rows.Table {
         Arrays.fill(answered, false);
     }
 
-    /** Returns when the next handshake is due. */
+    /** Returns when the next handshake is due, or {@code Long.MAX_VALUE} if all peers have answered. */
     public long handshakeDueNs() {
         long dueNs = Long.MAX_VALUE;
         for (int row = 0; row < rows.count(); row++) {
@@ -217,7 +223,7 @@ public final class Links implements Rows.Table {
         return dueNs;
     }
 
-    /** Limits the rate of handshakes to one peer; true means that the caller sends one now. */
+    /** Returns whether the rate limit allows a handshake to this peer now, and if so counts it as sent. */
     public boolean mayHandshake(int row, long nowNs) {
         if (nowNs < nextHandshakeNs(row)) {
             return false;

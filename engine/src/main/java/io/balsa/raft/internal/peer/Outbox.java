@@ -39,8 +39,9 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Encodes what this node says and hands it to the transport. A frame that is not taken is lost, which Raft expects of
- * any network; only {@link #appendEntries} and {@link #installSnapshot} tell their callers, who send it again.
+ * Encodes this node's messages and offers them to the transport. A method that is named after a message sends it to the
+ * peer in {@code row}. A frame that the transport refuses is lost, which Raft expects of any network. Only the methods
+ * that send entries or snapshots report a refusal, so that their callers can retry.
  */
 public final class Outbox implements Rows.Table, Shrinkable {
     /** Writes what this member says of itself in a handshake. */
@@ -56,11 +57,14 @@ public final class Outbox implements Rows.Table, Shrinkable {
 
     /** The entry that one peer is sent in parts. */
     private static final class LongEntry {
-        /** Made when the transport refuses a part: the log would read and verify the whole entry for each attempt. */
+        /**
+         * The unsent bytes, copied when the transport refuses a part. The log would verify the whole entry for each
+         * retry.
+         */
         private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
         /** Whether the leader has tried to send it since the last {@link Outbox#abandonStalledEntries}. */
         private boolean wasTried;
-        /** 0 unless parts are left to send. */
+        /** The entry's index while parts are left to send, and otherwise 0. */
         private long index;
         private long leaderTerm;
         private long term;
@@ -69,10 +73,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
         private int sent;
     }
 
-    /** In the reserved field of a Forward, which older programs leave 0: the sender reads a ForwardRefusal. */
+    /** This flag in the reserved field of a Forward says that the sender understands a ForwardRefusal. */
     public static final long TAKES_REFUSAL = 1;
 
-    /** In the reserved field of an AppendResult, above the backlog. Only a member with a priority sets it. */
+    /** This flag in the reserved field of an AppendResult says that the sender has a priority and could lead now. */
     public static final long READY_TO_LEAD = 1L << 31;
 
     private static final int ENTRY_OVERHEAD = AppendEntriesEncoder.EntriesEncoder.sbeBlockLength()
@@ -161,6 +165,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         longEntries[row] = new LongEntry();
     }
 
+    /** Sends a handshake. {@code answer} says whether it replies to one of the peer. */
     public void hello(int row, boolean answer) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         sendHandshake(row, answer);
@@ -172,7 +177,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
         sendHandshake(row, false);
     }
 
-    /** Tells an incarnation with another storage id than the row's that it is out, and adds these flags. */
+    /**
+     * Sends a handshake with the extra {@code flags}, which tells an incarnation whose storage id differs from the
+     * row's that it is removed.
+     */
     public void refusal(int row, long itsBoot, long itsStore, long flags) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(itsBoot)
             .reserved(helloFlags | introduction.flags() | flags);
@@ -196,7 +204,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         helloFlags |= flags;
     }
 
-    /** Whether this node votes and counts: said with every answer to a leader. */
+    /** Sets whether this node is a voter, which later handshakes and answers to AppendEntries report. */
     public void setVoting(boolean isVoting) {
         voter = isVoting;
     }
@@ -207,6 +215,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         durableIndex = itsDurableIndex;
     }
 
+    /** Returns the wire value of {@code durability}. */
     public static CountsWhen countsWhen(Durability durability) {
         return switch (durability) {
             case FORCED -> CountsWhen.FORCED;
@@ -220,7 +229,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         send(row, Transport.CONTROL, readmission.limit());
     }
 
-    /** Asks a leader up to where all is committed; it answers with the same number. */
+    /** Sends the leader a ReadIndex request. Its answer echoes {@code number}. */
     public void readQuestion(int row, long number) {
         address(readQuestion.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         readQuestion.number(number);
@@ -242,9 +251,9 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Asks a peer for its vote.
+     * Sends a RequestVote RPC.
      *
-     * @param admits 0, or the peer's directory, where the newest configuration here has it for a voter's
+     * @param admits the peer's storage id if the newest configuration lists it as a voter's; otherwise 0
      */
     public void requestVote(int row, long term, long lastLogIndex, long lastLogTerm, boolean preVote, boolean handOver,
                             long admits) {
@@ -312,7 +321,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return sent;
     }
 
-    /** How many bytes {@link #forwardRun} takes. */
+    /** Returns the greatest {@code length} that {@link #forwardRun} accepts. */
     public int maxRunBytes() {
         return maxAppendFrame - MessageHeaderEncoder.ENCODED_LENGTH - ForwardRunEncoder.BLOCK_LENGTH
             - ForwardRunEncoder.entriesHeaderLength();
@@ -338,7 +347,9 @@ public final class Outbox implements Rows.Table, Shrinkable {
         send(row, Transport.CONTROL, changeRequest.limit());
     }
 
-    /** Answers such a request, in as many parts as it takes. */
+    /**
+     * Answers a {@link #changeRequest}, in as many frames as {@code bytes} need. It stops at the first refused frame.
+     */
     public void changeAnswer(int row, long term, long ticket, ChangeVerdict verdict, long number, byte[] bytes) {
         int sent = 0;
         do {
@@ -351,17 +362,22 @@ public final class Outbox implements Rows.Table, Shrinkable {
         } while (send(row, Transport.APPEND, changeAnswer.limit()) == Transport.ACCEPTED && sent < bytes.length);
     }
 
-    /** As {@link Transport#undeliveredBytes}. */
+    /**
+     * Returns the {@link Transport#undeliveredBytes} for the peer in {@code row}, or 0 unless {@link Links#isKnown}
+     * holds.
+     */
     public long undeliveredBytes(int row, int stream) {
         return links.isKnown(row) ? transport.undeliveredBytes(links.id(row), stream) : 0;
     }
 
-    /** How many bytes of a snapshot go into one message. */
+    /** Returns how many bytes of a snapshot go into one message. */
     public int maxSnapshotBytes() {
         return maxSnapshotBytes;
     }
 
-    /** Returns the transport's code. */
+    /**
+     * Sends the {@code length} bytes at {@code position} of a snapshot. Returns the result of {@link Transport#offer}.
+     */
     public int installSnapshot(int row, long term, Snapshot snapshot, long position, DirectBuffer bytes, int offset,
                                int length) {
         address(installSnapshot.wrapAndApplyHeader(frame, 0, header).envelope(), row);
@@ -379,24 +395,25 @@ public final class Outbox implements Rows.Table, Shrinkable {
         send(row, Transport.CONTROL, snapshotResult.limit());
     }
 
-    /** Said with every answer to a leader. */
+    /** Sets whether this node's disk is full, which later answers to AppendEntries report. */
     public void setDiskFull(boolean full) {
         diskFull = full;
     }
 
-    /** Said with every answer to a leader. */
+    /** Sets the applied index, from which later answers to AppendEntries compute their backlog. */
     public void setAppliedIndex(long index) {
         appliedIndex = index;
     }
 
-    /** Said with every answer to a leader. */
+    /** Sets whether later answers to AppendEntries carry {@link #READY_TO_LEAD}. */
     public void setReadyToLead(boolean ready) {
         readyToLead = ready;
     }
 
     /**
-     * Returns how many entries up to this index wait to be applied, plus one, since older programs send 0; and
-     * {@link #READY_TO_LEAD}. The envelope's reserved field has 32 bits, too few for an index.
+     * Returns the reserved field of an AppendResult: the flag {@link #READY_TO_LEAD}, and the number of unapplied
+     * entries up to {@code heldIndex} plus one, since older versions send 0. The field has 32 bits, too few for an
+     * index.
      */
     private long backlog(long heldIndex) {
         return 1 + Math.clamp(heldIndex - appliedIndex, 0, READY_TO_LEAD - 2) + (readyToLead ? READY_TO_LEAD : 0);
@@ -434,22 +451,26 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return sendPacked(row, term);
     }
 
+    /**
+     * Sends the AppendEntries in {@code frame}, and keeps its entries for the next peer. Returns the transport's code.
+     */
     private int sendPacked(int row, long term) {
         final int code = send(row, Transport.APPEND, bytesSent);
         packedTerm = term;
         return code;
     }
 
-    /** The last entry that the last {@link #appendEntries} put into its frame. */
+    /** Returns the index of the last entry that the last {@link #appendEntries} put into its frame. */
     public long lastPacked() {
         return packed;
     }
 
-    /** The bytes of entries that the last {@link #appendEntries} sent. */
+    /** Returns the size of what the last {@link #appendEntries} sent: its frame, or the entry that went in parts. */
     public int bytesSent() {
         return bytesSent;
     }
 
+    /** Adds an entry to the frame. Returns false if it does not fit. */
     private boolean packEntry(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
         if (appendEntries.limit() + ENTRY_OVERHEAD + length > maxAppendFrame) {
             return false;
@@ -459,6 +480,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return true;
     }
 
+    /**
+     * Sends the remaining parts of the entry after {@code prevLogIndex}. Returns the transport's code for the last part
+     * tried.
+     */
     private int appendInParts(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         address(appendPart.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         appendPart.term(term).round(round).prevLogIndex(prevLogIndex).prevLogTerm(prevLogTerm)
@@ -553,6 +578,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
             .durableIndex(durableIndex.getAsLong());
     }
 
+    /** Fills in the cluster id, and the ids and incarnations of this node and of the peer in {@code row}. */
     private EnvelopeEncoder address(EnvelopeEncoder envelope, int row) {
         return envelope.clusterId(clusterId).fromBoot(ownBoot).toBoot(links.boot(row)).from(selfId).to(links.id(row))
             .reserved(0);
@@ -569,14 +595,14 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return code;
     }
 
-    /** Whether the transport was given anything since this was last asked. */
+    /** Returns whether the transport has accepted a frame since the last call, and clears that flag. */
     public boolean hasSpoken() {
         final boolean has = spoken;
         spoken = false;
         return has;
     }
 
-    /** Frames the transport did not take so far. */
+    /** Returns how many frames the transport has refused so far. */
     public long refused() {
         return refused;
     }

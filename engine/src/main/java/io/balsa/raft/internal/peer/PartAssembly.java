@@ -8,9 +8,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One long entry, put together from its parts. There is one leader, so there is one entry at a time; a part of another
- * entry, or of the same one from its beginning, starts anew, and a part out of order is dropped: the leader, hearing
- * nothing, sends all of them again.
+ * Reassembles an entry that is too long for one frame. There is one leader, so there is one entry at a time. A part at
+ * offset 0 starts a new entry. Any other part that is out of order is dropped, and the leader, which gets no
+ * acknowledgement, sends all parts again.
  */
 public final class PartAssembly implements Shrinkable {
     private static final int MAX_PATIENCE = 64;
@@ -24,11 +24,17 @@ public final class PartAssembly implements Shrinkable {
     private int assembled;
     /** Counts the calls of {@link #abandonIfStalled} since a part was last added. */
     private long checks;
-    /** An entry outlasts so many {@link #checks}. It grows when a part was merely late, so a slow link gets through. */
+    /**
+     * An entry is abandoned after more than this many {@link #checks}. It grows after a late part, so a slow link gets
+     * through.
+     */
     private int patience = 1;
     private boolean isAbandoned;
 
-    /** Returns true when this part made the entry whole: it lies in {@link #buffer()} from 0 on. */
+    /**
+     * Adds a part, or drops it. Returns true if that completes the entry, which is then in {@link #buffer()} at offset
+     * 0.
+     */
     public boolean add(int sender, long leaderTerm, long entryIndex, int commandLength, int partOffset,
                        DirectBuffer source, int offset, int partLength) {
         final boolean another = sender != from || leaderTerm != term || entryIndex != index || commandLength != length;

@@ -45,23 +45,25 @@ public final class PublishedLeadership {
         return advertised;
     }
 
+    /** Publishes the term and its leader. {@code leaderId} is {@code NO_LEADER} if none is known. */
     public void onLeader(long term, int leaderId) {
         publish(term, leaderId, current.level());
     }
 
-    /** An unsafe recovery enters a term without a change of role. */
+    /** Publishes a newer {@code term} without a leader. An unsafe recovery enters a term without a change of role. */
     public void onTerm(long term) {
         if (term > current.term()) {
             onLeader(term, NO_LEADER);
         }
     }
 
-    /** A peer has sent a handshake, which may advertise another address. */
+    /** Publishes the advertised addresses anew, since a peer's handshake may have changed one. */
     public void onHandshake() {
         listAdvertised();
         onLeader(current.term(), current.leaderId());
     }
 
+    /** Publishes the level as of the commit index {@code index}, and the addresses if the members have changed. */
     @SuppressWarnings("ReferenceEquality") // each change of the members makes another object
     public void onCommit(long index) {
         if (configurations.newest() != listed) {

@@ -9,7 +9,7 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import org.agrona.DirectBuffer;
 
-/** The entries of the AppendEntries message now being handled, where they lie in the receive buffer. */
+/** Indexes the entries of the AppendEntries message being handled. Their bytes stay in the receive buffer. */
 public final class ReceivedEntries implements EntryBatch {
     private DirectBuffer buffer;
     private long[] term = new long[64];
@@ -18,9 +18,10 @@ public final class ReceivedEntries implements EntryBatch {
     private int[] length = new int[64];
     private int count;
     private int totalBytes;
-    /** The first entry that is none of the usual ones; nearly always there is none. */
+    /** The position of the first entry that is neither a command nor a no-op, or {@code Integer.MAX_VALUE}. */
     private int firstUnusual;
 
+    /** Starts an empty batch, whose entries will lie in {@code source}. */
     public void clear(DirectBuffer source) {
         buffer = source;
         count = 0;
@@ -45,6 +46,7 @@ public final class ReceivedEntries implements EntryBatch {
         totalBytes += commandLength;
     }
 
+    /** Returns the sum of the lengths of the entries' commands. */
     public int totalBytes() {
         return totalBytes;
     }
@@ -86,7 +88,7 @@ public final class ReceivedEntries implements EntryBatch {
         return -1;
     }
 
-    /** Nobody may pass over an entry that others carry out. */
+    /** Throws a {@link RaftException} for an unknown kind. Skipping an entry that other members apply would diverge. */
     public static void requireKnown(byte entryKind) {
         if (entryKind < RaftLog.NO_OP || entryKind > RaftLog.SESSION) {
             throw new RaftException("the log of this group has an entry of kind " + entryKind + ", which this program "

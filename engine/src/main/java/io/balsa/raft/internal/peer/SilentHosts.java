@@ -39,7 +39,11 @@ public final class SilentHosts {
         }
     }
 
-    /** @param isHeard tells whether the host with this id has sent something within about a second */
+    /**
+     * Creates a record without outages.
+     *
+     * @param isHeard tells whether the host with this id has sent something within about a second
+     */
     public SilentHosts(IntPredicate isHeard, LongSupplier clock, NodeLog log) {
         this.isHeard = isHeard;
         this.clock = clock;
@@ -60,7 +64,9 @@ public final class SilentHosts {
         return true;
     }
 
-    /** Returns whether a member is missing because its host is silent, or has only just returned. */
+    /**
+     * Returns whether the host {@code id} is silent or has only just returned. A silent host is recorded for the log.
+     */
     synchronized boolean explains(int id, String address) {
         return reportIfSilent(id, address) || outages.containsKey(id);
     }

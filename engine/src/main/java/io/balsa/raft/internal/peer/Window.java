@@ -3,12 +3,12 @@ package io.balsa.raft.internal.peer;
 import java.util.Arrays;
 
 /**
- * What is on its way to one follower: the bytes of entries sent and not yet durable over there. Full when those that
- * the transport has delivered reach the limit, so that one message always goes, however long. The transport's
- * congestion control bounds the others, and so the window grows with the path.
+ * Limits the bytes in flight to one follower, which are the entries sent and not yet acknowledged as durable. The
+ * window is full once those that the transport has delivered reach the limit, so one message of any length can always
+ * go. The transport's congestion control bounds the undelivered bytes, so the window grows with the path.
  */
 public final class Window {
-    /** The most that a path adds to the limit: three times what 1 Gbit/s carries in 80 ms. */
+    /** At most this many undelivered bytes are exempt from the limit: three times what 1 Gbit/s carries in 80 ms. */
     static final int MAX_UNDELIVERED = 32 << 20;
     private static final int INITIAL_MESSAGES = 1024;
 
@@ -24,10 +24,10 @@ public final class Window {
     }
 
     /**
-     * Takes out what the follower holds, and everything if the leader went back to send it again.
+     * Releases the messages that the follower has acknowledged, and all messages if the leader has gone back to resend.
      *
-     * @param matchIndex   durable over there
-     * @param prevLogIndex what the next message follows
+     * @param matchIndex the last index that is durable on the follower
+     * @param prevLogIndex the index before the first entry of the next message
      * @return the bytes that the follower has newly acknowledged
      */
     public long advance(long matchIndex, long prevLogIndex) {
@@ -44,21 +44,23 @@ public final class Window {
         return acknowledged;
     }
 
-    /** Forgets all: what an earlier leadership sent is none of this one's concern, and may never be acknowledged. */
+    /** Empties the window, as a new leader must: messages of an earlier term may never be acknowledged. */
     public void clear() {
         count = 0;
         inFlight = 0;
     }
 
+    /** Returns whether another message may be sent, if all bytes in flight count as delivered. */
     public boolean hasRoom() {
         return hasRoom(0);
     }
 
-    /** Whether there is room while the transport still holds so many bytes. */
+    /** Returns whether another message may be sent while the transport still holds {@code undeliveredBytes}. */
     public boolean hasRoom(long undeliveredBytes) {
         return inFlight - Math.min(undeliveredBytes, MAX_UNDELIVERED) < limitBytes;
     }
 
+    /** Records a message of {@code length} bytes whose last entry is {@code lastIndexSent}. */
     public void sent(long lastIndexSent, int length) {
         if (count == bytes.length) {
             grow();
@@ -70,6 +72,7 @@ public final class Window {
         inFlight += length;
     }
 
+    /** Returns the position in the ring buffer of the given message, counted from the oldest. */
     private int slot(int message) {
         return (first + message) & (bytes.length - 1);
     }
