@@ -13,8 +13,9 @@ import io.balsa.raft.spi.Storage;
 
 /**
  * Holds what one node says of itself. The components are the fields of {@code status --json}, which
- * {@code docs/operations.md} describes. A trouble is null while there is none. The figures of the store are null at a
- * coordinator. A node of level 1's programs sends no {@code members}, {@code level}, {@code seal} or state size.
+ * {@code docs/operations.md} describes. While all is well, {@code quorumTrouble}, {@code snapshotFailure},
+ * {@code mismatch} and {@code failure} are null. The components of {@link Store} are null on a MapReduce coordinator. A
+ * version that supports only level 1 sends no {@code members}, {@code level}, {@code seal} or state size.
  */
 public record NodeStatus(int id, Role role, long term, int leader, long firstIndex, long lastIndex, long durableIndex,
                          long commitIndex, long appliedIndex, boolean voter, String standing, Durability durability,

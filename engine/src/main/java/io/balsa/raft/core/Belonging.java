@@ -48,7 +48,7 @@ public final class Belonging {
         group.onRemoved();
     }
 
-    /** Learns that the group was founded before, by other directories. This server takes no part from here on. */
+    /** Records that the group was founded before, by other directories. This server takes no part from here on. */
     public void onSecondFounding() {
         group.onSecondFounding();
     }
@@ -81,12 +81,12 @@ public final class Belonging {
         return group.isNamingToBeKept();
     }
 
-    /** Learns whether the storage records that this directory's naming is committed. */
+    /** Records whether the storage records that this directory's naming is committed. */
     public void onNamingKept(boolean isKept) {
         group.onNamingKept(isKept);
     }
 
-    /** Learns that this directory founded its group as the only member, which a compacted log does not show. */
+    /** Records that this directory founded its group as the only member, which a compacted log does not show. */
     public void onFoundedAlone() {
         group.onFoundedAlone();
     }
@@ -118,7 +118,7 @@ public final class Belonging {
         }
     }
 
-    /** Learns that the peer in this row of {@link Rows} has another storage id than before. */
+    /** Records that the peer in this row of {@link Rows} has another storage id than before. */
     public void onOtherDirectory(int row) {
         leadership.onOtherDirectory(row);
     }

@@ -37,7 +37,7 @@ final class CatchUp implements Rows.Table {
         Arrays.fill(closeNs, Long.MIN_VALUE);
     }
 
-    /** Measures this follower's progress. Called in every cycle while a change or a hand-over waits for it. */
+    /** Measures this follower's progress. Call it in every cycle while a change or a hand-over waits for it. */
     void follow(int row, long nowNs) {
         final boolean hasEnded = peers.matchIndex[row] >= goalIndex[row] && peers.heardNs[row] > roundNs[row];
         if (hasEnded && nowNs - roundNs[row] < timeoutNs) {

@@ -186,7 +186,7 @@ final class Group {
             || Configurations.contains(configuration.outgoing(), server);
     }
 
-    /** Takes a member's notice that a committed configuration, which this log lacks, has removed this server. */
+    /** Records a member's notice that a committed configuration, which this log lacks, has removed this server. */
     void onRemoved() {
         removed = true;
     }
@@ -245,8 +245,8 @@ final class Group {
     }
 
     /**
-     * Returns whether this directory was removed or replaced, by a member's notice or by its own log. The older
-     * configurations that a new directory replays while it catches up prove nothing.
+     * Returns whether this directory was removed, replaced or founded a second time, by a member's notice or by its own
+     * log. The older configurations that a new directory replays while it catches up prove nothing.
      */
     boolean isOut() {
         return removed || (isCommitted()

@@ -51,7 +51,7 @@ final class OwnDisk {
         leadsSinceNs = nowNs;
     }
 
-    /** Checks the disk's progress. Called in every cycle. */
+    /** Checks the disk's progress. Call it in every cycle. */
     void poll(long nowNs) {
         if (!busy && (log.persistedIndex() != persistedIndex || log.persistedIndex() == log.lastIndex())) {
             persistedIndex = log.persistedIndex();

@@ -421,7 +421,7 @@ public final class RaftCore {
         return leads;
     }
 
-    /** Takes an installed snapshot in a group whose members are fixed. */
+    /** Records an installed snapshot in a group whose members are fixed. */
     public void onSnapshotInstalled(long lastIncludedIndex, long lastIncludedTerm) {
         onSnapshotInstalled(lastIncludedIndex, lastIncludedTerm, 0, founders);
     }

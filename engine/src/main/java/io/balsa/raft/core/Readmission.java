@@ -36,7 +36,7 @@ final class Readmission implements Rows.Table {
         termOf[row] = 0;
     }
 
-    /** Takes the term of a member that knows this server's present incarnation. */
+    /** Records the term of a member that knows this server's present incarnation. */
     void onTerm(int row, long term) {
         heardRows |= 1L << row;
         termOf[row] = Math.max(termOf[row], term);
@@ -47,7 +47,7 @@ final class Readmission implements Rows.Table {
         return pending;
     }
 
-    /** Returns whether this member must still say which term it is in. */
+    /** Returns whether this server still waits to hear the term of the member in {@code row}. */
     boolean awaitsTermOf(int row) {
         return pending && forgotVotes && (unheardRows() & 1L << row) != 0;
     }

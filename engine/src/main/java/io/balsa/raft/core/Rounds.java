@@ -7,7 +7,7 @@ import java.util.Arrays;
  * round's number is the leader's clock at its start and strictly increases, so an echo tells both the order and the
  * send time: a late answer of the same term proves nothing about a later round.
  *
- * <p>Two rules live on it. CheckQuorum (thesis §6.2): a leader that no majority has echoed for an election timeout
+ * <p>Two rules use rounds. CheckQuorum (thesis §6.2): a leader that no majority has echoed for an election timeout
  * steps down. ReadIndex (thesis §6.4): a read is confirmed by a majority's echo of a round that began after the read
  * was asked; one round confirms every read that came before it.
  */

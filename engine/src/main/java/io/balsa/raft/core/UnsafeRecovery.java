@@ -43,7 +43,7 @@ final class UnsafeRecovery implements Rows.Table {
         lastTerm[row] = 0;
     }
 
-    /** Takes a member's last entry, whether it votes, and whether it is in an unsafe recovery. */
+    /** Records a member's last entry, whether it votes, and whether it is in an unsafe recovery. */
     void onMember(int row, long itsLastIndex, long itsLastTerm, boolean itVotes, boolean itRecovers) {
         lastIndex[row] = itsLastIndex;
         lastTerm[row] = itsLastTerm;
@@ -52,7 +52,7 @@ final class UnsafeRecovery implements Rows.Table {
         recoveringRows = itRecovers ? recoveringRows | bit : recoveringRows & ~bit;
     }
 
-    /** Takes the voters of a member's configuration, and whether it has others that lack a row here. */
+    /** Records the voters of a member's configuration, and whether it has others that lack a row here. */
     void onVoters(int row, long voterRows, boolean andStrangers) {
         namedRows |= voterRows;
         namingStrangersRows = andStrangers ? namingStrangersRows | 1L << row : namingStrangersRows & ~(1L << row);

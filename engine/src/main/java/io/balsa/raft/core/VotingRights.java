@@ -82,7 +82,7 @@ final class VotingRights {
         return unsafeRecovery.admits(log.lastIndex(), log.lastTerm());
     }
 
-    /** Takes the term of a member that knows this server's present incarnation. */
+    /** Records the term of a member that knows this server's present incarnation. */
     void onTermOf(int from, long term) {
         final int row = rows.rowOf(from);
         if (row >= 0) {
@@ -90,7 +90,7 @@ final class VotingRights {
         }
     }
 
-    /** Takes a member's last entry, whether it votes, and whether it waits for {@link UnsafeRecovery}. */
+    /** Records a member's last entry, whether it votes, and whether it waits for {@link UnsafeRecovery}. */
     void onMember(int from, long lastLogIndex, long lastLogTerm, boolean votes, boolean recovers) {
         final int row = rows.rowOf(from);
         if (row >= 0) {
@@ -99,7 +99,7 @@ final class VotingRights {
         }
     }
 
-    /** Takes the voters of a member's configuration, and whether it has others that lack a row here. */
+    /** Records the voters of a member's configuration, and whether it has others that lack a row here. */
     void onVoters(int from, long voterRows, boolean andStrangers) {
         final int row = rows.rowOf(from);
         if (row >= 0) {

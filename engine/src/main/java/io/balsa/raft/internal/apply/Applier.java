@@ -59,11 +59,11 @@ public final class Applier<R> implements Shrinkable {
     private final ApplyCall<R> call;
 
     private Proposals<R> proposals;
-    /** Null where the state machine has no sessions. */
+    /** This is null if the state machine has no sessions. */
     private Submissions submissions;
-    /** Null unless the state is on disk. */
+    /** This is null unless the state is on disk. */
     private Checkpoints checkpoints;
-    /** Stays set after a call that failed, which may have left half a command in the state. */
+    /** This stays set after a call that failed, which may have left half a command in the state. */
     private boolean isInCall;
     private boolean isJustBack;
     private long overrunNs;

@@ -40,7 +40,7 @@ public class ApplyCall<R> {
     private final SessionEntry sessionEntry = new SessionEntry();
     private NodeLog log = new NodeLog(LOGGER, Storage.DEFAULT_GROUP_NAME);
     private int toldLevel;
-    /** Stays set after a command that threw. */
+    /** This stays set after a command that threw. */
     private boolean isInCommand;
 
     Kind kind = Kind.APPLY;
@@ -57,12 +57,12 @@ public class ApplyCall<R> {
     long startedNs;
     SnapshotStore.Snapshot snapshot;
     Look<?> look;
-    /** Null unless the state is on disk. */
+    /** This is null unless the state is on disk. */
     MarkedState marked;
     private Optional<Membership.Entry> members = Optional.empty();
 
     R reply;
-    /** Null unless the entry was a session's. */
+    /** This is null unless the entry was a session's. */
     SessionMachine.Answer answer;
     long stateHash;
     boolean contradictsSnapshot;

@@ -10,7 +10,7 @@ import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StorageException;
 
-/** Decides when a state on disk is committed, and runs its forces beside the loop. Belongs to the loop. */
+/** Decides when a state on disk is committed, and runs its forces beside the loop. It belongs to the loop. */
 public final class Checkpoints {
     /** Bounds the open transaction, and what a restart replays. */
     private static final long MAX_BYTES = 16 << 20;

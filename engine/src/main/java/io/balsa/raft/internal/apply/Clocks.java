@@ -15,7 +15,7 @@ import io.balsa.raft.spi.Timed;
  * interval. A reading counts for an election timeout: an older one may be of a clock that was wrong.
  */
 public final class Clocks implements Rows.Table {
-    /** Stands for a time that too few readings are known for, as in {@link #agreedMs}. */
+    /** Stands for an unknown time. {@link #agreedMs} returns it if too few clocks are known. */
     static final long UNKNOWN = Long.MIN_VALUE;
     /** {@link #latestMs} returns this if too few clocks are known. */
     static final long UNBOUNDED = Long.MAX_VALUE;

@@ -7,11 +7,12 @@ import io.balsa.raft.spi.StateMachine;
 
 /**
  * Says how far the feed may read, and which commands of sessions up to there had no effect. A call that is away may
- * change that record, so the feed then reads from a copy, made when the last such call came back. Belongs to the loop.
+ * change that record, so the feed then reads from a copy, made when the last such call came back. It belongs to the
+ * loop.
  */
 final class FeedHorizon {
     private final Applier<?> applier;
-    /** Null where the state machine has no sessions. */
+    /** This is null if the state machine has no sessions. */
     private final SessionMachine<?> sessions;
     private boolean usesCopy;
     private long copiedIndex;

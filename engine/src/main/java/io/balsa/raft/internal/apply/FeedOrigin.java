@@ -13,7 +13,7 @@ import io.balsa.raft.spi.Membership;
 
 /**
  * Decides whether a position of the feed belongs to this founding of the group, and names the founding in new
- * positions. Only a committed id counts. Belongs to the loop.
+ * positions. Only a committed id counts. It belongs to the loop.
  */
 public final class FeedOrigin {
     private final long clusterId;

@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * Copies applied entries from the log for the consumers of the feed, who take turns. It keeps nothing between two
- * requests of a consumer. Belongs to the loop, except where it says otherwise.
+ * requests of a consumer. It belongs to the loop, except where it says otherwise.
  */
 public final class Feeds {
     /** All consumers together get this many bytes in a cycle, so that they delay commands and heartbeats little. */

@@ -2,7 +2,7 @@ package io.balsa.raft.internal.apply;
 
 import java.util.Arrays;
 
-/** Estimates from the latest looks how long each one delays those behind it. Belongs to the loop. */
+/** Estimates from the latest looks how long each one delays those behind it. It belongs to the loop. */
 final class LookTimes {
     private static final int KEPT = 16;
 

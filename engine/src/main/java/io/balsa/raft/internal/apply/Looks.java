@@ -16,7 +16,7 @@ import io.balsa.raft.internal.call.Proposals;
 /**
  * Queues each {@link Look} whose state is fresh enough, until it is its {@linkplain Turns turn}. It refuses one that
  * would wait for more than half of its caller's timeout: in a longer queue each look would begin just before its caller
- * leaves, and end too late. Belongs to the loop.
+ * leaves, and end too late. It belongs to the loop.
  */
 public final class Looks {
     private final int most;

@@ -5,7 +5,10 @@ import io.balsa.raft.internal.status.HashVersions;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 
-/** Asks the state machine for its digest, in the forms that peers and snapshots get. Used within its calls only. */
+/**
+ * Asks the state machine for its digest, in the forms that peers and snapshots get. It is used only within an
+ * {@link ApplyCall}.
+ */
 final class StateDigests {
     private final StateMachine<?> machine;
     private final int version;

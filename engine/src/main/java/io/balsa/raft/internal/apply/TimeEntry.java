@@ -20,7 +20,7 @@ import org.agrona.MutableDirectBuffer;
  *   from {@link Levels#MONOTONIC_TIME}   elapsed  earliest  latest
  * </pre>
  *
- * The leader chooses the form, and members go by the form alone, whatever their own machines would ask for.
+ * The leader chooses the form, and members go by the form alone, whatever their own state machines would ask for.
  * {@code elapsed} has passed since the entry before, by the leader's monotonic clock. The true date lies between
  * {@code earliest} and {@code latest} if most clocks are right; an unknown bound is the least or the greatest number.
  */

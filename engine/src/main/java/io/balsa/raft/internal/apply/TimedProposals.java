@@ -12,8 +12,8 @@ import io.balsa.raft.spi.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends commands for a {@link io.balsa.raft.Timed} state machine, with a time entry before them whenever the time has
- * moved.
+ * Appends commands for a {@link io.balsa.raft.spi.Timed} state machine, with a time entry before them whenever the time
+ * has moved.
  */
 public final class TimedProposals<R> extends Proposals<R> {
     private final ClusterTime time;

@@ -3,7 +3,7 @@ package io.balsa.raft.internal.apply;
 /**
  * Shares the state machine's time between looks and commands while both wait. After a look, commands run for as long as
  * it took, and the reverse. A side with nothing to run saves no time for later. Each call counts for a nanosecond at
- * least, so without a clock the two alternate. Belongs to the loop.
+ * least, so without a clock the two alternate. It belongs to the loop.
  *
  * <p>A caller sends its next command only when the last one is answered, so none of its commands waits in between. If
  * commands follow a slow look, the next look therefore waits until a tenth of that look's time has passed.

@@ -25,7 +25,7 @@ public final class Attendance implements Rows.Table {
     private final long[] expectedNs = new long[Rows.MAX];
     /** When each follower that was reported as lost was last heard; {@code NEVER} for the others. */
     private final long[] lostNs = new long[Rows.MAX];
-    /** Null unless the member is hosted. */
+    /** This is null unless the member is hosted. */
     private SilentHosts hosts;
 
     /** What a notice reports. */
@@ -60,7 +60,7 @@ public final class Attendance implements Rows.Table {
         links.rows().register(this);
     }
 
-    /** Leaves it to {@code silentHosts} to report members whose whole host is silent. Called before the first poll. */
+    /** Leaves it to {@code silentHosts} to report members whose whole host is silent. Call it before the first poll. */
     public void deferTo(SilentHosts silentHosts) {
         hosts = silentHosts;
     }

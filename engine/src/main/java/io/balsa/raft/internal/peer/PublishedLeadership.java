@@ -35,12 +35,15 @@ public final class PublishedLeadership {
         listAdvertised();
     }
 
-    /** Returns the newest value. Any thread. */
+    /** Returns the newest value. Any thread may call this. */
     public Leadership get() {
         return current;
     }
 
-    /** Returns what the members advertise, as far as heard. It is the same object until it changes. Any thread. */
+    /**
+     * Returns what the members advertise, as far as heard. It is the same object until it changes. Any thread may call
+     * this.
+     */
     public List<String> advertised() {
         return advertised;
     }

@@ -9,7 +9,7 @@ import io.balsa.raft.internal.thread.NodeLog;
 
 /**
  * Logs a silent host once, in place of each group that misses its member there. The groups report the members that are
- * still missing a minute after their host's return. Any thread.
+ * still missing a minute after their host's return. It is thread-safe.
  */
 public final class SilentHosts {
     /** A group waits at least this long for a follower, since only then a dead host is known to be silent. */
@@ -71,7 +71,7 @@ public final class SilentHosts {
         return reportIfSilent(id, address) || outages.containsKey(id);
     }
 
-    /** Logs the outages that were found at least {@code heldNs} ago, and their ends. Called at intervals. */
+    /** Logs the outages that were found at least {@code heldNs} ago, and their ends. Call it at intervals. */
     public synchronized void logNews(long heldNs) {
         if (outages.isEmpty()) {
             return;
