@@ -147,7 +147,7 @@ final class Election implements Rows.Table {
     }
 
     /** Counts the pre-vote of {@code from}, once. Returns whether a majority has now granted pre-votes. */
-    boolean isPreWonWith(int from) {
+    boolean countPreVote(int from) {
         agreedRows |= bitOf(from);
         return isPreWon();
     }
@@ -161,7 +161,7 @@ final class Election implements Rows.Table {
      * Counts the vote of {@code from} in {@code term}, once. Returns whether a majority has now granted votes. A vote
      * holds for its whole term, so it also counts while this server collects pre-votes for the next.
      */
-    boolean isWonWith(int from, long term) {
+    boolean countVote(int from, long term) {
         if (term != candidacyTerm) {
             return false;
         }

@@ -43,7 +43,7 @@ final class Group {
         this.effects = effects;
         rows.register(row -> memberRows &= ~(1L << row));
         rows.register(row -> preferredRows &= ~(1L << row));
-        count();
+        recompute();
         promise.make(leaseNs); // the former incarnation may have promised just now
     }
 
@@ -81,13 +81,13 @@ final class Group {
     /** Puts the newest configuration into force, and reports it to {@link Effects}. */
     private void change() {
         removed = secondFounding;
-        count();
+        recompute();
         promise.make(leaseNs); // the next answer may echo a round that was heard under a shorter lease
         effects.configured(configurations.newestIndex(), newest());
     }
 
     /** Recomputes the electorate, the followers and all cached fields from the newest configuration. */
-    private void count() {
+    private void recompute() {
         final Configuration newest = newest();
         final long voters = rowsOf(newest.voters());
         final long outgoing = rowsOf(newest.outgoing());

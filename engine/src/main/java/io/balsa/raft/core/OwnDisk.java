@@ -73,7 +73,7 @@ final class OwnDisk {
      */
     boolean asksForAnotherLeader(long nowNs) {
         return nowNs - leadsSinceNs >= electionTimeoutNs
-            && ((isStuck(nowNs) && aMajorityGetsOn(nowNs)) || (isKnownToBeFull(nowNs) && aMajorityHasRoom()));
+            && ((isStuck(nowNs) && aMajorityAdvances(nowNs)) || (isKnownToBeFull(nowNs) && aMajorityHasRoom()));
     }
 
     private boolean isStuck(long nowNs) {
@@ -85,12 +85,12 @@ final class OwnDisk {
         return full && nowNs - fullSinceNs >= electionTimeoutNs;
     }
 
-    private boolean aMajorityGetsOn(long nowNs) {
-        long gettingOn = 0;
+    private boolean aMajorityAdvances(long nowNs) {
+        long advancing = 0;
         for (int row = 0; row < peers.count(); row++) {
-            gettingOn |= peers.counts[row] && getsOn(row, nowNs) ? 1L << row : 0;
+            advancing |= peers.counts[row] && advances(row, nowNs) ? 1L << row : 0;
         }
-        return electorate.isMajority(gettingOn);
+        return electorate.isMajority(advancing);
     }
 
     /**
@@ -98,7 +98,7 @@ final class OwnDisk {
      * The whole span would be too long: if all disks stall at once, the last acknowledgements arrive after the stall
      * began.
      */
-    private boolean getsOn(int row, long nowNs) {
+    private boolean advances(int row, long nowNs) {
         return peers.matchIndex[row] == log.lastIndex() || nowNs - peers.advancedNs[row] < stallNs / 2;
     }
 

@@ -147,13 +147,13 @@ final class Reconfiguration implements Rows.Table {
             tellRemoved(leaving, nowNs);
         }
         if (!group.isSettled()) {
-            goOn(group.newest(), nowNs);
+            appendNextStep(group.newest(), nowNs);
         }
         quorumProbe.onTime();
     }
 
     /** Appends the joint or the settled configuration, once the conditions for that step hold. */
-    private void goOn(Configuration newest, long nowNs) {
+    private void appendNextStep(Configuration newest, long nowNs) {
         if (newest.next().length > 0) {
             final long newcomers = newcomers(newest);
             for (long rest = newcomers; rest != 0; rest &= rest - 1) {

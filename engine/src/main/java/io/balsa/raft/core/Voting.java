@@ -77,11 +77,11 @@ final class Voting {
     void onVote(int from, long term, boolean granted, boolean preVote, long nowNs) {
         if (preVote && granted) {
             // A granted pre-vote names the term asked about, which nobody is in yet.
-            if (state.is(Role.PRE_CANDIDATE) && term == state.currentTerm + 1 && election.isPreWonWith(from)) {
+            if (state.is(Role.PRE_CANDIDATE) && term == state.currentTerm + 1 && election.countPreVote(from)) {
                 roles.becomeCandidate(false, nowNs);
             }
         } else if (!roles.adoptTermIfNewer(term, nowNs) && (state.is(Role.CANDIDATE) || state.is(Role.PRE_CANDIDATE))
-            && term == state.currentTerm && granted && election.isWonWith(from, term)) {
+            && term == state.currentTerm && granted && election.countVote(from, term)) {
             roles.becomeLeader(nowNs);
         }
     }

@@ -61,7 +61,7 @@ class LevelWaitsTest {
     }
 
     @Test
-    void aNewGroupRefusesNobodyAtAnyMomentOfItsRise() {
+    void aNewGroupRefusesNoWaitWhileItRaisesItsLevel() {
         restartAll(MemoryStorage::foundedToday);
         for (int id = 1; id <= 3; id++) {
             final CompletableFuture<Optional<Reason>> waiting = ask(id, LONG, false);
@@ -75,7 +75,7 @@ class LevelWaitsTest {
     }
 
     @Test
-    void aRiseThatHasYetToCommitLeavesTheAnswerOpen() {
+    void anUncommittedUpgradeLeavesTheAnswerOpen() {
         restartAll(MemoryStorage::foundedToday);
         group.winsElection(1);
         group.runsUntil(() -> group.agent(1).status().members().membership().level() > Levels.FIRST, "the entry");

@@ -44,7 +44,7 @@ class ListenersTest {
 
     @Test
     @Tag("system")
-    void aLateListenerLearnsThePresentAndTheEndWhileOthersBlockAndThrow() throws InterruptedException {
+    void aLateListenerGetsTheRoleAndTheStopThoughListenersBlockAndThrow() throws InterruptedException {
         try (NodeGroup group = oneLeader()) {
             group.node(1).addListener((event, at) -> release.join());
             group.node(1).addListener((event, at) -> {

@@ -165,7 +165,7 @@ public class ApplyCall<R> {
             switch (kind) {
                 case APPLY -> {
                     apply(entries);
-                    seeState();
+                    cacheTimes();
                 }
                 case FREEZE -> {
                     stateHash = digests.stored(level);
@@ -173,7 +173,7 @@ public class ApplyCall<R> {
                 }
                 case RESTORE -> {
                     restore();
-                    seeState();
+                    cacheTimes();
                 }
                 case LOOK -> look.run();
                 case CHECKPOINT -> force = Objects.requireNonNull(marked.checkpoint(index, term, level, members),
@@ -235,7 +235,7 @@ public class ApplyCall<R> {
     }
 
     /** Lets {@link TimedCall} cache values of the state machine, after an entry or a restore. */
-    void seeState() {
+    void cacheTimes() {
         // A state machine without time has nothing to cache.
     }
 

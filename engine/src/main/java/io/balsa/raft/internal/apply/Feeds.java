@@ -29,7 +29,7 @@ public final class Feeds {
     private static final String RELOAD = "; load the state, and go on after its index";
 
     private final FeedOrigin origin;
-    private final int most;
+    private final int maxWaiting;
     private final RaftCore core;
     private final RaftLog log;
     private final Applier<?> applier;
@@ -45,9 +45,10 @@ public final class Feeds {
     private long dueNs = Long.MAX_VALUE;
 
     /** Creates a feed at which up to {@code maxWaiting} requests may wait at once. */
-    public Feeds(FeedOrigin origin, int most, RaftCore core, RaftLog log, Applier<?> applier, StateMachine<?> machine) {
+    public Feeds(FeedOrigin origin, int maxWaiting, RaftCore core, RaftLog log, Applier<?> applier,
+                 StateMachine<?> machine) {
         this.origin = origin;
-        this.most = most;
+        this.maxWaiting = maxWaiting;
         this.core = core;
         this.log = log;
         this.applier = applier;
@@ -92,10 +93,10 @@ public final class Feeds {
     /** Moves new requests into {@code waiting}, and refuses those beyond its limit. Returns how many it handled. */
     private int take(long nowNs) {
         int taken = 0;
-        for (FeedRequest request = asked.poll(); request != null; request = taken < most ? asked.poll() : null) {
+        for (FeedRequest request = asked.poll(); request != null; request = taken < maxWaiting ? asked.poll() : null) {
             taken++;
-            if (waiting.size() >= most) {
-                request.refuse(most + " requests wait at this member; ask again later");
+            if (waiting.size() >= maxWaiting) {
+                request.refuse(maxWaiting + " requests wait at this member; ask again later");
             } else {
                 request.deadlineNs = nowNs + Math.min(request.timeoutNs, Long.MAX_VALUE - nowNs);
                 waiting.add(request);

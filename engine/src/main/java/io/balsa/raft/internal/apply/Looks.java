@@ -19,7 +19,7 @@ import io.balsa.raft.internal.call.Proposals;
  * leaves, and end too late. It belongs to the loop.
  */
 public final class Looks {
-    private final int most;
+    private final int maxWaiting;
     private final SequencedSet<Look<?>> waiting = new LinkedHashSet<>();
     /** The looks whose callers have cancelled them. Any thread adds to it. */
     private final Queue<Look<?>> abandoned = new ConcurrentLinkedQueue<>();
@@ -32,8 +32,8 @@ public final class Looks {
     private long endedNs;
 
     /** Creates a queue in which up to {@code maxWaiting} looks may wait. */
-    public Looks(int most) {
-        this.most = most;
+    public Looks(int maxWaiting) {
+        this.maxWaiting = maxWaiting;
     }
 
     /**
@@ -71,7 +71,7 @@ public final class Looks {
         if (running == null && waiting.isEmpty()) {
             times.onIdle(nowNs - endedNs);
         }
-        if (waiting.size() >= most || Backlog.isTooLong(expectedWaitNs(), look.timeoutNs())) {
+        if (waiting.size() >= maxWaiting || Backlog.isTooLong(expectedWaitNs(), look.timeoutNs())) {
             look.onNotReadable(Outcome.Reason.OVERLOADED, Outcome.Rejected.NO_LEADER);
             return;
         }

@@ -22,7 +22,7 @@ public final class TimedCall<R> extends ApplyCall<R> {
         super(stateMachine, snapshots);
         timed = (Timed) stateMachine;
         countsLifetimes = timed.countsLifetimes();
-        seeState();
+        cacheTimes();
     }
 
     /** Tells the state machine when the time begins or ceases to lag. */
@@ -46,7 +46,7 @@ public final class TimedCall<R> extends ApplyCall<R> {
     }
 
     @Override
-    void seeState() {
+    void cacheTimes() {
         changes++;
         now = timed.now();
         date = timed.date();

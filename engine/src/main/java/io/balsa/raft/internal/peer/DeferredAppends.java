@@ -18,7 +18,7 @@ public final class DeferredAppends {
     public static final int EMPTY = -1;
 
     private final IntPredicate isBusy;
-    private final long mostBytes;
+    private final long maxBytes;
     private final long electionTimeoutNs;
     private final Deque<Frame> frames = new ArrayDeque<>();
     /** The empty message with the newest commit that callers may wait for, or null. It follows the last frame. */
@@ -42,9 +42,9 @@ public final class DeferredAppends {
      *
      * @param isBusy whether the log lacks room for so many bytes just now
      */
-    public DeferredAppends(IntPredicate isBusy, long mostBytes, long electionTimeoutNs) {
+    public DeferredAppends(IntPredicate isBusy, long maxBytes, long electionTimeoutNs) {
         this.isBusy = isBusy;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
         this.electionTimeoutNs = electionTimeoutNs;
     }
 
@@ -83,7 +83,7 @@ public final class DeferredAppends {
         if (frames.isEmpty() && !isBusy.test(commandBytes)) {
             return false;
         }
-        final boolean fits = bytes + length <= mostBytes && (bytes < entryBytes || share.allows(length));
+        final boolean fits = bytes + length <= maxBytes && (bytes < entryBytes || share.allows(length));
         if (fits && (frames.isEmpty() || frames.getLast().precedes(prevLogIndex, partOffset))) {
             frames.add(new Frame(copyOf(buffer, offset, length), prevLogIndex, partOffset, commandBytes));
             bytes += length;
