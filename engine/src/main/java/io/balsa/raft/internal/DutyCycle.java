@@ -281,7 +281,7 @@ public final class DutyCycle {
         parts.reads.tell();
         checkFollowersAfterTick(nowNs);
         int work = core.hasForced() ? 1 : 0; // the next cycle then runs at once, and sees how long the force took
-        if (peers.outbox.hasSpoken()) {
+        if (peers.outbox.takeSentFlag()) {
             work += parts.transport.doWork(); // messages leave before the state machine can delay them
             parts.stages.sent();
         }

@@ -406,7 +406,7 @@ public final class Inbox implements Transport.FrameHandler {
 
     /** Sends a handshake to the current frame's sender, as far as the rate limit allows. */
     private void sendHandshake() {
-        if (links.mayHandshake(row, nowNs)) {
+        if (links.claimHandshake(row, nowNs)) {
             outbox.hello(row, false);
         }
     }

@@ -71,16 +71,16 @@ final class Warnings {
     }
 
     private void poll() {
-        logSlowApply(parts.state.applier.worthTelling());
-        logSnapshotTrouble(parts.snapshots.worthTelling());
-        logQuorumTrouble(parts.peers.trouble.worthTelling());
-        logStateTrouble(parts.peers.checks.worthTelling());
+        logSlowApply(parts.state.applier.warningToLog());
+        logSnapshotTrouble(parts.snapshots.warningToLog());
+        logQuorumTrouble(parts.peers.trouble.warningToLog());
+        logStateTrouble(parts.peers.checks.warningToLog());
         logNotices(isClosing ? Long.MAX_VALUE : clock.getAsLong() - NOTICES_HELD_NS);
         if (parts.time.isPresent()) {
-            logClockTrouble(parts.time.get().watch().worthTelling());
+            logClockTrouble(parts.time.get().watch().warningToLog());
         }
         if (parts.sessions != null) {
-            logRefusal(parts.sessions.submissions.worthTelling());
+            logRefusal(parts.sessions.submissions.warningToLog());
         }
         logThrown(parts.calls.callers.thrown());
         if (!otherClusterIsLogged && parts.inbox.otherCluster() != null) {

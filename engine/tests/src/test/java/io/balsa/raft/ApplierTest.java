@@ -147,7 +147,7 @@ class ApplierTest {
         assertEquals(Applier.LOOP_IS_GONE, watched.doWork());
         assertEquals(1, watched.doWork());
         assertEquals(1, watched.status().count());
-        assertEquals(2, watched.worthTelling().index());
+        assertEquals(2, watched.warningToLog().index());
     }
 
     /** Has a thread that watches, and a budget of a millisecond. All commands are committed. */
@@ -227,6 +227,6 @@ class ApplierTest {
         assertEquals(100, applier.doWork());
         assertEquals(upTo(200), applied);
         assertEquals(new RaftStatus.SlowApplies(1, 30), applier.status());
-        assertEquals(100, applier.worthTelling().index());
+        assertEquals(100, applier.warningToLog().index());
     }
 }

@@ -381,7 +381,7 @@ class MonotonicTimeTest {
     }
 
     private String warning() {
-        return group.parts(1).time.orElseThrow().watch().worthTelling();
+        return group.parts(1).time.orElseThrow().watch().warningToLog();
     }
 
     private static void assertNear(long expectedMs, long actualMs, long withinMs) {

@@ -266,7 +266,7 @@ class SnapshotTransferTest {
         group.snapshots(1).failReads(group.snapshots(1).newest().orElseThrow());
         group.snapshots(1).setBroken(true);
         group.network.heal();
-        group.runsUntil(() -> group.parts(1).snapshots.worthTelling() != null, "it is told");
+        group.runsUntil(() -> group.parts(1).snapshots.warningToLog() != null, "it is told");
         for (int ms = 0; ms < 1_000; ms++) {
             group.runsFor(1);
             assertTrue(group.snapshots(1).readsFailed() < 10, "it is not tried in each cycle");
@@ -282,14 +282,14 @@ class SnapshotTransferTest {
         nodeThreeIsBehind(MEGABYTE, 64L << 20);
         group.network.port(1).spoils[THREE] = 1;
         group.network.heal();
-        group.runsUntil(() -> group.parts(3).snapshots.worthTelling() != null, "it is noticed");
-        assertTrue(group.parts(3).snapshots.worthTelling().contains("did not arrive as node 1 announced it"),
-            group.parts(3).snapshots.worthTelling());
+        group.runsUntil(() -> group.parts(3).snapshots.warningToLog() != null, "it is noticed");
+        assertTrue(group.parts(3).snapshots.warningToLog().contains("did not arrive as node 1 announced it"),
+            group.parts(3).snapshots.warningToLog());
         assertEquals(0, ledgers.get(2).restored);
         assertEquals(0, group.agent(3).status().snapshots().index());
         nodeThreeHasAll(leader);
         assertTrue(sent(1) <= 2 * MEGABYTE + SLACK, "bytes on the wire: " + sent(1));
-        assertEquals(null, group.parts(3).snapshots.worthTelling());
+        assertEquals(null, group.parts(3).snapshots.warningToLog());
     }
 
     @Test
@@ -301,7 +301,7 @@ class SnapshotTransferTest {
         group.runsFor(3_000);
         assertEquals(0, group.agent(3).status().snapshots().installed());
         assertEquals(leader.status().term(), group.agent(3).status().term(), "it hears its leader");
-        assertTrue(group.parts(3).snapshots.worthTelling().contains("cannot be received now"));
+        assertTrue(group.parts(3).snapshots.warningToLog().contains("cannot be received now"));
         assertTrue(sent(1) < SLACK, "it is asked, not flooded: " + sent(1));
         group.snapshots(3).setBroken(false);
         nodeThreeHasAll(leader);

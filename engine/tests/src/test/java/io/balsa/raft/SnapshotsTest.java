@@ -147,14 +147,14 @@ class SnapshotsTest {
         assertTrue(refusal(group, 1).contains("no room"));
         commits(group, node, 20);
         assertTrue(node.status().snapshots().failure().orElseThrow().contains("no room"));
-        assertTrue(group.parts(1).snapshots.worthTelling()
+        assertTrue(group.parts(1).snapshots.warningToLog()
             .startsWith("no snapshot was taken, the log keeps growing: "));
         assertEquals(1, group.log(1).firstIndex());
         ledger(1).thrownByView = null;
         commits(group, node, 10);
         group.runsUntil(() -> group.log(1).firstIndex() > 20, "it is tried again by itself");
         assertFalse(node.status().snapshots().failure().isPresent());
-        assertEquals(null, group.parts(1).snapshots.worthTelling());
+        assertEquals(null, group.parts(1).snapshots.warningToLog());
     }
 
     @Test

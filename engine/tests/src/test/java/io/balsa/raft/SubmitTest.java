@@ -170,11 +170,11 @@ class SubmitTest {
         group.logs.forEach(log -> log.memoryBytes = 1_000);
         await(group.agent(2).submit(new byte[2_000], LONG));
         await(group.agent(2).submit(new byte[3_000], LONG));
-        final String warning = group.parts(2).submissions().worthTelling().describe();
+        final String warning = group.parts(2).submissions().warningToLog().describe();
         assertTrue(warning.matches("the leader, node 1, .* 2000 bytes.*MaxDirectMemorySize.*"), warning);
         group.runsFor(10_000);
         await(group.agent(2).submit(new byte[4_000], LONG));
-        assertEquals(4_000, group.parts(2).submissions().worthTelling().commandBytes());
+        assertEquals(4_000, group.parts(2).submissions().warningToLog().commandBytes());
     }
 
     @Test

@@ -75,7 +75,7 @@ public final class Applier<R> implements Shrinkable {
     private long checkIndex;
     private long slowCalls;
     private long slowestNs;
-    private volatile Slow worthTelling;
+    private volatile Slow warningToLog;
 
     /**
      * Describes a call that kept the loop waiting. Restores are exempt, since nothing can be applied until they end.
@@ -508,8 +508,8 @@ public final class Applier<R> implements Shrinkable {
         }
         slowCalls++;
         slowestNs = Math.max(slowestNs, tookNs);
-        if (seen && (worthTelling == null || tookNs > 2 * worthTelling.tookNs())) {
-            worthTelling = new Slow(call.kind, call.index, tookNs, true);
+        if (seen && (warningToLog == null || tookNs > 2 * warningToLog.tookNs())) {
+            warningToLog = new Slow(call.kind, call.index, tookNs, true);
         }
     }
 
@@ -517,8 +517,8 @@ public final class Applier<R> implements Shrinkable {
     private void checkStuck() {
         final long soFarNs = clock.getAsLong() - call.startedNs;
         if (soFarNs > STUCK * slowNs && call.kind != ApplyCall.Kind.RESTORE
-            && (worthTelling == null || worthTelling.over())) {
-            worthTelling = new Slow(call.kind, call.index, soFarNs, false);
+            && (warningToLog == null || warningToLog.over())) {
+            warningToLog = new Slow(call.kind, call.index, soFarNs, false);
         }
     }
 
@@ -526,8 +526,8 @@ public final class Applier<R> implements Shrinkable {
      * Returns the latest slow call to warn of, or null. That is the first one, then each that took over twice as long
      * as the last reported, and a call that seems stuck. Any thread may call this.
      */
-    public Slow worthTelling() {
-        return worthTelling;
+    public Slow warningToLog() {
+        return warningToLog;
     }
 
     /** Returns the log index of the call that is away and still running, or 0 if there is none. */

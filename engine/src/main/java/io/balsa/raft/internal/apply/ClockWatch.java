@@ -26,7 +26,7 @@ public final class ClockWatch {
     private long wrongRows;
     private boolean dateIsWrong;
     private long dateAheadMs = Clocks.UNKNOWN;
-    private volatile String worthTelling;
+    private volatile String warningToLog;
 
     ClockWatch(Clocks clocks, boolean countsLifetimes) {
         cureOfTimeAhead = countsLifetimes ? "upgrade the group (member upgrade)"
@@ -56,9 +56,9 @@ public final class ClockWatch {
         wrongRows = rows;
         dateIsWrong = isWrong;
         if (isNews) {
-            worthTelling = describe();
+            warningToLog = describe();
         } else if (rows == 0 && !isWrong) {
-            worthTelling = null;
+            warningToLog = null;
         }
     }
 
@@ -102,7 +102,7 @@ public final class ClockWatch {
     }
 
     /** Returns the latest warning about the clocks, or null while they agree. Any thread may call this. */
-    public String worthTelling() {
-        return worthTelling;
+    public String warningToLog() {
+        return warningToLog;
     }
 }

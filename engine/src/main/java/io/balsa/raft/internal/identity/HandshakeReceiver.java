@@ -271,7 +271,7 @@ public final class HandshakeReceiver {
      * one, each would refuse the other's handshakes for ever.
      */
     private void handshakeAnyRun(int row, long nowNs) {
-        if (links.mayHandshake(row, nowNs)) {
+        if (links.claimHandshake(row, nowNs)) {
             outbox.helloToAnyRun(row);
         }
     }

@@ -52,9 +52,9 @@ public final class HandshakeTimers implements Rows.Table {
     /** Sends the handshakes that are due. Called in every cycle. */
     public void sendDue(long nowNs) {
         for (int row = 0; row < links.rows().count(); row++) {
-            if (!links.isFree(row) && (links.handshakeIsDue(row, nowNs)
+            if (!links.isFree(row) && (links.claimDueHandshake(row, nowNs)
                 || ((core.awaitsWordOf(links.id(row)) || core.belonging().asksToBeNamed() || trouble.isSuspected())
-                    && links.mayHandshake(row, nowNs)))) {
+                    && links.claimHandshake(row, nowNs)))) {
                 outbox.hello(row, false);
             }
         }

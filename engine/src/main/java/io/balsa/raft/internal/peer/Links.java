@@ -200,8 +200,8 @@ public final class Links implements Rows.Table {
      * until the peer's own names this member's present incarnation. Only then has the peer compared that incarnation
      * with the promises that it remembers.
      */
-    public boolean handshakeIsDue(int row, long nowNs) {
-        return !answered[row] && mayHandshake(row, nowNs);
+    public boolean claimDueHandshake(int row, long nowNs) {
+        return !answered[row] && claimHandshake(row, nowNs);
     }
 
     /** Repeats the handshake with this peer until it answers. */
@@ -224,7 +224,7 @@ public final class Links implements Rows.Table {
     }
 
     /** Returns whether the rate limit allows a handshake to this peer now, and if so counts it as sent. */
-    public boolean mayHandshake(int row, long nowNs) {
+    public boolean claimHandshake(int row, long nowNs) {
         if (nowNs < nextHandshakeNs(row)) {
             return false;
         }

@@ -138,7 +138,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
     private long appliedIndex;
     private long helloFlags;
     private long refused;
-    private boolean spoken;
+    private boolean sentFlag;
 
     public Outbox(Transport transport, RaftLog log, Links links, StateChecks checks, long clusterId, int selfId,
                   long ownBoot, long storeId, boolean voter, String advertise) {
@@ -588,7 +588,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         packedTerm = 0;
         final int code = transport.offer(links.id(row), stream, frame, 0, length);
         if (code == Transport.ACCEPTED) {
-            spoken = true;
+            sentFlag = true;
         } else {
             refused++;
         }
@@ -596,10 +596,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     /** Returns whether the transport has accepted a frame since the last call, and clears that flag. */
-    public boolean hasSpoken() {
-        final boolean has = spoken;
-        spoken = false;
-        return has;
+    public boolean takeSentFlag() {
+        final boolean wasSet = sentFlag;
+        sentFlag = false;
+        return wasSet;
     }
 
     /** Returns how many frames the transport has refused so far. */

@@ -428,7 +428,7 @@ public final class Submissions {
      * Returns the refusal to log a warning about, or null. It changes at most once in ten seconds. Any thread may call
      * it.
      */
-    public Refusal worthTelling() {
+    public Refusal warningToLog() {
         return refusal;
     }
 

@@ -73,7 +73,7 @@ public final class Snapshots {
     private long received;
     private long receiving;
     private Optional<String> failure = Optional.empty();
-    private volatile String worthTelling;
+    private volatile String warningToLog;
 
     private record Frozen(long index, long term, long stateHash, StateMachine.View view,
                           Optional<Membership.Entry> members) {
@@ -381,7 +381,7 @@ public final class Snapshots {
         events.snapshotTaken(snapshot);
         meters.written(snapshot, events.snapshotAgeNs());
         failure = Optional.empty();
-        worthTelling = null;
+        warningToLog = null;
         bytesSinceNewest -= bytesWhenFrozen;
         become(snapshot);
         requests.answer(newest.orElseThrow().index());
@@ -416,7 +416,7 @@ public final class Snapshots {
     public void installed(Snapshot snapshot) {
         installed++;
         events.snapshotInstalled(snapshot);
-        worthTelling = null;
+        warningToLog = null;
         if (snapshot.index() > newest.map(Snapshot::index).orElse(0L)) {
             become(snapshot);
             if (waiting != null && waiting.index <= snapshot.index()) {
@@ -463,12 +463,12 @@ public final class Snapshots {
 
     /** Something about snapshots that an operator should hear of, though the node goes on. */
     void tell(String what) {
-        worthTelling = what;
+        warningToLog = what;
     }
 
     /** What was told last, null if all has gone well since. Any thread. */
-    public String worthTelling() {
-        return worthTelling;
+    public String warningToLog() {
+        return warningToLog;
     }
 
     /** Nothing more is taken: whoever waits is told. The loop, or whoever ends it. */

@@ -50,7 +50,7 @@ public final class QuorumTrouble implements Rows.Table {
     private boolean suspected;
     private long suspectedSinceNs;
     private Optional<String> words = Optional.empty();
-    private volatile String worthTelling;
+    private volatile String warningToLog;
 
     /**
      * @param voterRows  as {@link io.balsa.raft.core.RaftCore#voterRows}
@@ -137,7 +137,7 @@ public final class QuorumTrouble implements Rows.Table {
     public void onOut(boolean isSecondFounding) {
         suspected = false;
         words = isSecondFounding ? SECOND_FOUNDING : REMOVED;
-        worthTelling = words.orElseThrow();
+        warningToLog = words.orElseThrow();
     }
 
     /** Checks for trouble; {@code waits} says that this node neither votes nor knows a leader. */
@@ -150,7 +150,7 @@ public final class QuorumTrouble implements Rows.Table {
         if (!lacksMembers && stranger == NO_STRANGER && !someDiffer()) { // nearly always, and without garbage
             suspected = false;
             words = Optional.empty();
-            worthTelling = null;
+            warningToLog = null;
             return;
         }
         final Optional<String> found = describe(mayLackAQuorum);
@@ -159,7 +159,7 @@ public final class QuorumTrouble implements Rows.Table {
         }
         suspected = found.isPresent();
         words = found.filter(any -> nowNs - suspectedSinceNs >= settleNs);
-        worthTelling = words.orElse(null);
+        warningToLog = words.orElse(null);
     }
 
     /** Returns whether to repeat the handshakes, in order to confirm a trouble. */
@@ -230,7 +230,7 @@ public final class QuorumTrouble implements Rows.Table {
     }
 
     /** Returns the explanation, or null if there is none. Any thread. */
-    public String worthTelling() {
-        return worthTelling;
+    public String warningToLog() {
+        return warningToLog;
     }
 }

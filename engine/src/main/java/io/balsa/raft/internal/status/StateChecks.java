@@ -53,7 +53,7 @@ public final class StateChecks implements Rows.Table {
     private boolean leading;
     private long mismatchIndex;
     private Optional<String> mismatch = Optional.empty();
-    private volatile String worthTelling;
+    private volatile String warningToLog;
 
     /**
      * @param voterRows  as {@link io.balsa.raft.core.RaftCore#voterRows}
@@ -228,15 +228,15 @@ public final class StateChecks implements Rows.Table {
                 + "right; compare the versions of the state machine on all nodes, fix it and start them again");
         }
         if (mismatch.isEmpty()) {
-            worthTelling = found + "; when the others have reported, those that differ from a majority will stop";
+            warningToLog = found + "; when the others have reported, those that differ from a majority will stop";
         }
         mismatchIndex = index;
         mismatch = Optional.of(found);
     }
 
     /** What an operator should hear of while the node goes on, or null. Any thread. */
-    public String worthTelling() {
-        return worthTelling;
+    public String warningToLog() {
+        return warningToLog;
     }
 
     private String range(long index) {

@@ -35,10 +35,10 @@ class LinksTest {
     @DisplayName("before anything is heard nobody is known, and all get handshakes, at intervals")
     void beforeAnythingIsHeardNobodyIsKnown() {
         assertFalse(links.isKnown(0));
-        assertTrue(links.handshakeIsDue(0, 0));
-        assertFalse(links.handshakeIsDue(0, 999));
-        assertTrue(links.handshakeIsDue(0, 1_000));
-        assertTrue(links.handshakeIsDue(1, 1_000), "each peer for itself");
+        assertTrue(links.claimDueHandshake(0, 0));
+        assertFalse(links.claimDueHandshake(0, 999));
+        assertTrue(links.claimDueHandshake(0, 1_000));
+        assertTrue(links.claimDueHandshake(1, 1_000), "each peer for itself");
     }
 
     @Test
@@ -47,9 +47,9 @@ class LinksTest {
         assertTrue(hello(run(7), Links.UNKNOWN, STORE));
         assertTrue(links.isKnown(0));
         assertEquals(run(7), links.boot(0));
-        assertTrue(links.handshakeIsDue(0, 5_000), "it has not compared this run with what it remembers of us");
+        assertTrue(links.claimDueHandshake(0, 5_000), "it has not compared this run with what it remembers of us");
         assertTrue(hello(run(7), OURS, STORE));
-        assertFalse(links.handshakeIsDue(0, 10_000));
+        assertFalse(links.claimDueHandshake(0, 10_000));
         assertTrue(links.fits(0, run(7), OURS));
     }
 
@@ -77,7 +77,7 @@ class LinksTest {
     void beforeItsHandshakeARunIsLearntFromAFrame() {
         assertTrue(links.fits(0, run(7), OURS));
         assertTrue(links.isKnown(0));
-        assertTrue(links.handshakeIsDue(0, 0), "only its handshake names its storage id");
+        assertTrue(links.claimDueHandshake(0, 0), "only its handshake names its storage id");
     }
 
     @Test
@@ -203,6 +203,6 @@ class LinksTest {
         hello(run(7), Links.UNKNOWN, STORE, 1, 0);
         links.recordPromise(0, 5, 200);
         hello(run(8), OURS, STORE, 4, 0);
-        assertTrue(links.handshakeIsDue(0, 10_000));
+        assertTrue(links.claimDueHandshake(0, 10_000));
     }
 }
