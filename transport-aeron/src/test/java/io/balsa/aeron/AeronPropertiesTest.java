@@ -38,7 +38,7 @@ final class AeronPropertiesTest {
     /** Read outside the contexts and without effect: Balsa sets the timeout and the flow control itself. */
     private static final Set<String> REPLACED = Set.of("aeron.driver.timeout", "aeron.unicast.flow.control.strategy",
         "aeron.multicast.flow.control.strategy");
-    /** The manual names these, in docs/embedding.md. */
+    /** The manual names these, in docs/runtime.md. */
     private static final Set<String> FOR_THE_WHOLE_JVM = Set.of("aeron.debug.timeout", "aeron.fallback.logger");
     /** Each property takes one of these, as a value other than its default. */
     private static final List<String> VALUES = List.of("true", "false", "7", "0707070707070707");

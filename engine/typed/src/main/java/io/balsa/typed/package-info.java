@@ -3,7 +3,8 @@
  * {@link io.balsa.typed.TypedMachine} and start it as a {@link io.balsa.typed.TypedNode};
  * {@link io.balsa.typed.RecordCodec} says which types it may use, and how they may change.
  *
- * <p>docs/embedding.md has the rules for a machine, its timers and its stored values.
+ * <p>docs/embedding.md has the rules for a state machine and its timers, and docs/state-machines.md those for its
+ * stored values.
  *
  * <h2>What the check of a value costs</h2>
  * Writing calls each record's constructor once more, with views of the collections, to check that the value will come
