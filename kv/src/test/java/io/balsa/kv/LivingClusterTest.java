@@ -159,7 +159,7 @@ class LivingClusterTest {
     }
 
     @Test
-    void whoIsNoVoterAnyMoreDoesNotSaySo() {
+    void aRemovedNodeReportsThatItIsNoVoter() {
         final KvGroup group = KvGroup.of(respAddresses(), PATIENCE);
         assertEquals("0 voter, 1 voter", members(group.change(Change.remove(2))));
         await("node 2 is told", () -> nodes.get(2).status().removed());

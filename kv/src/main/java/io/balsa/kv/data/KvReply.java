@@ -117,7 +117,7 @@ public sealed interface KvReply {
 
     /** An error: on the wire {@code -CODE message}. */
     record Failure(Code code, String message) implements KvReply {
-        private static final String OOM_MARK = "OOM ";
+        private static final String OOM_PREFIX = "OOM ";
 
         public static Failure error(String message) {
             return new Failure(Code.ERR, message);
@@ -128,7 +128,7 @@ public sealed interface KvReply {
          * an unknown code for the answer of an executed command. {@link #read} undoes it.
          */
         public Failure forSessions() {
-            return code == Code.OOM ? new Failure(Code.DISKFULL, OOM_MARK + message) : this;
+            return code == Code.OOM ? new Failure(Code.DISKFULL, OOM_PREFIX + message) : this;
         }
 
         /** Returns the error as a client reads it, without the leading minus. */
@@ -141,8 +141,8 @@ public sealed interface KvReply {
             if (code == Code.ERR && message.startsWith("Protocol error: unauthenticated")) {
                 return new Failure(Code.NOAUTH, "Authentication required."); // ERR would mean that it was executed
             }
-            return code == Code.DISKFULL && message.startsWith(OOM_MARK)
-                ? new Failure(Code.OOM, message.substring(OOM_MARK.length())) : new Failure(code, message);
+            return code == Code.DISKFULL && message.startsWith(OOM_PREFIX)
+                ? new Failure(Code.OOM, message.substring(OOM_PREFIX.length())) : new Failure(code, message);
         }
     }
 

@@ -75,7 +75,7 @@ public final class TlsContext {
     }
 
     /** Takes up changed files, and logs once that the own certificate is not valid or ends soon. */
-    public synchronized void lookAtDates() {
+    public synchronized void checkDates() {
         reload();
         final Optional<String> warning = dates.flatMap(own -> own.warning(clock.instant()));
         if (!warning.equals(loggedDates)) {

@@ -66,18 +66,18 @@ import io.balsa.raft.spi.Threads;
 public final class RespServer implements AutoCloseable {
     private static final int BACKLOG = 512;
     /** One thread serves more than a node commits; the rest is for the replica, and for the client's side. */
-    private static final int CORES_EACH = 4;
+    private static final int CORES_PER_LOOP = 4;
     private static final int MAX_LOOPS = 4;
     private static final int MAX_CURSORS = 4_096;
     private static final long CURSOR_BYTES = 8 << 20;
-    private static final long IDLE_LOOK_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long FOLLOWERS_LOOK_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long FIRST_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long IDLE_CHECK_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long FOLLOWERS_POLL_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long FIRST_POLL_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long LEADER_AWAITED_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final long USERS_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long USERS_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long CONFIRMATION_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final int LARGEST_BATCH = 1 << 20;
-    private static final int SMALLEST_BATCH = 16 << 10;
+    private static final int MAX_BATCH_BYTES = 1 << 20;
+    private static final int MIN_BATCH_BYTES = 16 << 10;
     private static final byte[] FULL = "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
 
     /**
@@ -111,8 +111,8 @@ public final class RespServer implements AutoCloseable {
     private final CompletableFuture<Users> confirmedUsers = new CompletableFuture<>();
     private final List<Loop> loops;
     private final Thread acceptor;
-    private final Thread idleLook;
-    private final Thread followersLook;
+    private final Thread idleChecker;
+    private final Thread followersPoller;
     private volatile boolean closed;
 
     private RespServer(ServerSocket serverSocket, Replica replica, KvStateMachine machine, Settings settings,
@@ -123,7 +123,7 @@ public final class RespServer implements AutoCloseable {
         this.open = new OpenConnections(settings.maxConnections);
         final Router router =
             new Router(replica, machine, new Forwarder(replica, machine, upstreams, settings.readBudget));
-        router.usersAreConfirmed(protection.usersIndex() == 0);
+        router.setUsersConfirmed(protection.usersIndex() == 0);
         final Channels channels = new Channels(machine::users, settings.readBudget / 4);
         machine.listen(channels);
         final NodeServices node = new NodeServices(advertised, System.nanoTime(), open, new LongAdder(), channels,
@@ -142,12 +142,12 @@ public final class RespServer implements AutoCloseable {
         machine.shareHeapWith(shared.budget()::used);
         router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));
         this.loops =
-            IntStream.range(0, Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_EACH, 1, MAX_LOOPS))
+            IntStream.range(0, Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_PER_LOOP, 1, MAX_LOOPS))
                 .mapToObj(i -> new Loop("resp-" + i, new SharedReads(replica), router.forwarder())).toList();
         // Not virtual: the connections may have work for every carrier.
         this.acceptor = Thread.ofPlatform().daemon().name("resp-accept").unstarted(this::accept);
-        this.idleLook = Thread.ofVirtual().name("resp-idle").unstarted(this::closeIdle);
-        this.followersLook = Thread.ofVirtual().name("resp-followers").unstarted(this::lookAtFollowers);
+        this.idleChecker = Thread.ofVirtual().name("resp-idle").unstarted(this::closeIdle);
+        this.followersPoller = Thread.ofVirtual().name("resp-followers").unstarted(this::pollFollowers);
     }
 
     private ClientBudget budget(long bytes, LongSupplier clockNs) {
@@ -218,8 +218,8 @@ public final class RespServer implements AutoCloseable {
             new RespServer(bound, replica, machine, settings, protection, advertised, clock, stallClockNs);
         server.loops.forEach(loop -> loop.sockets.start());
         server.acceptor.start();
-        server.idleLook.start();
-        server.followersLook.start();
+        server.idleChecker.start();
+        server.followersPoller.start();
         Thread.ofVirtual().name("resp-users").start(server::confirmUsers);
         return server;
     }
@@ -231,15 +231,15 @@ public final class RespServer implements AutoCloseable {
 
     /** Asks early, so that this node can decide alone when it loses its leader later. */
     private void confirmUsers() {
-        long pauseNs = USERS_LOOK_NS;
+        long pauseNs = USERS_POLL_NS;
         while (!closed && !shared.router().usersAreConfirmed()) {
             if (shared.replica().status().appliedIndex() >= shared.access().protection().usersIndex()) {
-                shared.router().usersAreConfirmed(true);
+                shared.router().setUsersConfirmed(true);
             } else if (!shared.replica().leadership().hasLeader()) {
-                LockSupport.parkNanos(USERS_LOOK_NS);
+                LockSupport.parkNanos(USERS_POLL_NS);
             } else if (!shared.access().users().catchUp(System.nanoTime() + CONFIRMATION_NS)) {
                 LockSupport.parkNanos(pauseNs);
-                pauseNs = Math.min(4 * pauseNs, FOLLOWERS_LOOK_NS);
+                pauseNs = Math.min(4 * pauseNs, FOLLOWERS_POLL_NS);
             }
         }
         if (!closed) {
@@ -271,7 +271,7 @@ public final class RespServer implements AutoCloseable {
         Thread.ofVirtual().name("resp-leader").start(() -> {
             while (!closed) {
                 path.poll(System.nanoTime());
-                LockSupport.parkNanos(path.awaitsFirstProbe() ? LEADER_AWAITED_NS : FIRST_LOOK_NS);
+                LockSupport.parkNanos(path.awaitsFirstProbe() ? LEADER_AWAITED_NS : FIRST_POLL_NS);
             }
         });
     }
@@ -288,23 +288,23 @@ public final class RespServer implements AutoCloseable {
     /** How much memory the small requests may take that a connection has served at once: less, the more there are. */
     private int batchBytes() {
         final long fair = settings.readBudget / Math.max(1, open.size());
-        return (int) Math.max(SMALLEST_BATCH, Math.min(LARGEST_BATCH, fair));
+        return (int) Math.max(MIN_BATCH_BYTES, Math.min(MAX_BATCH_BYTES, fair));
     }
 
     /** From outside their connections: one that neither asks nor reads is held up in what it is being sent. */
     private void closeIdle() {
         final long loginTimeNs = shared.access().protection().costs().loginTime().toNanos();
         while (!closed) {
-            shared.access().protection().tls().ifPresent(TlsContext::lookAtDates);
-            LockSupport.parkNanos(Math.min(IDLE_LOOK_NS, loginTimeNs / 2));
+            shared.access().protection().tls().ifPresent(TlsContext::checkDates);
+            LockSupport.parkNanos(Math.min(IDLE_CHECK_NS, loginTimeNs / 2));
             open.closeStrangers(System.nanoTime(), loginTimeNs);
         }
     }
 
-    private void lookAtFollowers() {
+    private void pollFollowers() {
         boolean known = false;
         while (!closed) {
-            LockSupport.parkNanos(known ? FOLLOWERS_LOOK_NS : FIRST_LOOK_NS);
+            LockSupport.parkNanos(known ? FOLLOWERS_POLL_NS : FIRST_POLL_NS);
             known = !closed && shared.node().paths().followers().ask();
             shared.router().gate().isFull(); // for the log of a node that nobody asks
         }
@@ -356,8 +356,8 @@ public final class RespServer implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        LockSupport.unpark(idleLook);
-        LockSupport.unpark(followersLook);
+        LockSupport.unpark(idleChecker);
+        LockSupport.unpark(followersPoller);
         release(serverSocket);
         loops.forEach(loop -> loop.sockets.close());
         open.closeAll();

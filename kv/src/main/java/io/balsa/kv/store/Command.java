@@ -73,15 +73,15 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
      */
     public Command allowing(long bytes) {
         final long kibibytes = Math.clamp(bytes >> 10, 1, Integer.MAX_VALUE);
-        return takesMark() ? new Command(op, arguments, (kibibytes << Integer.SIZE) | (int) number) : this;
+        return takesAllowance() ? new Command(op, arguments, (kibibytes << Integer.SIZE) | (int) number) : this;
     }
 
     /** Returns the bytes of {@link #allowing}; 0 for a command without the mark. */
     long allowance() {
-        return takesMark() ? (number >>> Integer.SIZE) << 10 : 0;
+        return takesAllowance() ? (number >>> Integer.SIZE) << 10 : 0;
     }
 
-    private boolean takesMark() {
+    private boolean takesAllowance() {
         return hasNeeds() || op == OpCode.GET || op == OpCode.MGET || op == OpCode.DEL || op == OpCode.MSET;
     }
 

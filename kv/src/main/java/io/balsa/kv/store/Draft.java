@@ -42,7 +42,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
     }
 
     /** Names a point to which the draft can go back. */
-    record Mark(KvView view, int events) {
+    record Savepoint(KvView view, int events) {
     }
 
     /** What the first keys of an entry copy is too little to count. */
@@ -92,19 +92,19 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return stringBytes;
     }
 
-    final Mark mark() {
-        return new Mark(view, events.size());
+    final Savepoint savepoint() {
+        return new Savepoint(view, events.size());
     }
 
-    final void goBackTo(Mark mark) {
-        view = mark.view;
-        events.subList(mark.events, events.size()).clear();
+    final void rollBackTo(Savepoint savepoint) {
+        view = savepoint.view;
+        events.subList(savepoint.events, events.size()).clear();
     }
 
     /** Removes keys that have expired, the earliest first. */
-    final void removeExpired(int most) {
+    final void removeExpired(int maxKeys) {
         final long written = view.written();
-        for (int i = 0; i < most; i++) {
+        for (int i = 0; i < maxKeys; i++) {
             final KvView.Expiry next = view.nextExpiry();
             if (next == null || !view.moment().isDue(next.at())) {
                 break;

@@ -55,15 +55,15 @@ sealed class Execution permits ScriptRun {
             final boolean isOneWrite = command.op() == OpCode.CALL && !command.isRead();
             bound(Work.ofEntry(isOneWrite ? Long.MAX_VALUE : Work.STEPS, command.allowance()), true);
         }
-        final Draft.Mark start = draft.mark();
+        final Draft.Savepoint start = draft.savepoint();
         try {
             return dispatch(command, start);
         } catch (Work.ExceededException e) {
-            return takeBack(start, e.failure());
+            return rollBack(start, e.failure());
         }
     }
 
-    private KvReply dispatch(Command command, Draft.Mark start) {
+    private KvReply dispatch(Command command, Draft.Savepoint start) {
         return switch (command.op()) {
             case GET, EXISTS, STRLEN, MGET, SET, APPEND, DEL, CAS, CASABSENT, MSET ->
                 execute(CommandTable.find(command.op().name()), command.arguments());
@@ -71,7 +71,7 @@ sealed class Execution permits ScriptRun {
                 execute(CommandTable.find("INCRBY"), List.of(command.key(), Decimal.format(command.number())));
             case CALL -> {
                 final KvReply reply = call(command.arguments());
-                yield fits(reply, 0) && reply.keptBytes() <= Limits.REPLY_BYTES ? reply : takeBack(start, TOO_LONG);
+                yield fits(reply, 0) && reply.keptBytes() <= Limits.REPLY_BYTES ? reply : rollBack(start, TOO_LONG);
             }
             case TRANSACTION -> callAll(Transaction.of(command.arguments()).commands(), start);
             case EFFECTS, NULL_VAL -> throw new IllegalArgumentException(command.op() + " is no command of a client");
@@ -79,18 +79,18 @@ sealed class Execution permits ScriptRun {
     }
 
     /** As in Redis, the commands after one that fails are executed too. */
-    private KvReply callAll(List<List<byte[]>> commands, Draft.Mark start) {
+    private KvReply callAll(List<List<byte[]>> commands, Draft.Savepoint start) {
         final List<KvReply> replies = new ArrayList<>(commands.size());
         long bytes = 0;
         for (final List<byte[]> words : commands) {
             if (isExhausted()) {
-                return takeBack(start, TOO_COSTLY);
+                return rollBack(start, TOO_COSTLY);
             }
             final KvReply reply = call(words);
             final long replyBytes = Long.BYTES + reply.keptBytes();
             bytes += replyBytes;
             if (bytes > Limits.REPLY_BYTES || !fits(reply, 1)) {
-                return takeBack(start, TOO_LONG);
+                return rollBack(start, TOO_LONG);
             }
             draft.work().keep(replyBytes);
             replies.add(reply);
@@ -157,25 +157,25 @@ sealed class Execution permits ScriptRun {
     }
 
     private KvReply execute(CommandSpec spec, List<byte[]> arguments) {
-        final Draft.Mark start = draft.mark();
+        final Draft.Savepoint start = draft.savepoint();
         try {
             return spec.body().run(draft, arguments);
         } catch (Work.ExceededException e) {
             throw e; // it ends the other commands of the entry too
         } catch (CommandException e) {
             // TOOLARGE would tell the session that its number is still free
-            return takeBack(start,
+            return rollBack(start,
                 e.failure().code() == KvReply.Code.TOOLARGE ? KvReply.Failure.error(e.getMessage()) : e.failure());
         } catch (RuntimeException e) { // it would stop every member at this entry, after each restart again
             LOG.log(System.Logger.Level.ERROR, spec.name() + " failed unexpectedly and had no effect; report this", e);
-            return takeBack(start, KvReply.Failure.error("internal error in " + spec.name() + "; nothing was changed"));
+            return rollBack(start, KvReply.Failure.error("internal error in " + spec.name() + "; nothing was changed"));
         } finally {
             draft.work().endCommand();
         }
     }
 
-    KvReply takeBack(Draft.Mark start, KvReply.Failure why) {
-        draft.goBackTo(start);
+    KvReply rollBack(Draft.Savepoint start, KvReply.Failure why) {
+        draft.rollBackTo(start);
         return why;
     }
 

@@ -143,7 +143,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     public void onTime(long index, long millis) {
         final Draft draft = new Draft(view.at(new Moment(millis, toldDate)), index, index);
         draft.removeExpired(EXPIRIES_AT_ONCE);
-        take(index, draft.view(), draft.events());
+        publish(index, draft.view(), draft.events());
         count();
     }
 
@@ -335,7 +335,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         final Draft draft = new Draft(view, index, index);
         final KvReply reply =
             (command.allowance() > 0 ? new Execution(draft) : new Execution(draft, sessions::sharing)).run(command);
-        take(index, draft.view(), draft.events());
+        publish(index, draft.view(), draft.events());
         return reply;
     }
 
@@ -347,12 +347,12 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
             return Effects.OUTDATED;
         }
         final Draft draft = effects.executeOn(view, index);
-        take(index, draft.view().at(view.moment()), draft.events());
+        publish(index, draft.view().at(view.moment()), draft.events());
         return effects.reply();
     }
 
     /** Makes a draft the state, at once: a reader sees all of an entry or none of it. */
-    private void take(long index, KvView after, List<Draft.Event> events) {
+    private void publish(long index, KvView after, List<Draft.Event> events) {
         final KvView before = view;
         view = after;
         final SnapshotUnderWay written = snapshot.get();

@@ -126,12 +126,12 @@ public final class ScriptRun extends Execution {
      * @throws TooEarlyException when the entries under way have to be applied first
      */
     public Command effectsOf(Command command, long latest) {
-        final Draft.Mark start = draft.mark();
+        final Draft.Savepoint start = draft.savepoint();
         KvReply reply;
         try {
             reply = run(command);
         } catch (CommandException boundPassed) {
-            reply = takeBack(start, boundPassed.failure());
+            reply = rollBack(start, boundPassed.failure());
         }
         draft.endCommand();
         final List<KeyContent> predicted = predicted();
@@ -256,10 +256,10 @@ public final class ScriptRun extends Execution {
     }
 
     @Override
-    KvReply takeBack(Draft.Mark start, KvReply.Failure why) {
+    KvReply rollBack(Draft.Savepoint start, KvReply.Failure why) {
         while (!writes.isEmpty() && writes.getLast().eventsBefore >= start.events()) {
             writes.removeLast();
         }
-        return super.takeBack(start, why);
+        return super.rollBack(start, why);
     }
 }

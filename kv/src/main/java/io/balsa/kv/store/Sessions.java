@@ -185,7 +185,7 @@ public final class Sessions {
      * @param allowance of its entry, of which the replies before this one may take half; 0 where the entry has none
      */
     void executed(KvReply reply, long allowance) {
-        final long mostBytes =
+        final long maxBytes =
             Math.min(allowance == 0 ? Long.MAX_VALUE : allowance / 2 + reply.keptBytes(), bounds.totalReplyBytes);
         count(executing, -1);
         executing.executed(reply, bounds.replies, bounds.replyBytes);
@@ -194,9 +194,9 @@ public final class Sessions {
             oldestKeeping = executing;
         }
         if (allowance > 0) {
-            dropLongReplies(mostBytes);
+            dropLongReplies(maxBytes);
         }
-        while (totalReplyBytes > mostBytes && oldestKeeping != executing) {
+        while (totalReplyBytes > maxBytes && oldestKeeping != executing) {
             oldestKeeping = changeable(oldestKeeping);
             dropReplies(oldestKeeping);
             oldestKeeping = oldestKeeping.newer;
@@ -208,10 +208,10 @@ public final class Sessions {
         }
     }
 
-    private void dropLongReplies(long mostBytes) {
+    private void dropLongReplies(long maxBytes) {
         final int own = executing.keptBytes() > LONG_BYTES ? 1 : 0;
         Session at = oldestKeeping;
-        while (totalReplyBytes > mostBytes && keepingLong > own) {
+        while (totalReplyBytes > maxBytes && keepingLong > own) {
             if (at.keptBytes() > LONG_BYTES) {
                 at = changeable(at);
                 dropReplies(at);

@@ -131,7 +131,7 @@ class BusyCarriersTest {
         }
 
         @Override
-        public boolean look(long nowNs) {
+        public boolean checkOverdue(long nowNs) {
             return false;
         }
 

@@ -350,7 +350,7 @@ final class Command {
 
     private void requireSuccess() {
         requireAcceptedStatus(null);
-        if (errors.counters().size() > rules.mostCounters()) {
+        if (errors.counters().size() > rules.maxCounters()) {
             throw failed(rules.excessOfCounters(), "", null);
         }
     }

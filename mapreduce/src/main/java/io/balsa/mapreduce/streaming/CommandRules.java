@@ -13,10 +13,10 @@ import io.balsa.mapreduce.task.CounterLimit;
  * @param hadoop         see {@link JobSpec#followsHadoop}
  * @param reporterPrefix begins the lines of counters and status
  * @param mayFail        whether a status other than 0 is a success
- * @param mostCounters   how many counters one command may report
+ * @param maxCounters    how many counters one command may report
  * @param scriptWithCrLf finds a side file that explains why the shell could not start the command
  */
-record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boolean mayFail, int mostCounters,
+record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boolean mayFail, int maxCounters,
                     Supplier<Optional<String>> scriptWithCrLf) {
     private static final String REPORTER = "reporter:";
     private static final int FORMER_COUNTERS = 120;
@@ -43,10 +43,10 @@ record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boole
             .map(script -> ": the #! line of " + script + " ends with CR LF; save the script with Unix line ends");
     }
 
-    /** Says that a command has passed {@link #mostCounters}, and what to do. */
+    /** Says that a command has passed {@link #maxCounters}, and what to do. */
     String excessOfCounters() {
-        final boolean canRise = hadoop && mostCounters < CounterLimit.MESSAGE.most();
-        return "reports more than " + mostCounters + " counters; emit such figures as pairs"
+        final boolean canRise = hadoop && maxCounters < CounterLimit.MESSAGE.most();
+        return "reports more than " + maxCounters + " counters; emit such figures as pairs"
             + (canRise ? ", or raise -D " + Setting.COUNTERS.presentName() : "");
     }
 

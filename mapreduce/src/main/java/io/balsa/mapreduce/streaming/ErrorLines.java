@@ -26,7 +26,7 @@ final class ErrorLines {
     private final String statusPrefix;
     private final Pattern counterLine;
     private final boolean anyLineReports;
-    private final int mostCounters;
+    private final int maxCounters;
     private final Map<String, Long> counters = new HashMap<>();
     private final Deque<String> last = new ArrayDeque<>();
     private final AtomicBoolean reported = new AtomicBoolean();
@@ -37,7 +37,7 @@ final class ErrorLines {
         statusPrefix = rules.reporterPrefix() + "status:";
         counterLine = Pattern.compile(Pattern.quote(rules.reporterPrefix()) + COUNTER);
         anyLineReports = rules.hadoop();
-        mostCounters = rules.mostCounters();
+        maxCounters = rules.maxCounters();
     }
 
     /** Reads to the end. A longer line than {@value #MAX_LINE_LENGTH} bytes counts as several. */
@@ -79,7 +79,7 @@ final class ErrorLines {
         final Matcher counter = counterLine.matcher(line);
         if (counter.matches()) {
             final String group = counter.group(1).strip();
-            if (counters.size() <= mostCounters) {
+            if (counters.size() <= maxCounters) {
                 counters.merge((group.isEmpty() ? "" : group + ".") + counter.group(2).strip(),
                     Long.parseLong(counter.group(3)), Long::sum);
             }
@@ -114,7 +114,7 @@ final class ErrorLines {
         return reported.getAndSet(false);
     }
 
-    /** Returns the counters; one more than {@link CommandRules#mostCounters} if there were too many. */
+    /** Returns the counters; one more than {@link CommandRules#maxCounters} if there were too many. */
     Map<String, Long> counters() {
         return counters;
     }

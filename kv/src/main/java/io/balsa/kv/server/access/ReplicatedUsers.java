@@ -68,7 +68,7 @@ public final class ReplicatedUsers {
             default -> false;
         };
         if (caughtUp) {
-            router.usersAreConfirmed(true);
+            router.setUsersConfirmed(true);
         }
         return caughtUp;
     }

@@ -48,11 +48,11 @@ public final class SnapshotHandler implements AutoCloseable {
             return switch (request) {
                 case Request.OfSnapshots.Take take -> take(take.atLeast());
                 case Request.OfSnapshots.Fetch asked -> piece(asked.index(), asked.offset());
-                case Request.OfSnapshots.Save save -> inTurn(() -> {
+                case Request.OfSnapshots.Save save -> rateLimited(() -> {
                     replica.takeSnapshot().join();
                     return KvReply.Ok.OK;
                 });
-                case Request.OfSnapshots.SaveInBackground save -> inTurn(this::begin);
+                case Request.OfSnapshots.SaveInBackground save -> rateLimited(this::begin);
             };
         } catch (CompletionException e) {
             close();
@@ -64,7 +64,7 @@ public final class SnapshotHandler implements AutoCloseable {
     }
 
     /** Nobody has to wait where nothing was applied since the last one: that one is the answer. */
-    private KvReply inTurn(Supplier<KvReply> taking) {
+    private KvReply rateLimited(Supplier<KvReply> taking) {
         final RaftStatus status = replica.status();
         final boolean costsNothing = status.snapshots().index() == status.appliedIndex();
         if (!costsNothing && !shared.awaitTurn(System.nanoTime() + requestDeadlineNs)) {
@@ -98,7 +98,7 @@ public final class SnapshotHandler implements AutoCloseable {
             return new KvReply.Failure(KvReply.Code.UNAVAILABLE, "node " + status.nodeId()
                 + " has applied no entry yet, so it cannot take a snapshot; ask another node, or later");
         }
-        return inTurn(this::take);
+        return rateLimited(this::take);
     }
 
     private KvReply take() {

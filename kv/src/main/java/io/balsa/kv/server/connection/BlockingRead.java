@@ -57,7 +57,7 @@ final class BlockingRead {
             attempts.forgetRevision(); // a key with an id of its own may have got an entry since the first attempt
         }
         try (KeyWaiters.Place place = shared.router().waiters().join(read.keys(), ValueType.STREAM)) {
-            return attempts.repeat(call(read), place, read.blockMillis(), this::hasNews, clientHasLeft);
+            return attempts.repeat(call(read), place, read.blockMillis(), this::hasNewEntries, clientHasLeft);
         }
     }
 
@@ -83,7 +83,7 @@ final class BlockingRead {
         return reply;
     }
 
-    private boolean hasNews() {
+    private boolean hasNewEntries() {
         for (int i = 0; i < read.keys().size(); i++) {
             final Item item = attempts.changed(read.keys().get(i));
             if (item != null && item.value() instanceof StreamValue stream && stream.topId().isAbove(read.after(i))) {

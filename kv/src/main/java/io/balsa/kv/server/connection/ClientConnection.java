@@ -36,8 +36,8 @@ import io.balsa.raft.spi.GuardedLogger;
  */
 public final class ClientConnection implements Client, SocketLoop.Handler {
     private static final System.Logger LOG = GuardedLogger.of("io.balsa.kv.server.ClientConnection");
-    private static final int FAREWELL_BYTES = 1 << 20;
-    private static final long FAREWELL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int LINGER_BYTES = 1 << 20;
+    private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(1);
     /** An answer that takes longer is waited for on a virtual thread, which has the time of the request in view. */
     private static final long LEAVE_LOOP_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** Libraries look for another node only after a lost connection, so a node without a leader closes it at last. */
@@ -68,7 +68,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     /** The loop has this batch, and waits for answers. */
     private boolean pending;
     /** A virtual thread has this batch, and all of the connection. */
-    private volatile boolean apart;
+    private volatile boolean isOffLoop;
     private boolean answered;
     private boolean ended;
     private volatile boolean awaitsHandshake;
@@ -129,7 +129,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
 
     @Override
     public long idleNs(long nowNs) {
-        return apart ? 0 : nowNs - activeNs;
+        return isOffLoop ? 0 : nowNs - activeNs;
     }
 
     @Override
@@ -176,29 +176,29 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
 
     @Override
     public void ready() {
-        if (apart || pending) {
+        if (isOffLoop || pending) {
             socket.listen(false);
             socket.wake();
         } else if (awaitsHandshake) {
-            apart = true;
+            isOffLoop = true;
             Thread.ofVirtual().name("resp-" + conversation.id()).start(this::handshake);
         } else {
-            batch.isReadable();
+            batch.onReadable();
             proceed();
         }
     }
 
     @Override
-    public boolean look(long nowNs) {
+    public boolean checkOverdue(long nowNs) {
         if (pending && !ended && nowNs - activeNs > LEAVE_LOOP_NS) {
-            leave();
+            leaveLoop();
         }
         return pending;
     }
 
     @Override
     public void abandon() {
-        if (apart) {
+        if (isOffLoop) {
             closeSocket(); // its thread notices, and ends the connection
         } else {
             end();
@@ -207,7 +207,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
 
     /** Serves one batch as far as nothing is to be waited for. */
     private void proceed() {
-        if (apart || ended) {
+        if (isOffLoop || ended) {
             return; // woken once too often
         }
         try {
@@ -216,13 +216,13 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             }
             switch (pipeline.advance(batch.slots, batch::answer, onAnswer)) {
                 case PENDING -> awaitAnswers();
-                case STUCK -> leave();
+                case STUCK -> leaveLoop();
                 case DONE -> {
                     answered = true;
                     final boolean delivered = subscriber.writeSome(writer);
                     writer.flush();
                     if (!delivered || socket.isCongested()) {
-                        leave();
+                        leaveLoop();
                     } else {
                         endBatch();
                     }
@@ -245,10 +245,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         batch.collect();
         activeNs = System.nanoTime();
         if (batch.isEmpty() && !subscriber.hasMessages()) {
-            socket.awaitsClient(activeNs);
+            socket.startStallTimer(activeNs);
             if (batch.endsConnection()) {
                 end();
-            } else if (batch.isFollowed()) {
+            } else if (batch.hasMoreInput()) {
                 socket.listen(false); // or each turn of the selector would queue one more
                 loop.execute(proceed);
             } else {
@@ -256,10 +256,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             }
             return false;
         }
-        socket.awaitsNode();
+        socket.stopStallTimer();
         pipeline.begin(batch.slots);
         if (batch.takesTime()) {
-            leave();
+            leaveLoop();
             return false;
         }
         return true;
@@ -277,7 +277,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             pipeline.direct();
         }
         batch.clear();
-        socket.awaitsClient(activeNs);
+        socket.startStallTimer(activeNs);
         writer.protocol(profile().protocol);
         answered = false;
         pending = false;
@@ -286,7 +286,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             return;
         }
         socket.listen(true);
-        if (batch.isFollowed()) {
+        if (batch.hasMoreInput()) {
             loop.execute(proceed); // after the others
         } else if (subscriber.hasMessages()) {
             deliverSoon();
@@ -294,16 +294,16 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     }
 
     /** Has the rest of this batch served where waiting is allowed. */
-    private void leave() {
+    private void leaveLoop() {
         pending = false;
-        apart = true;
-        socket.readsAhead(!isStranger());
-        Thread.ofVirtual().name("resp-" + conversation.id()).start(this::serveApart);
+        isOffLoop = true;
+        socket.allowReadAhead(!isStranger());
+        Thread.ofVirtual().name("resp-" + conversation.id()).start(this::serveOffLoop);
     }
 
-    private void comeBack() {
+    private void returnToLoop() {
         activeNs = System.nanoTime();
-        apart = false;
+        isOffLoop = false;
         if (socket.isOpen()) {
             endBatch();
         } else {
@@ -317,21 +317,21 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             try {
                 socket.secure(protection.tls().orElseThrow().serverEngine(protection.requiresCertificates()),
                     shared.access().handshakes(), System.nanoTime() + protection.costs().loginTime().toNanos());
-                batch.isReadable(); // requests may have come with the end of the handshake
+                batch.onReadable(); // requests may have come with the end of the handshake
                 awaitsHandshake = false;
             } catch (SSLException e) {
                 shared.access().failedHandshakes().log(System.nanoTime(), "the TLS handshake with " + origin().network()
                     + " failed (" + e.getMessage() + "); the connection is closed. Check that client's TLS settings");
-                letItReadTheError();
+                lingerBeforeClose();
             }
         } catch (IOException | TimeoutException e) {
             // the client is gone or too slow
         } finally {
-            loop.execute(awaitsHandshake ? this::end : this::comeBack);
+            loop.execute(awaitsHandshake ? this::end : this::returnToLoop);
         }
     }
 
-    private void serveApart() {
+    private void serveOffLoop() {
         boolean goesOn = false;
         try {
             if (socket.isCongested()) {
@@ -353,19 +353,19 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
                 }
             }
             if (batch.broken() != null) {
-                sayGoodbye();
+                reportProtocolError();
                 return;
             }
             subscriber.writeAll(writer);
             writer.flush();
             if (endsAfterReply) {
-                letItReadTheError();
+                lingerBeforeClose();
             }
             goesOn = !endsAfterReply;
         } catch (IOException e) {
             // the client is gone
         } finally {
-            loop.execute(goesOn ? this::comeBack : this::end);
+            loop.execute(goesOn ? this::returnToLoop : this::end);
         }
     }
 
@@ -373,12 +373,12 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         final Attempts attempts = new Attempts(shared.machine(), pipeline, conversation.reads());
         batch.keepOnlyLast();
         if (account.isHolding()) {
-            socket.awaitsClient(System.nanoTime()); // a wait without end must not keep the memory from others
+            socket.startStallTimer(System.nanoTime()); // a wait without end must not keep the memory from others
         }
         final KvReply reply =
             call instanceof Call.Update pop ? new BlockingPop(shared, attempts, pop).await(socket::clientHasLeft)
                 : new BlockingRead(shared, attempts, ((Call.Point) call).command()).await(socket::clientHasLeft);
-        socket.awaitsNode();
+        socket.stopStallTimer();
         return reply;
     }
 
@@ -391,7 +391,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
-    private void sayGoodbye() throws IOException {
+    private void reportProtocolError() throws IOException {
         if (batch.broken() instanceof HttpException) {
             writer.flush();
             shared.webPages().closed(socket.client());
@@ -400,17 +400,17 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         writer.reply(KvReply.Failure.error(batch.broken().getMessage()));
         writer.flush();
         pipeline.close(); // before the client can see the end, and come back for the session
-        letItReadTheError();
+        lingerBeforeClose();
     }
 
     /** Takes what a client still sends: closing before that would cut the connection, and the error with it. */
-    private void letItReadTheError() throws IOException {
+    private void lingerBeforeClose() throws IOException {
         socket.dropReadAhead();
         socket.shutdownOutput();
-        final byte[] ignored = new byte[FAREWELL_BYTES >> 6];
+        final byte[] ignored = new byte[LINGER_BYTES >> 6];
         final boolean isStranger = isStranger();
-        long untilNs = System.nanoTime() + FAREWELL_NS;
-        int left = FAREWELL_BYTES;
+        long untilNs = System.nanoTime() + LINGER_NS;
+        int left = LINGER_BYTES;
         while (left > 0 && System.nanoTime() - untilNs < 0) {
             final int length = socket.read(ignored);
             if (length < 0) {
@@ -421,7 +421,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             } else if (isStranger || endsAfterReply) {
                 left -= length;
             } else {
-                untilNs = System.nanoTime() + FAREWELL_NS; // the rest of a pipeline has any length
+                untilNs = System.nanoTime() + LINGER_NS; // the rest of a pipeline has any length
             }
         }
     }

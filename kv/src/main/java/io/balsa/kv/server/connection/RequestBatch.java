@@ -86,7 +86,7 @@ final class RequestBatch {
     }
 
     /** The socket has something to read. */
-    void isReadable() {
+    void onReadable() {
         readable = true;
     }
 
@@ -119,7 +119,7 @@ final class RequestBatch {
     }
 
     /** Whether more was read that is not here. */
-    boolean isFollowed() {
+    boolean hasMoreInput() {
         return !collectedAll || socket.hasReadAhead();
     }
 
@@ -243,7 +243,7 @@ final class RequestBatch {
         switch (request) {
             case Request.Immediate immediate -> slots.add(Slot.answered(immediate.reply()));
             case Request.InSession inSession -> {
-                slots.add(Slot.inSession(inSession).shared(isShared));
+                slots.add(Slot.inSession(inSession).setShared(isShared));
                 return !slots.getLast().endsBatch();
             }
             case Request.Plain plain when BlockingPop.waits(plain.call()) || BlockingRead.waits(plain.call()) -> {

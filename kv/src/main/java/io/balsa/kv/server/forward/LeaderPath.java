@@ -16,7 +16,7 @@ import io.balsa.raft.Leadership;
 public final class LeaderPath {
     private static final long PROBE_INTERVAL_NS = Duration.ofSeconds(5).toNanos();
     private static final long TIMEOUT_NS = Duration.ofSeconds(2).toNanos();
-    private static final Duration LEAST_GRACE = Duration.ofSeconds(5);
+    private static final Duration MIN_GRACE = Duration.ofSeconds(5);
 
     /**
      * Says why the leader is out of reach.
@@ -31,7 +31,7 @@ public final class LeaderPath {
 
     private final Replica replica;
     private final Connector connector;
-    private volatile UnreachablePeers unreachable = outagesAfter(LEAST_GRACE);
+    private volatile UnreachablePeers unreachable = outagesAfter(MIN_GRACE);
     /** Whether this member has neither reached a leader nor led since {@link #begin}. */
     private volatile boolean isUnproven;
     private volatile Optional<Probe> last = Optional.empty();
@@ -44,7 +44,7 @@ public final class LeaderPath {
     /** Counts the leader as unreached until a probe succeeds. Later outages have the time of an election to end. */
     public void begin(Duration electionTimeout) {
         // Duration.multipliedBy initialises BigDecimal, for which JDK 25 squares large numbers: a member starts later.
-        unreachable = outagesAfter(Collections.max(List.of(LEAST_GRACE, electionTimeout.plus(electionTimeout))));
+        unreachable = outagesAfter(Collections.max(List.of(MIN_GRACE, electionTimeout.plus(electionTimeout))));
         isUnproven = true;
     }
 

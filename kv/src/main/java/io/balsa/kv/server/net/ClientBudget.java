@@ -141,8 +141,8 @@ public final class ClientBudget {
                     evictDownTo(total - bytes, Math.max(STALL_NS, holder.stalledNs(nowNs)), nowNs);
                 }
                 // Requests may wait for this turn to end, so a reply that is the only one does not wait for them.
-                final long most = hasTurn && allReplies == replies ? ceiling : total;
-                isTaken = used() + bytes <= most && add(bytes, isReply);
+                final long limit = hasTurn && allReplies == replies ? ceiling : total;
+                isTaken = used() + bytes <= limit && add(bytes, isReply);
             }
             warn();
             return isTaken;

@@ -85,12 +85,12 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     }
 
     /** Notes that the next step is the client's. One that merely sends nothing has the whole timeout. */
-    public void awaitsClient(long sinceNs) {
+    public void startStallTimer(long sinceNs) {
         stalledAtNs = sinceNs + Math.max(0, timeoutNs - ClientBudget.STALL_NS);
     }
 
     /** Notes that the next step is the node's. */
-    public void awaitsNode() {
+    public void stopStallTimer() {
         stalledAtNs = BUSY;
     }
 
@@ -163,7 +163,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     }
 
     /** Sets whether a write that waits may take memory for the client's next requests. */
-    public void readsAhead(boolean allowed) {
+    public void allowReadAhead(boolean allowed) {
         readsAhead = allowed;
     }
 
@@ -182,7 +182,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
             final long before = ahead.received();
             final boolean fits = ahead.fill(channel);
             if (ahead.usesBudget() && (stalledAtNs == BUSY || ahead.received() != before)) {
-                awaitsClient(System.nanoTime()); // a wait without end must not keep the memory from others
+                startStallTimer(System.nanoTime()); // a wait without end must not keep the memory from others
             }
             if (fits || !ahead.usesBudget()) {
                 backedUp = false;
@@ -262,7 +262,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
 
     private void drain(ByteBuffer data) throws IOException {
         long progressNs = System.nanoTime();
-        awaitsNode();
+        stopStallTimer();
         while (data.hasRemaining()) {
             if (bytesOfTurn >= TURN_BYTES) {
                 awaitNextTurn();
@@ -271,7 +271,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
             if (written > 0) {
                 bytesOfTurn += written;
                 progressNs = System.nanoTime();
-                awaitsNode();
+                stopStallTimer();
             } else {
                 final long before = ahead.received();
                 if (stalledAtNs == BUSY) {
@@ -298,18 +298,18 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     private void awaitRoom(long unreadSinceNs) throws IOException {
         final long nowNs = System.nanoTime();
         final long unreadNs = nowNs - unreadSinceNs;
-        final long lookNs = reportStall(nowNs);
+        final long checkAtNs = reportStall(nowNs);
         final long before = ahead.received();
         if (!readsAhead || ahead.hasEnded()) {
-            await(SelectionKey.OP_WRITE, lookNs);
+            await(SelectionKey.OP_WRITE, checkAtNs);
         } else if (unreadNs < STALL_NS) {
             await(SelectionKey.OP_WRITE, unreadSinceNs + STALL_NS);
         } else if (ahead.fill(channel)) {
             if (ahead.received() == before) {
-                await(SelectionKey.OP_WRITE | SelectionKey.OP_READ, lookNs);
+                await(SelectionKey.OP_WRITE | SelectionKey.OP_READ, checkAtNs);
             }
         } else if (unreadNs < timeoutNs) {
-            await(SelectionKey.OP_WRITE, nowNs + Math.min(lookNs - nowNs, timeoutNs - unreadNs));
+            await(SelectionKey.OP_WRITE, nowNs + Math.min(checkAtNs - nowNs, timeoutNs - unreadNs));
         } else {
             ahead.overflow();
         }

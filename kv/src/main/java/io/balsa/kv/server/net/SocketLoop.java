@@ -24,7 +24,7 @@ public final class SocketLoop implements AutoCloseable {
         void ready();
 
         /** Moves the wait for overdue answers to another thread, and tells whether it still waits for some here. */
-        boolean look(long nowNs);
+        boolean checkOverdue(long nowNs);
 
         /** Ends the connection, whatever is under way. */
         void abandon();
@@ -33,10 +33,10 @@ public final class SocketLoop implements AutoCloseable {
     private static final System.Logger LOG = GuardedLogger.of("io.balsa.kv.server.SocketLoop");
     private static final int READ_BYTES = 16 << 10;
     /** So many before the sockets have their turn. */
-    private static final int TASKS = 1_024;
+    private static final int MAX_TASKS_PER_TURN = 1_024;
     /** How often to look for connections whose answers do not come. */
-    private static final long LOOK_MS = 100;
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(LOOK_MS);
+    private static final long CHECK_MS = 100;
+    private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(CHECK_MS);
 
     private final Selector selector;
     private final Thread thread;
@@ -48,7 +48,7 @@ public final class SocketLoop implements AutoCloseable {
     private final Consumer<SelectionKey> ready = this::ready;
     /** Whether a connection waits for answers, and when to look whether they are overdue. */
     private boolean answersDue;
-    private long lookAtNs = System.nanoTime();
+    private long checkAtNs = System.nanoTime();
     private volatile boolean closed;
     private volatile boolean ended;
 
@@ -119,7 +119,7 @@ public final class SocketLoop implements AutoCloseable {
     private void turn() throws IOException {
         asleep.set(true);
         if (tasks.isEmpty()) {
-            selector.select(ready, answersDue ? LOOK_MS : 0); // 0: for ever
+            selector.select(ready, answersDue ? CHECK_MS : 0); // 0: for ever
         } else {
             selector.selectNow(ready);
         }
@@ -127,16 +127,16 @@ public final class SocketLoop implements AutoCloseable {
         runTasks();
         afterTurn.run();
         if (answersDue) {
-            look(System.nanoTime());
+            checkOverdue(System.nanoTime());
         }
     }
 
-    private void look(long nowNs) {
-        if (nowNs - lookAtNs >= 0) {
-            lookAtNs = nowNs + LOOK_NS;
+    private void checkOverdue(long nowNs) {
+        if (nowNs - checkAtNs >= 0) {
+            checkAtNs = nowNs + CHECK_NS;
             answersDue = false;
             for (final SelectionKey key : selector.keys()) {
-                answersDue |= connection(key).look(nowNs);
+                answersDue |= connection(key).checkOverdue(nowNs);
             }
         }
     }
@@ -152,7 +152,7 @@ public final class SocketLoop implements AutoCloseable {
         Runnable task = tasks.poll();
         for (int done = 1; task != null; done++) {
             perform(task);
-            task = done < TASKS ? tasks.poll() : null;
+            task = done < MAX_TASKS_PER_TURN ? tasks.poll() : null;
         }
     }
 

@@ -31,7 +31,7 @@ final class NodeSession {
      *
      * @return false when a later one was given out as well: the session is of no use any more
      */
-    boolean takeBack(long sequence) {
+    boolean rollBack(long sequence) {
         if (sequence != lastAssigned) {
             return false;
         }
@@ -40,7 +40,7 @@ final class NodeSession {
     }
 
     /** Takes back this number and all later ones, none of which is in the log or on its way there. */
-    void takeBackFrom(long sequence) {
+    void rollBackFrom(long sequence) {
         lastAssigned = sequence - 1;
     }
 }

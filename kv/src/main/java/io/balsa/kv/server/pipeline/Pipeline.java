@@ -79,9 +79,9 @@ public final class Pipeline {
     }
 
     private final Router router;
-    private final Route local;
+    private final Route blockingRoute;
     /** The local route for a thread that must not wait. */
-    private final Route here;
+    private final Route nonBlockingRoute;
     private final ConnectionReads reads;
     private final SessionPool sessions;
     private final long requestDeadlineNs;
@@ -98,7 +98,7 @@ public final class Pipeline {
     /** Whether attempts are under way that {@link #begin} made. */
     private boolean begun;
     /** The shared route to which {@link #begin} gave this batch, and which counts its replies; or null. */
-    private Route sharedWay;
+    private Route sharedRoute;
     /** Whether this batch has the memory for its replies from the log of this member. */
     private boolean hasRoom;
     /** Whether a script of this batch was outdated, after which the leader's state has a time within the batch. */
@@ -112,8 +112,8 @@ public final class Pipeline {
     public Pipeline(Router router, ConnectionReads reads, SharedReads shared, SessionPool sessions,
                     long requestDeadlineNs, CallClock clock) {
         this.router = router;
-        this.local = router.local(reads);
-        this.here = router.local(reads, shared);
+        this.blockingRoute = router.local(reads);
+        this.nonBlockingRoute = router.local(reads, shared);
         this.reads = reads;
         this.sessions = sessions;
         this.requestDeadlineNs = requestDeadlineNs;
@@ -131,7 +131,7 @@ public final class Pipeline {
             close();
         }
         caller = next;
-        here.actFor(next);
+        nonBlockingRoute.actFor(next);
     }
 
     /** Takes slots to be answered, and submits them if that is possible here and now. Does not wait. */
@@ -153,10 +153,10 @@ public final class Pipeline {
         if (!asks) {
             return;
         }
-        final Route way = direct || router.servesHere(reads.needed()) ? here
+        final Route way = direct || router.servesHere(reads.needed()) ? nonBlockingRoute
             : router.forwarder().shared(slots, caller, systemDeadlineNs());
-        if (way != null && (!way.equals(here) || takeRoom(slots, false))) {
-            sharedWay = way.equals(here) ? null : way;
+        if (way != null && (!way.equals(nonBlockingRoute) || takeRoom(slots, false))) {
+            sharedRoute = way.equals(nonBlockingRoute) ? null : way;
             numberFrom(slots, 0);
             submit(way, slots, 0);
             way.flush();
@@ -185,7 +185,7 @@ public final class Pipeline {
                     return Progress.STUCK;
                 }
                 slot.attempt = null;
-                follow(judge(slot, answered), slots, next);
+                updateSession(judge(slot, answered), slots, next);
             }
             if (slot.reply.keptBytes() > MAX_COPIED_REPLY_BYTES) {
                 return Progress.STUCK;
@@ -231,19 +231,19 @@ public final class Pipeline {
             reads.room().endExpecting();
         }
         begun = false;
-        closeSharedWay();
+        closeSharedRoute();
     }
 
-    private void closeSharedWay() {
-        if (sharedWay != null) {
-            sharedWay.close();
-            sharedWay = null;
+    private void closeSharedRoute() {
+        if (sharedRoute != null) {
+            sharedRoute.close();
+            sharedRoute = null;
         }
     }
 
     /** Gives the session back, if nothing under it is open, and the room of the replies that were not handed out. */
     public void close() {
-        closeSharedWay();
+        closeSharedRoute();
         if (session != null && !running) {
             sessions.giveBack(session);
         }
@@ -309,7 +309,7 @@ public final class Pipeline {
 
     private Optional<Route> route() {
         final Optional<Route> way =
-            direct ? Optional.of(local) : router.route(local, reads, lastRound, systemDeadlineNs());
+            direct ? Optional.of(blockingRoute) : router.route(blockingRoute, reads, lastRound, systemDeadlineNs());
         way.ifPresent(route -> route.actFor(caller));
         lastRound = LastRound.FINE;
         return way;
@@ -323,15 +323,15 @@ public final class Pipeline {
         }
         final boolean underWay = begun && slots.get(next).attempt != null;
         begun = false;
-        final Optional<Route> route = underWay ? Optional.of(here) : route();
+        final Optional<Route> route = underWay ? Optional.of(nonBlockingRoute) : route();
         if (route.isEmpty()) {
-            follow(judge(slots.get(next), NO_LEADER), slots, next);
+            updateSession(judge(slots.get(next), NO_LEADER), slots, next);
             return;
         }
         try (Route way = route.get()) {
             if (!underWay) {
-                if (way.equals(local) && !takeRoom(slots, true)) {
-                    follow(judge(slots.get(next), new Result.Refused(ReplyRoom.NO_ROOM, false)), slots, next);
+                if (way.equals(blockingRoute) && !takeRoom(slots, true)) {
+                    updateSession(judge(slots.get(next), new Result.Refused(ReplyRoom.NO_ROOM, false)), slots, next);
                     return;
                 }
                 submit(way, slots, next);
@@ -344,10 +344,10 @@ public final class Pipeline {
                 final Verdict verdict = judge(slot, result);
                 if (slot.reply == null) {
                     Settlement.settleFrom(slots, next + 1, clock); // before these attempts' numbers are forgotten
-                    follow(verdict, slots, next);
+                    updateSession(verdict, slots, next);
                     break;
                 }
-                follow(verdict, slots, next);
+                updateSession(verdict, slots, next);
                 answerKnown(slots, answers);
             }
         }
@@ -381,7 +381,7 @@ public final class Pipeline {
     }
 
     private void submit(Route way, List<Slot> slots, int first) {
-        final boolean isHere = way.equals(here) || way.equals(local);
+        final boolean isLocal = way.equals(nonBlockingRoute) || way.equals(blockingRoute);
         Slot lastWrite = null;
         for (int i = first; i < slots.size(); i++) {
             final Slot slot = slots.get(i);
@@ -394,7 +394,7 @@ public final class Pipeline {
             if (!slot.mayFollow(lastWrite)) {
                 return;
             }
-            if (isHere && lastWrite != null && slot.call instanceof Call.Update && slot.endsBatch()
+            if (isLocal && lastWrite != null && slot.call instanceof Call.Update && slot.endsBatch()
                 && !router.countsWork()) {
                 return; // its memory is judged by the state that the writes before it leave
             }
@@ -410,7 +410,7 @@ public final class Pipeline {
                 case Call.CloseSession close -> way.submit(close);
                 case Call.ChangeUsers change -> way.submit(change);
             };
-            if (isHere && i > first && slot.expectedBytes > 0 && slot.attempt instanceof ReplicaCall call) {
+            if (isLocal && i > first && slot.expectedBytes > 0 && slot.attempt instanceof ReplicaCall call) {
                 reads.room().watch(slot, call);
             }
             if (slot.attempt.isRefused()) {
@@ -479,7 +479,7 @@ public final class Pipeline {
     }
 
     /** Updates the session, and the later writes under it, after a verdict. */
-    private void follow(Verdict verdict, List<Slot> slots, int position) {
+    private void updateSession(Verdict verdict, List<Slot> slots, int position) {
         final Slot slot = slots.get(position);
         if (!slot.numberedHere) {
             return;
@@ -489,15 +489,15 @@ public final class Pipeline {
             case REFUSED -> {
                 if (slot.runsAtLeader()
                     || (slot.reply instanceof KvReply.Failure failure && failure.code() == Code.OOM)) {
-                    goOnAfter(slots, position);
-                } else if (!session.takeBack(slot.sequence)) {
+                    renumberAfter(slots, position);
+                } else if (!session.rollBack(slot.sequence)) {
                     session = null;
                     Settlement.refuseAfter(slots, position);
                 }
             }
             case UNKNOWN -> {
                 session = null;
-                findOutAfter(slots, position);
+                settleAfter(slots, position);
             }
             case EXPIRED -> {
                 session = null;
@@ -514,7 +514,7 @@ public final class Pipeline {
      * Renumbers the writes behind one that was refused for lack of memory or as a script, since that reason need not
      * hold for them. None of them was executed: a session executes its numbers in order.
      */
-    private void goOnAfter(List<Slot> slots, int position) {
+    private void renumberAfter(List<Slot> slots, int position) {
         final long untilNs = Settlement.deadlineNs(clock);
         boolean settled = true;
         for (final Slot later : slots.subList(position + 1, slots.size())) {
@@ -532,14 +532,14 @@ public final class Pipeline {
             }
         }
         if (settled) {
-            session.takeBackFrom(slots.get(position).sequence);
+            session.rollBackFrom(slots.get(position).sequence);
         } else {
             session = null; // one of its numbers may yet come into the log
         }
     }
 
     /** Settles each write behind one whose outcome is unknown, by the result of its own attempt. */
-    private void findOutAfter(List<Slot> slots, int position) {
+    private void settleAfter(List<Slot> slots, int position) {
         final long untilNs = Settlement.deadlineNs(clock);
         for (final Slot later : slots.subList(position + 1, slots.size())) {
             if (!later.isNumberedHere()) {

@@ -81,7 +81,7 @@ public final class Router {
         return usersAreConfirmed;
     }
 
-    public void usersAreConfirmed(boolean are) {
+    public void setUsersConfirmed(boolean are) {
         usersAreConfirmed = are;
     }
 

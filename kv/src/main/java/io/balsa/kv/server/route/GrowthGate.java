@@ -45,12 +45,12 @@ public final class GrowthGate {
     /** Returns what the command may add, for {@link #settled} when its fate is known, or {@link #REFUSED}. */
     long admit(Command command) {
         final long unpacking = Footprint.unpacking(machine.view(), command);
-        final long most = Footprint.growthAtMost(command) + unpacking;
-        if (most == 0 || fits(most)) {
-            return most;
+        final long maxGrowth = Footprint.growthAtMost(command) + unpacking;
+        if (maxGrowth == 0 || tryReserve(maxGrowth)) {
+            return maxGrowth;
         }
         final long growth = Footprint.growth(machine.view(), command) + unpacking;
-        return growth == 0 || fits(growth) ? growth : REFUSED;
+        return growth == 0 || tryReserve(growth) ? growth : REFUSED;
     }
 
     /** Returns by how many bytes the state may still grow. */
@@ -64,7 +64,7 @@ public final class GrowthGate {
     }
 
     /** Admits this growth, for {@link #settled}, if there is room for it. */
-    boolean fits(long growth) {
+    boolean tryReserve(long growth) {
         if (machine.heapBytes() + underWay.addAndGet(growth) <= limit()) {
             return true;
         }

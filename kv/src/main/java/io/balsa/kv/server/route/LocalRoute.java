@@ -85,7 +85,7 @@ public final class LocalRoute implements Route {
             refused.complete(new Result.Refused(gate.refusal(), shared != null));
             return refused;
         }
-        return offer(encoder.execute(client, sequence, acknowledged, marked(command)), Math.max(0, growth));
+        return offer(encoder.execute(client, sequence, acknowledged, withAllowance(command)), Math.max(0, growth));
     }
 
     /** Hands over the effects of a script run, which has measured their growth. */
@@ -93,13 +93,13 @@ public final class LocalRoute implements Route {
         if (couldEndEarly(effects)) {
             return new Unsent(TIME_LAGS);
         }
-        return growth == 0 || gate.fits(growth)
-            ? offer(encoder.execute(client, sequence, acknowledged, marked(effects)), growth)
+        return growth == 0 || gate.tryReserve(growth)
+            ? offer(encoder.execute(client, sequence, acknowledged, withAllowance(effects)), growth)
             : new Unsent(new Result.Refused(gate.refusal(), false));
     }
 
     /** Returns a command as it goes into the log. */
-    public Command marked(Command command) {
+    public Command withAllowance(Command command) {
         return replica.leadership().level() >= Levels.COUNTED_WORK ? command.allowing(gate.allowance()) : command;
     }
 
@@ -132,7 +132,7 @@ public final class LocalRoute implements Route {
 
     private Attempt offer(int length, long growth) {
         final Write write = new Write(gate, growth, caller.holdsKey());
-        write.taken(replica.offer(encoder.buffer(), 0, length, write));
+        write.onOffered(replica.offer(encoder.buffer(), 0, length, write));
         return write;
     }
 

@@ -16,7 +16,7 @@ final class ReadBarrier extends ReplicaCall implements ReadCompletion {
     }
 
     void ask(Replica replica) {
-        taken(replica.offerRead(reading, this));
+        onOffered(replica.offerRead(reading, this));
     }
 
     @Override

@@ -63,7 +63,7 @@ public abstract class ReplicaCall implements Attempt {
     }
 
     /** Takes what the engine returned when the call was offered. */
-    final void taken(int code) {
+    final void onOffered(int code) {
         switch (code) {
             case RaftNode.ACCEPTED -> {
                 // the completion tells the rest

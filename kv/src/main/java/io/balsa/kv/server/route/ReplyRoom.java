@@ -28,7 +28,7 @@ public final class ReplyRoom {
     private final ClientBudget.Account account;
     private final BooleanSupplier mayWait;
     /** A longer reply counts as this long, so that any one fits and requests still have room. */
-    private final long mostBytes;
+    private final long maxBytes;
     private final LongPredicate grant = this::grant;
     /** For the reply whose turn it is. */
     private long held;
@@ -43,7 +43,7 @@ public final class ReplyRoom {
     public ReplyRoom(ClientBudget.Account account, BooleanSupplier mayWait) {
         this.account = account;
         this.mayWait = mayWait;
-        mostBytes = account.total() / 4 * 3;
+        maxBytes = account.total() / 4 * 3;
     }
 
     /**
@@ -120,7 +120,7 @@ public final class ReplyRoom {
 
     /** Many short values in nested arrays take up to half as much again as {@link KvReply#keptBytes} says. */
     private long counted(long bytes) {
-        return bytes <= ReadBudget.SMALL_BYTES ? 0 : Math.min(bytes + bytes / 2, mostBytes);
+        return bytes <= ReadBudget.SMALL_BYTES ? 0 : Math.min(bytes + bytes / 2, maxBytes);
     }
 
     /** Holds so many bytes for the next reply, and waits for them if it may. Tells whether it has them. */
@@ -177,7 +177,7 @@ public final class ReplyRoom {
     public void watch(Slot slot, ReplicaCall call) {
         slot.isWatched = true;
         final Runnable count = () -> {
-            final long more = arrive(slot, Math.min(call.replyBytes(), mostBytes));
+            final long more = arrive(slot, Math.min(call.replyBytes(), maxBytes));
             if (more > 0) {
                 account.overdraw(more);
             }
@@ -213,8 +213,8 @@ public final class ReplyRoom {
         }
     }
 
-    private synchronized long takeFromBehind(long most) {
-        final long taken = Math.clamp(heldBehind - arrived, 0, most);
+    private synchronized long takeFromBehind(long limit) {
+        final long taken = Math.clamp(heldBehind - arrived, 0, limit);
         heldBehind -= taken;
         return taken;
     }

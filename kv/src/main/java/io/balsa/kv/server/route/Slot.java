@@ -70,7 +70,7 @@ public final class Slot {
     }
 
     /** Notes whether several clients share the connection, so that only the writes of one session have an order. */
-    public Slot shared(boolean is) {
+    public Slot setShared(boolean is) {
         isShared = is;
         return this;
     }

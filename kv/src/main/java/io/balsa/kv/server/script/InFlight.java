@@ -18,7 +18,7 @@ import io.balsa.kv.wire.OpCode;
  */
 final class InFlight {
     /** A log that is idle for longer leaves the state with an old time. */
-    private static final long MAX_REST_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long MAX_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** Holds one proposal. */
     static final class Entry {
@@ -56,7 +56,7 @@ final class InFlight {
 
     InFlight(KvStateMachine machine, long nowNs) {
         this.machine = machine;
-        appliedNs = nowNs - 2 * MAX_REST_NS;
+        appliedNs = nowNs - 2 * MAX_IDLE_NS;
     }
 
     /** Lists a command just before it is offered. */
@@ -123,7 +123,7 @@ final class InFlight {
 
     /** Tells whether the log has been busy since the last entry was applied, so that its time is one commit old. */
     synchronized boolean isBusy(long nowNs) {
-        return (isEmpty() ? nowNs : entries.getFirst().offeredNs) - appliedNs <= MAX_REST_NS;
+        return (isEmpty() ? nowNs : entries.getFirst().offeredNs) - appliedNs <= MAX_IDLE_NS;
     }
 
     /** Tells whether an entry was listed after the last speculative state. */

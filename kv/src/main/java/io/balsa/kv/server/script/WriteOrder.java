@@ -132,7 +132,8 @@ final class WriteOrder {
     }
 
     private Attempt offer(QueuedWrite write) {
-        final InFlight.Entry entry = isActive ? inFlight.add(local.marked(write.command), clockNs.getAsLong()) : null;
+        final InFlight.Entry entry =
+            isActive ? inFlight.add(local.withAllowance(write.command), clockNs.getAsLong()) : null;
         local.actFor(write.caller);
         final Attempt attempt = local.submit(write.client, write.sequence, write.acknowledged, write.command);
         return entry == null ? attempt : watched(entry, attempt);

@@ -42,7 +42,7 @@ class PipelineTest {
     }
 
     @Test
-    void aSessionThatCountsOtherwiseIsGivenUpForAnother() throws IOException {
+    void aSessionWithASequenceGapIsReplaced() throws IOException {
         final NodeSession ahead = new NodeSession(open(), 0);
         ahead.assign(); // and nobody executed it
         sessions.giveBack(ahead);

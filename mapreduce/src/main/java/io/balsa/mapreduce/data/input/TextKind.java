@@ -16,12 +16,13 @@ import io.balsa.mapreduce.JobSpec;
 record TextKind(Charset charset, int mark, boolean endsWithCr, String doubt) {
     private static final TextKind BYTES = new TextKind(StandardCharsets.UTF_8, 0, false, "");
     /** Longest first: one begins as another does. */
-    private static final Mark[] MARKS = {
-        new Mark("UTF-32LE", 0xff, 0xfe, 0, 0), new Mark("UTF-32BE", 0, 0, 0xfe, 0xff),
-        new Mark("UTF-8", 0xef, 0xbb, 0xbf), new Mark("UTF-16LE", 0xff, 0xfe), new Mark("UTF-16BE", 0xfe, 0xff)};
+    private static final ByteOrderMark[] MARKS = {
+        new ByteOrderMark("UTF-32LE", 0xff, 0xfe, 0, 0), new ByteOrderMark("UTF-32BE", 0, 0, 0xfe, 0xff),
+        new ByteOrderMark("UTF-8", 0xef, 0xbb, 0xbf), new ByteOrderMark("UTF-16LE", 0xff, 0xfe),
+        new ByteOrderMark("UTF-16BE", 0xfe, 0xff)};
 
     /** A byte order mark. */
-    private record Mark(String charset, int... bytes) {
+    private record ByteOrderMark(String charset, int... bytes) {
         boolean isAt(byte[] head) {
             for (int i = 0; i < bytes.length; i++) {
                 if (i >= head.length || (head[i] & 0xff) != bytes[i]) {
@@ -37,13 +38,13 @@ record TextKind(Charset charset, int mark, boolean endsWithCr, String doubt) {
         if (spec.encoding().equals(JobSpec.NO_ENCODING)) {
             return BYTES;
         }
-        for (final Mark mark : MARKS) {
+        for (final ByteOrderMark mark : MARKS) {
             if (mark.isAt(head)) {
                 final Charset charset = Charset.forName(mark.charset);
                 return new TextKind(charset, mark.bytes.length, hasOnlyCr(head, charset), "");
             }
         }
-        final int[] zeros = zeros(head);
+        final int[] zeros = countZeros(head);
         final boolean littleEndian = zeros[1] >= zeros[0];
         final Charset charset = spec.encoding().isEmpty() ? StandardCharsets.UTF_8
             : ordered(Charset.forName(spec.encoding()), littleEndian);
@@ -68,7 +69,7 @@ record TextKind(Charset charset, int mark, boolean endsWithCr, String doubt) {
     }
 
     /** Those at even places, and those at odd ones. */
-    private static int[] zeros(byte[] head) {
+    private static int[] countZeros(byte[] head) {
         final int[] zeros = new int[2];
         for (int i = 0; i < head.length; i++) {
             zeros[i & 1] += head[i] == 0 ? 1 : 0;
