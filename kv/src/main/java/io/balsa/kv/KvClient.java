@@ -30,16 +30,19 @@ import io.balsa.raft.Reading;
 import io.balsa.raft.spi.RaftException;
 
 /**
- * A client of a Balsa key/value cluster. It finds the leader by itself and tries over all nodes until it knows what
- * became of a call or its time is up; whatever happens on the way, a write is executed at most once.
+ * Reads and writes the keys of a Balsa key/value cluster. The client finds the leader itself, and retries a call across
+ * all nodes until it knows the outcome or the timeout passes. A write is executed at most once, however often it is
+ * retried.
  *
- * <p>While it is in use it asks for the members once a second, and so follows a group whose machines are replaced.
+ * <p>While in use, the client refreshes its list of members once a second, so it follows a cluster whose hosts are
+ * replaced.
  *
- * <p>One call at a time: a second thread that calls meanwhile gets an {@link IllegalStateException}. Calls block and
- * are fit for virtual threads. Every call may throw {@link KvException}: {@link KvException.Unknown} for writes,
- * {@link KvException.Unavailable} and {@link KvException.Refused} for all.
+ * <p>The client takes one call at a time: a second thread that calls meanwhile gets an {@link IllegalStateException}.
+ * Calls block, and suit virtual threads. Every call may throw {@link KvException.Unavailable} or
+ * {@link KvException.Refused}. A write throws {@link KvException.Unknown} if it may have been executed.
  *
- * <p>Keys are at most 64 KiB, values 1 MiB, all arguments of one call about 2 MiB. Arrays given are not kept.
+ * <p>A key has at most 64 KiB, a value 1 MiB, and all arguments of one call about 2 MiB. The client keeps no reference
+ * to the arrays that it is given.
  */
 public final class KvClient implements AutoCloseable {
     private static final int KEYS_PER_REQUEST = 1_000;
@@ -54,11 +57,11 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * A client of the cluster that these nodes belong to. Connects with the first call, not yet.
+     * Returns a client of the cluster that these nodes belong to. The client connects at its first call.
      *
-     * @param hostPorts client addresses, such as {@code 127.0.0.1:7400}; one is enough, more survive more
+     * @param hostPorts the nodes' client addresses, such as {@code 127.0.0.1:7400}; one that answers is enough
      * @param timeout   how long each call may take, 1 ms to 1 day
-     * @throws IllegalArgumentException when there is no address or one cannot be understood, or for such a timeout
+     * @throws IllegalArgumentException if {@code hostPorts} is empty or malformed, or {@code timeout} is out of range
      */
     public static KvClient connect(List<String> hostPorts, Duration timeout) {
         return connect(hostPorts, timeout, Credentials.NONE);
@@ -73,7 +76,7 @@ public final class KvClient implements AutoCloseable {
     /**
      * Returns the status of one node as a JSON object; docs/operations.md lists the fields.
      *
-     * @throws KvException.Unavailable when it does not answer
+     * @throws KvException.Unavailable if the node does not answer
      */
     public static String status(String hostPort, Duration timeout) {
         return status(hostPort, timeout, Credentials.NONE);
@@ -89,12 +92,12 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * Makes one node take a snapshot now.
+     * Makes one node take a snapshot now, and waits until the snapshot is written.
      *
-     * @param timeout how long that may take
-     * @return the index of the last log entry in it
+     * @param timeout how long to wait for the snapshot
+     * @return the index of the last log entry that the snapshot covers
      * @throws KvException.Unavailable when the node does not answer
-     * @throws RaftException           when it could not
+     * @throws RaftException           when the node could not take the snapshot
      */
     public static long takeSnapshot(String hostPort, Duration timeout) {
         return takeSnapshot(hostPort, timeout, Credentials.NONE);
@@ -109,12 +112,12 @@ public final class KvClient implements AutoCloseable {
         }
     }
 
-    /** Sets a key, whatever it was. */
+    /** Sets {@code key} to {@code value}, replacing any former value and expiry. */
     public void set(byte[] key, byte[] value) {
         write(new Command(OpCode.SET, List.of(key, value)));
     }
 
-    /** Sets several keys at once: a reader sees all or none of it. */
+    /** Sets several keys atomically: a reader sees all of the new values or none. */
     public void setAll(Map<byte[], byte[]> entries) {
         if (!entries.isEmpty()) {
             final List<byte[]> arguments = new ArrayList<>(entries.size() * 2);
@@ -126,40 +129,46 @@ public final class KvClient implements AutoCloseable {
         }
     }
 
-    /** Sets a key that is absent. @return whether it was */
+    /** Sets {@code key} only if it is absent, and returns true if it was set. */
     public boolean setIfAbsent(byte[] key, byte[] value) {
         return number(write(new Command(OpCode.CASABSENT, List.of(key, value)))) == 1;
     }
 
-    /** Sets a key if its value is {@code expected}; an absent key has none. @return whether it was */
+    /**
+     * Sets {@code key} only if its value equals {@code expected}, and returns true if it was set. An absent key never
+     * matches.
+     */
     public boolean compareAndSet(byte[] key, byte[] expected, byte[] value) {
         return number(write(new Command(OpCode.CAS, List.of(key, expected, value)))) == 1;
     }
 
-    /** Lengthens a value, or makes it. @return its length in bytes then */
+    /**
+     * Appends {@code suffix} to the value of {@code key}, and returns the new length in bytes. An absent key is
+     * created.
+     */
     public long append(byte[] key, byte[] suffix) {
         return number(write(new Command(OpCode.APPEND, List.of(key, suffix))));
     }
 
-    /** Removes a key. @return whether it was there */
+    /** Removes {@code key}, and returns true if it existed. */
     public boolean delete(byte[] key) {
         return number(write(new Command(OpCode.DEL, List.of(key)))) == 1;
     }
 
-    /** Removes several keys at once. @return how many were there */
+    /** Removes several keys atomically, and returns how many of them existed. */
     public long deleteAll(List<byte[]> keys) {
         return keys.isEmpty() ? 0 : number(write(new Command(OpCode.DEL, List.copyOf(keys))));
     }
 
-    /** Adds to a decimal number; an absent key counts as 0. @return the sum */
+    /** Adds {@code by} to the decimal integer at {@code key}, and returns the sum. An absent key counts as 0. */
     public long increment(byte[] key, long by) {
         return number(write(new Command(OpCode.INCRBY, List.of(key), by)));
     }
 
     /**
-     * Sets how the reads that follow are served; at first by {@link Reading#LEADER}. Any other reading goes to the
-     * first of the given addresses, and moves on when that node fails. Reads show this client's own writes, except with
-     * {@link Reading#STALE}.
+     * Sets the consistency of later reads; the default is {@link Reading#LEADER}. With any other {@code reading}, reads
+     * go to the first of the given addresses, and move on when that node fails. Reads show this client's own writes,
+     * except with {@link Reading#STALE}.
      *
      * @return this client
      */
@@ -169,19 +178,20 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * Returns how old the last read may have been: it showed every write that was acknowledged that long before it
-     * began. Zero for a linearizable read; empty where the read failed, or was stale by an unknown time.
+     * Returns an upper bound on the staleness of the last read: the read showed every write that was acknowledged that
+     * long before it began. The bound is zero for a linearizable read, and empty if the read failed or its staleness is
+     * unknown.
      */
     public Optional<Duration> age() {
         return reads.age();
     }
 
-    /** A key's value. */
+    /** Returns the value of {@code key}, or empty if the key is absent. */
     public Optional<byte[]> get(byte[] key) {
         return Optional.ofNullable(bytes(read(new Command(OpCode.GET, List.of(key)))));
     }
 
-    /** The values of several keys at one moment, in the order asked, empty where absent. */
+    /** Reads several keys atomically. The values are in the order of {@code keys}, and empty for absent keys. */
     public List<Optional<byte[]>> getAll(List<byte[]> keys) {
         if (keys.isEmpty()) {
             return List.of();
@@ -189,32 +199,32 @@ public final class KvClient implements AutoCloseable {
         return values(read(new Command(OpCode.MGET, List.copyOf(keys)))).stream().map(Optional::ofNullable).toList();
     }
 
-    /** Whether a key is there. */
+    /** Tells whether {@code key} exists. */
     public boolean exists(byte[] key) {
         return number(read(new Command(OpCode.EXISTS, List.of(key)))) == 1;
     }
 
-    /** The length of a key's value in bytes, 0 if absent. */
+    /** Returns the length of the value of {@code key} in bytes, or 0 if the key is absent. */
     public long strlen(byte[] key) {
         return number(read(new Command(OpCode.STRLEN, List.of(key))));
     }
 
     /**
-     * The keys that start with a prefix, in the order of unsigned bytes, at most {@code limit}. They are read in steps:
-     * a key that is there from the first step to the last is among them once.
+     * Returns at most {@code limit} keys that start with {@code prefix}, ordered as unsigned bytes. The keys are read
+     * in pages, so the result is not atomic. A key that exists throughout the call is neither skipped nor repeated.
      */
     public List<byte[]> keys(byte[] prefix, int limit) {
         return keys(prefix).limit(limit).toList();
     }
 
-    /** Returns all keys that start with a prefix; reading the stream calls the cluster as it goes on. */
+    /** Returns a lazy stream of all keys that start with {@code prefix}, which fetches pages as it is consumed. */
     public Stream<byte[]> keys(byte[] prefix) {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(
             new KeyIterator(prefix, KEYS_PER_REQUEST, range -> values(call(() -> reads.read(range)))),
             Spliterator.ORDERED | Spliterator.NONNULL), false);
     }
 
-    /** Closes the session, if the node it spoke to last takes that at once, and the connection. */
+    /** Closes the connections, after one brief attempt to close the session at the node that was used last. */
     @Override
     public void close() {
         reads.close();
@@ -232,6 +242,7 @@ public final class KvClient implements AutoCloseable {
         return call(() -> reads.read(new Call.Point(checked(command))));
     }
 
+    /** Runs {@code work} unless another call is in progress, and turns its failure into a {@link KvException}. */
     private KvReply call(Supplier<KvReply> work) {
         if (!busy.compareAndSet(false, true)) {
             throw new IllegalStateException("one call at a time: another thread is using this client");
@@ -245,7 +256,10 @@ public final class KvClient implements AutoCloseable {
         }
     }
 
-    /** The limits are checked here as well, so that a refusal never leaves open whether the number was used. */
+    /**
+     * Returns {@code command}, or throws if it exceeds a size limit. The client checks too, so that a refusal never
+     * leaves open whether a sequence number was used.
+     */
     private static Command checked(Command command) {
         for (int i = 0; i < command.arguments().size(); i++) {
             final int length = command.arguments().get(i).length;

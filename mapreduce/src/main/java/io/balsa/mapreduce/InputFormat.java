@@ -10,6 +10,6 @@ public enum InputFormat {
      * that is not UTF-8 comes line by line. Large files are split.
      */
     BLOCKS,
-    /** A whole file, as in the lab. It must fit into the task's memory. */
+    /** A whole file, as in MIT 6.824's lab 1. It must fit into the task's memory. */
     WHOLE_FILES
 }

@@ -16,24 +16,24 @@ import io.balsa.raft.spi.Levels;
 /**
  * Holds all facts of one command on keys. Arity and key positions count the name too, as COMMAND reports them.
  *
- * @param name    in upper case
- * @param level   the first of the {@link Levels} at which every member knows it
- * @param arity   the number of words, or minus the least number
- * @param lastKey negative: counted from the end
+ * @param name    the command's name in upper case
+ * @param level   the lowest of the {@link Levels} at which every member knows the command
+ * @param arity   the exact number of words, or the negated minimum
+ * @param lastKey the position of the last key; a negative one counts from the end
  */
 public record CommandSpec(String name, int level, int arity, int firstKey, int lastKey, int keyStep, Set<Trait> traits,
                           Effort effort, Body body) {
     /** Says how the store has to run a command. */
     public enum Trait {
-        /** It may change keys or publish, and needs the right to write; any other command needs the right to read. */
+        /** The command may change keys or publish, and needs the right to write. Others need the right to read. */
         WRITES,
-        /** It may add to the state: for each argument its bytes and one element. Refused when the heap is full. */
+        /** The command may add each argument's bytes and one element for it, so a full store refuses it. */
         GROWS,
-        /** It may add far more than its arguments hold, so the leader runs it first to learn how much. */
+        /** The command may add far more than its arguments hold, so the leader runs it first to learn how much. */
         AMPLIFIES,
-        /** It grows only by a key's first expiry, so a full store runs it on a key that has one. */
+        /** The command grows the state only by a key's first expiry, so a full store still renews expiries. */
         SETS_EXPIRY,
-        /** It only reads, but shows the time, so it goes through the log to get the present one. */
+        /** The command only reads, but its reply depends on the current time, so it goes through the log. */
         SHOWS_TIME,
         /** Outside transactions and scripts, the node waits for a key where the body answers null. */
         BLOCKS
@@ -43,7 +43,7 @@ public record CommandSpec(String name, int level, int arity, int firstKey, int l
     @FunctionalInterface
     public interface Body {
         /**
-         * Returns the reply.
+         * Executes the command on {@code keys}, and returns its reply.
          *
          * @param arguments the words after the name, as many as the arity allows
          * @throws CommandException for every wrong argument or value
@@ -71,7 +71,7 @@ public record CommandSpec(String name, int level, int arity, int firstKey, int l
         return new CommandSpec(name, level, arity, 0, 0, 0, Set.of(traits), Effort.LOOKS_UP, body);
     }
 
-    /** Returns this command with work that grows with the state. */
+    /** Returns a copy whose effort is {@code more}, for a command whose work grows with the state. */
     CommandSpec costs(Effort more) {
         return new CommandSpec(name, level, arity, firstKey, lastKey, keyStep, traits, more, body);
     }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Finds the commands on keys by their names. */
 public final class CommandTable {
     private static final int MAX_NAME_LENGTH = 32;
-    /** Tests add a command of a level above all others here. */
+    /** The commands by name. The map is mutable so that tests can add a command of a future level. */
     static final Map<String, CommandSpec> BY_NAME = Stream.of(StringCommands.ALL, CounterCommands.ALL,
         KeyCommands.ALL, ExpiryCommands.ALL, DatabaseCommands.ALL, TableCommands.ALL, HashCommands.ALL, SetCommands.ALL,
         SortedSetCommands.ALL, RangeCommands.ALL, AlgebraCommands.ALL, ListCommands.ALL, QueueCommands.ALL,
@@ -22,12 +22,12 @@ public final class CommandTable {
     private CommandTable() {
     }
 
-    /** Returns the command of a name in upper case, or null. */
+    /** Returns the command called {@code name}, which must be in upper case, or null. */
     public static CommandSpec find(String name) {
         return BY_NAME.get(name);
     }
 
-    /** Returns the command that a client has named, or null. */
+    /** Returns the command that {@code word} names in any letter case, or null. */
     public static CommandSpec find(byte[] word) {
         return find(name(word));
     }

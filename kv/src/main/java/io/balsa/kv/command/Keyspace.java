@@ -29,43 +29,43 @@ public interface Keyspace {
     /** Removes all keys. */
     void clear();
 
-    /** Counts the keys; those that expired a moment ago may be among them. */
+    /** Counts the keys, including expired ones that are not yet removed. */
     int size();
 
-    /** Returns the keys from this one on, in the order of unsigned bytes. */
+    /** Returns the keys from {@code first} on, inclusive, ordered as unsigned bytes. */
     Iterable<byte[]> keysFrom(byte[] first);
 
     /** Returns the revision of the write that changed a key last; 0 for an absent key. */
     long revision(byte[] key);
 
     /**
-     * Returns the cluster's date. A command calls this whenever its reply or its effect depends on an absolute time,
-     * one in its arguments too: that is how a script is known to need the present time.
+     * Returns the cluster's date in milliseconds since 1970. A command must call this whenever its reply or effect
+     * depends on an absolute time, even one in its arguments: the call reveals that a script needs the current time.
      */
     long now();
 
     /**
-     * Returns the expiry that lies so far ahead, for {@link #put} alone. Unlike {@link #now} it ties no script to a
-     * moment.
+     * Returns the expiry of a TTL of {@code millis}, which is only to be passed to {@link #put}. Unlike {@link #now},
+     * this does not make a script depend on the current time.
      *
      * @throws ArithmeticException when the sum overflows
      */
     long after(long millis);
 
-    /** Returns the expiry that is due at a date, in milliseconds since 1970. */
+    /** Converts {@code date}, in milliseconds since 1970, to an expiry for {@link #put}. */
     default long on(long date) {
         return date;
     }
 
-    /** Returns the date at which an expiry is due, if the clocks go on as they are; {@link #NEVER} for that. */
+    /** Converts {@code expiry} to the date at which it is due if no clock jumps. {@link #NEVER} stays as it is. */
     default long dateOf(long expiry) {
         return expiry;
     }
 
-    /** Returns chance for a command that only reads. A write takes its chance from a digest and the time. */
+    /** Returns a random generator for read-only commands. Writes derive their randomness from a digest and the time. */
     RandomGenerator random();
 
-    /** Returns where a command counts its steps and its memory. */
+    /** Returns the meter to which a command charges its steps and its memory. */
     Work work();
 
     /** Sends a message to the subscribers of a channel, once the command is committed. */

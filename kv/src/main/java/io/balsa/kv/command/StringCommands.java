@@ -95,6 +95,7 @@ final class StringCommands {
         return options.answersOld() ? old : KvReply.Ok.OK;
     }
 
+    /** Returns the body of SETEX or PSETEX, whose TTL is given in {@code form}; {@code command} names it in errors. */
     private static CommandSpec.Body settingFor(ExpiryForm form, String command) {
         return (keys, arguments) -> {
             final long expiresAt = form.positive(keys, arguments.get(1), command);
@@ -161,6 +162,10 @@ final class StringCommands {
         return patch.length == 0 ? new KvReply.Int(old.length) : write(keys, arguments.get(0), old, offset, patch);
     }
 
+    /**
+     * Stores a copy of {@code old} with {@code patch} at {@code offset}, padded with zeros, and replies with the new
+     * length.
+     */
     private static KvReply write(Keyspace keys, byte[] key, byte[] old, long offset, byte[] patch) {
         if (offset > Limits.VALUE_BYTES - patch.length) {
             throw new CommandException("the value would be " + Long.toUnsignedString(offset + patch.length)
@@ -174,6 +179,7 @@ final class StringCommands {
         return new KvReply.Int(value.length);
     }
 
+    /** Sets the key if its value equals {@code expected}, where null means absent. Replies 1 if it did, or else 0. */
     private static KvReply swap(Keyspace keys, List<byte[]> arguments, byte[] expected) {
         if (!Arrays.equals(TypedKeys.string(keys, arguments.getFirst()), expected)) {
             return KvReply.Int.ZERO;

@@ -34,15 +34,18 @@ final class StringOptions {
         return new StringOptions(new Words(arguments, 1), false);
     }
 
+    /** Returns {@code option}, or throws a syntax error if it conflicts with an {@code earlier} option of its kind. */
     private static String only(String earlier, String option) {
         Words.require(earlier == null || earlier.equals(option));
         return option;
     }
 
+    /** Tells whether the NX or XX condition, if there is one, lets {@code key} be set. */
     boolean allows(Keyspace keys, byte[] key) {
         return condition == null || condition.equals("NX") == (keys.get(key) == null);
     }
 
+    /** Tells whether the GET option asks for the old value as the reply. */
     boolean answersOld() {
         return answersOld;
     }
@@ -51,6 +54,7 @@ final class StringOptions {
         return "PERSIST".equals(lifetime);
     }
 
+    /** Tells whether EX, PX, EXAT or PXAT was given. */
     boolean expires() {
         return amount != null;
     }

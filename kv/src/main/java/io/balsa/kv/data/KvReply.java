@@ -3,9 +3,9 @@ package io.balsa.kv.data;
 import java.util.Arrays;
 import java.util.List;
 
-/** What an operation answers: the result of the state machine, and the value of a RESP reply. */
+/** Represents the reply to an operation, both as the state machine's result and as a RESP value. */
 public sealed interface KvReply {
-    /** How many bytes of memory keeping this reply for a retry costs, about. */
+    /** Estimates the heap bytes that keeping this reply costs. */
     default long keptBytes() {
         return switch (this) {
             case Ok ok -> 0;
@@ -19,22 +19,22 @@ public sealed interface KvReply {
         };
     }
 
-    /** Done, nothing to say. */
+    /** Reports a success without a value. */
     record Ok() implements KvReply {
         public static final Ok OK = new Ok();
     }
 
-    /** A short word on one line. */
+    /** Holds a simple string, which is one line of text. */
     record Text(String text) implements KvReply {
     }
 
-    /** A count, a length, a flag or a sum. */
+    /** Holds an integer, such as a count, a length, a flag or a sum. */
     record Int(long value) implements KvReply {
         public static final Int ZERO = new Int(0);
         public static final Int ONE = new Int(1);
     }
 
-    /** One value; null where there is none. The array is shared with the store: never changed. */
+    /** Holds one value, or null for an absent one. The store shares the array, so it must not be changed. */
     @SuppressWarnings("ArrayRecordComponent") // shared on purpose; equality is by content below
     record Bulk(byte[] value) implements KvReply {
         public static final Bulk ABSENT = new Bulk(null);
@@ -50,7 +50,7 @@ public sealed interface KvReply {
         }
     }
 
-    /** Several values, null where there is none. */
+    /** Holds several values, with null for each absent one. */
     record Values(List<byte[]> values) implements KvReply {
         /** Returns what one value adds to {@link #keptBytes()}. */
         public static long bytesOf(byte[] value) {
@@ -82,16 +82,16 @@ public sealed interface KvReply {
         }
     }
 
-    /** Says what RESP3 makes of several replies. */
+    /** Says which RESP3 type the items of a {@link Many} are written as. */
     enum Shape {
         ARRAY(1), SET(2),
-        /** Keys and values in turn. */
+        /** The items are alternating keys and values. */
         MAP(3),
-        /** Items of which each two make an inner array, as members with their scores. */
+        /** Every two items form an inner array, such as a member and its score. */
         PAIRS(4),
         /** The null array; it has no items. */
         ABSENT(5),
-        /** Keys and values in turn, of which RESP2 makes an inner array for each two. Only streams answer so. */
+        /** The items form a map in RESP3, and an array of pairs in RESP2. Only stream commands use this shape. */
         KEYED(6);
 
         private final int id;
@@ -100,12 +100,12 @@ public sealed interface KvReply {
             this.id = id;
         }
 
-        /** Returns the number that stands for it in snapshots and digests. */
+        /** Returns the number that stands for this shape in snapshots and digests. */
         public int id() {
             return id;
         }
 
-        /** Returns the shape that RESP3 writes as RESP2 writes this one. */
+        /** Returns the shape that replaces this one in RESP2, which has only arrays. */
         public Shape inResp2() {
             return switch (this) {
                 case ARRAY, SET, MAP, PAIRS -> ARRAY;
@@ -115,20 +115,29 @@ public sealed interface KvReply {
         }
     }
 
-    /** An error: on the wire {@code -CODE message}. */
+    /** Holds an error, which is sent as {@code -CODE message}. */
     record Failure(Code code, String message) implements KvReply {
         private static final String OOM_PREFIX = "OOM ";
+        private static final String NOT_EXECUTED = "; not executed";
 
         public static Failure error(String message) {
             return new Failure(Code.ERR, message);
         }
 
         /**
-         * Says the same so that nodes and clients of the first version know that this attempt had no effect: they take
-         * an unknown code for the answer of an executed command. {@link #read} undoes it.
+         * Returns an OOM error disguised as DISKFULL, and any other error unchanged. Nodes and clients of the first
+         * version do not know OOM, and would take it for the reply of an executed command. {@link #read} undoes this.
          */
         public Failure forSessions() {
             return code == Code.OOM ? new Failure(Code.DISKFULL, OOM_PREFIX + message) : this;
+        }
+
+        /**
+         * Returns the message without its promise that the command was not executed, for a command of which another
+         * attempt may have been. The promise is found in the text, since a leader's refusal arrives only as text.
+         */
+        public String reason() {
+            return message.replace(NOT_EXECUTED, "");
         }
 
         /** Returns the error as a client reads it, without the leading minus. */
@@ -136,7 +145,7 @@ public sealed interface KvReply {
             return code == Code.VERBATIM ? message : code + " " + message;
         }
 
-        /** Returns what a node sent with these words. */
+        /** Returns the failure that a node's error line stands for, undoing {@link #forSessions}. */
         public static Failure read(Code code, String message) {
             if (code == Code.ERR && message.startsWith("Protocol error: unauthenticated")) {
                 return new Failure(Code.NOAUTH, "Authentication required."); // ERR would mean that it was executed
@@ -146,9 +155,9 @@ public sealed interface KvReply {
         }
     }
 
-    /** The first word of an error, which programs look at. */
+    /** Names the first word of an error, by which programs tell errors apart. */
     enum Code {
-        /** The command is wrong, or wrong for the value it met. Final. */
+        /** The command is invalid, or does not suit the key's value. The reply is final. */
         ERR,
         /** A limit is exceeded; nothing was executed. */
         TOOLARGE,
@@ -158,19 +167,19 @@ public sealed interface KvReply {
         SEQUENCE,
         /** The session is not known (any more); this attempt was not executed. */
         SESSIONEXPIRED,
-        /** This node does not lead, and the connection asked not to be forwarded. Not executed. */
+        /** The command was not executed: this node does not lead, and the connection has turned forwarding off. */
         NOTLEADER,
-        /** Too much is under way. Not executed. */
+        /** The command was not executed, since too many requests or bytes are in flight. */
         OVERLOADED,
-        /** The leader's disk is full. Not executed. */
+        /** The command was not executed, since the leader's disk is full. */
         DISKFULL,
-        /** The state would outgrow the heap of a node. Not executed. */
+        /** The command was not executed, since the state would outgrow the heap of a node. */
         OOM,
-        /** No leader took it in time. Not executed. */
+        /** The command was not executed, since no leader took it in time. */
         UNAVAILABLE,
-        /** It may have been executed, or may yet be. */
+        /** The command may have been executed, or may yet be. */
         UNKNOWN,
-        /** HELLO with a protocol version other than 2 and 3. */
+        /** HELLO has asked for a protocol version other than 2 and 3. */
         NOPROTO,
         /** A transaction ends, and none of it was executed. */
         EXECABORT,

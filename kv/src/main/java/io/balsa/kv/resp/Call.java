@@ -14,19 +14,19 @@ import io.balsa.kv.store.Users;
 import io.balsa.kv.store.UsersChange;
 import io.balsa.raft.spi.Levels;
 
-/** What must be asked of the leader: of its log, or of its state machine once that may be read. */
+/** Represents a request to the replicated store: an entry for the log, or a read of the state machine. */
 public sealed interface Call {
-    /** Returns the first of the {@link Levels} at which a group takes it. */
+    /** Returns the lowest of the {@link Levels} at which a group accepts this call. */
     default int level() {
         return hasNeeds() ? Levels.STORE_TYPES : Levels.FIRST;
     }
 
-    /** As {@link Command#hasNeeds}: whether the state must know the time. */
+    /** Tells whether this call needs a state that knows the cluster time; see {@link Command#hasNeeds}. */
     default boolean hasNeeds() {
         return false;
     }
 
-    /** An operation that goes through the log, under a session. */
+    /** Sends a command through the log, under a session. */
     record Update(Command command) implements Call {
         @Override
         public int level() {
@@ -59,12 +59,12 @@ public sealed interface Call {
         }
     }
 
-    /** A read of a frozen view, without the log. */
+    /** Reads an immutable view of the store, and bypasses the log. Such a read is called a <i>look</i>. */
     sealed interface Look extends Call {
-        /** Answers from a state that has the entries up to {@code readIndex}, and so all acknowledged before. */
+        /** Executes this read on {@code view}, which includes all entries up to {@code readIndex}. */
         KvReply at(KvView view, Users users, long readIndex);
 
-        /** The same question in RESP, for another node. */
+        /** Returns this read as the words of a RESP request, for forwarding to another node. */
         List<byte[]> words();
 
         default boolean isAllowed(Users users, Caller caller) {
@@ -72,7 +72,7 @@ public sealed interface Call {
         }
     }
 
-    /** A read of named keys. It can go through the log as well. */
+    /** Runs a read-only command. The same command can also go through the log, as an {@link Update}. */
     record Point(Command command) implements Look {
         @Override
         public int level() {
@@ -96,11 +96,11 @@ public sealed interface Call {
     }
 
     /**
-     * The keys of a prefix: {@code BALSA.RANGE prefix limit [after]}. The answer's first value is 1 when keys were left
-     * out, else 0; the keys follow.
+     * Lists the keys with a prefix: {@code BALSA.RANGE prefix limit [after]}. The reply's first value is 1 if keys were
+     * left out, or else 0; the keys follow.
      *
-     * @param after null: from the start
-     * @param typed {@code BALSA.TYPEDRANGE}: the first value goes on with a byte for each key, the id of its type
+     * @param after the key after which the list begins, or null to begin with the first
+     * @param typed whether the first value continues with a type id byte for each key ({@code BALSA.TYPEDRANGE})
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Range(byte[] prefix, byte[] after, int limit, boolean typed) implements Look {
@@ -140,7 +140,7 @@ public sealed interface Call {
         }
     }
 
-    /** How many keys there are. */
+    /** Counts the keys. */
     record Size() implements Look {
         @Override
         public KvReply at(KvView view, Users users, long readIndex) {
@@ -153,7 +153,7 @@ public sealed interface Call {
         }
     }
 
-    /** The revision of the last change of any key. */
+    /** Reads the revision of the last change of any key. */
     record Revision() implements Look {
         @Override
         public boolean hasNeeds() {
@@ -171,7 +171,7 @@ public sealed interface Call {
         }
     }
 
-    /** Up to which index a state must come to show all that was acknowledged before the question (thesis §6.4). */
+    /** Asks for the read index: a state that has applied it shows all writes acknowledged so far (thesis §6.4). */
     record ReadIndex() implements Look {
         @Override
         public KvReply at(KvView view, Users users, long readIndex) {
@@ -189,7 +189,10 @@ public sealed interface Call {
         }
     }
 
-    /** How often the users were changed. Open to all: a node without a cluster key must learn that it is locked. */
+    /**
+     * Reads how often the users were changed. Anyone may ask, since a node without a cluster key must learn that it is
+     * locked out.
+     */
     record UsersVersion() implements Look {
         @Override
         public KvReply at(KvView view, Users users, long readIndex) {

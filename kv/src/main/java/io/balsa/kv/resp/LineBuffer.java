@@ -5,10 +5,10 @@ import java.util.Arrays;
 
 /** Keeps the line that is being read, and reads lengths from it without making a text of it. */
 final class LineBuffer {
-    /** Nothing but an inline command is a long line. */
+    /** The limit on a line, which only an inline command comes near. */
     static final int MAX_BYTES = 64 << 10;
     private static final int USUAL_BYTES = 64;
-    /** More than any length that is not refused has. */
+    /** Every valid length has fewer digits than this. */
     private static final int MAX_DIGITS = 18;
 
     private byte[] bytes = new byte[USUAL_BYTES];
@@ -40,7 +40,7 @@ final class LineBuffer {
     /**
      * Returns the number behind the first character.
      *
-     * @param what is so long, for the error
+     * @param what the kind of length, "bulk" or "multibulk", for the error message
      */
     long number(String what) throws ProtocolException {
         final boolean negative = length > 1 && bytes[1] == '-';

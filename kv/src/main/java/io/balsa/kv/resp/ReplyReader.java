@@ -52,7 +52,7 @@ public final class ReplyReader {
     /** The arrays that lack items, the innermost first. */
     private final ArrayDeque<OpenArray> arrays = new ArrayDeque<>();
     private LongPredicate memory = bytes -> true;
-    /** Of the reply that is being read. */
+    /** The bytes so far of the reply that is being read. */
     private long replyBytes;
     private boolean hasAskedForMuch;
 
@@ -115,8 +115,9 @@ public final class ReplyReader {
     }
 
     /**
-     * Takes the values that are missing of an array to be as long as the mean of those so far. Only the first large
-     * estimate can wait for memory, so after it only the bytes that have come count.
+     * Asks {@code memory} for the estimated size of the whole reply before a string of {@code length} bytes is read,
+     * and throws if that is refused. An array is extrapolated from its values so far. Only the first large estimate can
+     * wait for memory, so later calls count only the known bytes.
      */
     private void announce(long length) throws IOException {
         replyBytes += length + VALUE_BYTES;

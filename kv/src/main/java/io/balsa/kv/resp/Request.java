@@ -8,28 +8,28 @@ import io.balsa.kv.store.Command;
 import io.balsa.raft.Change;
 import io.balsa.raft.Reading;
 
-/** What a client asks of the node it is connected to. */
+/** Represents a parsed request of a client to the node that it is connected to. */
 public sealed interface Request permits Request.Immediate, Request.Plain, Request.InSession, Request.Keys,
     Request.OfTransaction, NodeRequest,
     Request.Scan, Request.OfSnapshots, Request.OfGroup, Request.Control, Request.OfConnection, AccessRequest {
-    /** Answered without asking anybody. */
+    /** Holds a reply that is known without the store, such as PONG or a syntax error. */
     record Immediate(KvReply reply) implements Request {
     }
 
-    /** For the leader; writes run under a session of this node. */
+    /** Holds a call without a client's session. A write runs under a session of this node. */
     record Plain(Call call) implements Request {
     }
 
-    /** For the leader, under a session of the client. */
+    /** Holds a command that runs under the client's own session and sequence number. */
     record InSession(long client, long sequence, long acknowledged, Command command) implements Request {
     }
 
-    /** All keys that match a pattern, if they are not too many. */
+    /** Asks for all keys that match a pattern (KEYS), which fails if they are too many. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Keys(byte[] pattern) implements Request {
     }
 
-    /** One step through the keys; {@code type} is in upper case, or null for all types. */
+    /** Asks for one page of keys (SCAN); {@code type} is in upper case, or null for all types. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Scan(long cursor, byte[] pattern, int count, String type) implements Request {
     }
@@ -46,56 +46,56 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
         }
     }
 
-    /** About this node's snapshots: answered by it alone, once everything before it is answered. */
+    /** Concerns this node's snapshots. It is never forwarded, and runs after all earlier requests are answered. */
     sealed interface OfSnapshots extends Request {
-        /** To take one that holds entry {@code atLeast} and all before it, and to say what it is. */
+        /** Takes a snapshot that covers the log up to index {@code atLeast}, and asks for its description. */
         record Take(long atLeast) implements OfSnapshots {
         }
 
-        /** Some bytes of the state in one that was taken. */
+        /** Asks for the chunk at {@code offset} of the snapshot at {@code index}. */
         record Fetch(long index, long offset) implements OfSnapshots {
         }
 
-        /** As other stores call it: taken when this is answered. */
+        /** Takes a snapshot, and is answered when the snapshot is complete (SAVE). */
         record Save() implements OfSnapshots {
         }
 
-        /** Likewise, and begun when this is answered. */
+        /** Starts a snapshot, and is answered once it has started (BGSAVE). */
         record SaveInBackground() implements OfSnapshots {
         }
     }
 
-    /** About the members of the group and its leader: answered by that one alone, after everything before it. */
+    /** Concerns membership or leadership. Only the leader answers it, after all earlier requests. */
     sealed interface OfGroup extends Request {
-        /** Who belongs to it. */
+        /** Asks for the members of the group. */
         record Members() implements OfGroup {
         }
 
-        /** Others are to belong to it. */
+        /** Changes the membership. */
         record Alter(Change change) implements OfGroup {
         }
 
-        /** Another one is to lead; empty: any. */
+        /** Transfers the leadership to member {@code to}, or to any other member if {@code to} is empty. */
         record MoveLeader(OptionalInt to) implements OfGroup {
         }
     }
 
-    /** About the node or the connection. */
+    /** Names the requests without arguments about the node or connection: QUIT, and the {@code BALSA.} commands. */
     enum Control implements Request {
         STATUS, NODES, AGE, DIRECT, SHARED, QUIT
     }
 
-    /** Changes what the next requests on this connection mean, or asks what was said about it before. */
+    /** Changes or queries a setting of this connection. */
     sealed interface OfConnection extends Request {
-        /** A number that no other connection of this node has. */
+        /** Asks for the connection's id, which is unique within the node. */
         record Id() implements OfConnection {
         }
 
-        /** The name that the client gave itself. */
+        /** Asks for the name that the client gave itself. */
         record Name() implements OfConnection {
         }
 
-        /** The client gives itself a name; an empty one takes it back. */
+        /** Sets the client's name; an empty name removes it. */
         @SuppressWarnings("ArrayRecordComponent") // never compared
         record Rename(byte[] name) implements OfConnection {
             public Rename {
@@ -108,33 +108,33 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
             }
         }
 
-        /** The client names its library, or the version of that. */
+        /** Sets the name of the client's library, or its version if {@code isVersion}. */
         record Library(boolean isVersion, String text) implements OfConnection {
         }
 
-        /** The reads that follow are served in this way. */
+        /** Sets the consistency of later reads. */
         record SwitchReads(Reading reading) implements OfConnection {
         }
 
-        /** How reads are served. */
+        /** Asks for the current consistency of reads. */
         record Reads() implements OfConnection {
         }
 
-        /** Which requests are answered. */
+        /** Sets which requests get a reply (CLIENT REPLY). */
         enum Replies implements OfConnection {
-            /** All. */
+            /** Every request gets a reply. */
             ON,
-            /** None, until the next ON. */
+            /** No request gets a reply until the next ON. */
             OFF,
-            /** All but this one and the next. */
+            /** This request and the next get no reply. */
             SKIP
         }
 
-        /** The requests that follow are about the keys of another database, or of the one there is. */
+        /** Selects a database; {@code exists} is true only for database 0. */
         record Select(boolean exists) implements OfConnection {
         }
 
-        /** All is as on a new connection. */
+        /** Restores the settings of a new connection. */
         record Reset() implements OfConnection {
         }
     }

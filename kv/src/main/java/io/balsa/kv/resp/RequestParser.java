@@ -30,8 +30,8 @@ import io.balsa.kv.store.UsersChange;
 import io.balsa.raft.Reading;
 
 /**
- * Parses requests by their names. The table here has a row for every name that is more than a command of the
- * {@link CommandTable}. Holds no state.
+ * Turns the words of a request into a {@link Request}. {@code BY_NAME} lists the requests that need a parser of their
+ * own; all others go to {@link StoreWords} and the {@link CommandTable}. The class holds no state.
  */
 public final class RequestParser {
     private static final Map<String, RequestSpec> BY_NAME = byName(
@@ -116,7 +116,7 @@ public final class RequestParser {
         return Stream.of(rows).collect(Collectors.toMap(RequestSpec::name, spec -> spec));
     }
 
-    /** Understands a request, or answers what is wrong with it. */
+    /** Parses {@code raw}. A malformed, unknown or refused request becomes an {@link Immediate} with its error. */
     public static Request parse(RequestReader.RawRequest raw) {
         if (raw.refusal() != null) {
             return new Immediate(raw.refusal());
@@ -134,7 +134,7 @@ public final class RequestParser {
         }
     }
 
-    /** Tells whether the table here has a row for a name in upper case. */
+    /** Tells whether {@code name}, in upper case, has a parser of its own in {@code BY_NAME}. */
     public static boolean hasRow(String name) {
         return BY_NAME.containsKey(name);
     }
@@ -145,6 +145,7 @@ public final class RequestParser {
         return spec != null && spec.traits().contains(WHILE_SUBSCRIBED);
     }
 
+    /** Answers Redis' {@code COMMAND} request, which describes the known commands. */
     private static Request command(TextWords words) {
         return new Immediate(CATALOG.answer(words));
     }

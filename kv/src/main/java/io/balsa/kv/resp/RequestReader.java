@@ -10,9 +10,9 @@ import io.balsa.kv.data.Limits;
 import io.balsa.kv.store.Command;
 
 /**
- * Turns a client's bytes into requests: arrays of bulk strings, or lines that a person types, which may end in LF alone
- * as with Redis. What is declared too long is refused when its length is read: its bytes pass by and are not kept, and
- * the connection stays usable.
+ * Splits a client's bytes into requests: arrays of bulk strings, or inline commands, which may end in LF alone as with
+ * Redis. A request that is too long is refused as soon as its length is read. Its bytes are skipped, and the connection
+ * stays usable.
  */
 public final class RequestReader {
     /**
@@ -20,19 +20,19 @@ public final class RequestReader {
      *
      * @param words    the command's name and its arguments
      * @param refusal  null, or why this command must not be executed; then {@code words} has at most its name
-     * @param bytes    how long it is
-     * @param reserved what it holds of the reader's {@link Memory}
+     * @param bytes    the size of the request
+     * @param reserved the bytes that the request holds of the reader's {@link Memory}
      */
     public record RawRequest(List<byte[]> words, KvReply.Failure refusal, int bytes, int reserved) {
     }
 
     private static final byte[] DISCARDED = {};
-    /** As with Redis: who declares more speaks another protocol. */
+    /** As with Redis, a longer bulk string is a protocol error. */
     private static final int MAX_WORD_BYTES = 512 << 20;
     private static final int MAX_WORDS = 16 << 20;
     /** Redis' limits for a client that has yet to authenticate. */
     private static final int STRANGER_WORDS = 10;
-    /** What a word takes on the heap beside what it takes in the log. */
+    /** The heap overhead of a word, in addition to its size in the log. */
     private static final int WORD_BYTES = 24;
     private static final int STRANGER_BYTES = ReadBudget.SMALL_BYTES;
     private static final int NONE = -1;
@@ -42,7 +42,7 @@ public final class RequestReader {
     private final LineBuffer line = new LineBuffer();
     /** How many bytes of a word, and of the line end after it, are still to come; {@link #NONE} within a line. */
     private int wordLeft = NONE;
-    /** {@link #DISCARDED} while the word is skipped. */
+    /** The word that is being read, or {@link #DISCARDED} while a word is skipped. */
     private byte[] word = DISCARDED;
     private final ArrayDeque<RawRequest> complete = new ArrayDeque<>();
     private List<byte[]> words = new ArrayList<>();
@@ -52,7 +52,10 @@ public final class RequestReader {
     private KvReply.Failure refusal;
     private ProtocolException broken;
     private boolean restricted;
-    /** Follows a request of a stranger, and is parsed when that one is taken: it may be a login. Or null. */
+    /**
+     * The unparsed input behind an unauthenticated client's request, or null. It is parsed after that request, which
+     * may be a login that lifts the limits.
+     */
     private byte[] postponed;
     private int postponedFrom;
 
@@ -65,7 +68,7 @@ public final class RequestReader {
         restricted = isStranger;
     }
 
-    /** Takes what was read from the socket. A restricted reader is fed only after {@link #next} returned null. */
+    /** Parses bytes from the socket. A restricted reader may be fed only after {@link #next} has returned null. */
     public void feed(byte[] data, int length) {
         parse(restricted ? Arrays.copyOf(data, length) : data, 0, length);
     }
@@ -91,7 +94,7 @@ public final class RequestReader {
     }
 
     /**
-     * The next whole request, or null when more bytes are needed.
+     * Returns the next complete request, or null if more bytes are needed.
      *
      * @throws ProtocolException once every request before the error was handed out
      */
@@ -106,7 +109,7 @@ public final class RequestReader {
         return request;
     }
 
-    /** Gives back what a request took from the budget for large ones, once it has been answered. */
+    /** Releases the memory that {@code request} has reserved. Call it once the request is answered. */
     public void release(RawRequest request) {
         budget.release(request.reserved);
     }
@@ -121,6 +124,7 @@ public final class RequestReader {
         reserved = 0;
     }
 
+    /** Consumes input up to the end of a line, and returns the offset of the first unconsumed byte. */
     private int readLine(byte[] data, int from, int length) throws ProtocolException {
         int at = from;
         while (at < length && data[at] != '\n') {
@@ -139,6 +143,7 @@ public final class RequestReader {
         return at + 1;
     }
 
+    /** Consumes a part of a bulk string or of its CRLF, and returns the offset of the first unconsumed byte. */
     private int readWord(byte[] data, int from, int length) throws ProtocolException {
         final int ofWord = Math.min(wordLeft - WORD_END.length, length - from);
         if (ofWord > 0) {
@@ -213,6 +218,7 @@ public final class RequestReader {
         wordLeft = (int) length + WORD_END.length;
     }
 
+    /** Reserves memory for a word of {@code length} bytes, or refuses the request if it exceeds a limit. */
     private void check(long length) {
         if (length > Limits.VALUE_BYTES) {
             refuse(KvReply.Code.TOOLARGE, "an argument of " + length + " bytes, the limit is " + Limits.VALUE_BYTES);
@@ -249,10 +255,11 @@ public final class RequestReader {
         complete.add(refusal == null
             ? new RawRequest(words, null, (int) bytes, reserved)
             : new RawRequest(words, refusal, 0, 0));
-        reserved = 0; // it goes with the request
+        reserved = 0; // the request now owns the reservation
         words = new ArrayList<>();
     }
 
+    /** Records the refusal of the current request, and drops all its words except the name. */
     private void refuse(KvReply.Code code, String message) {
         refusal = new KvReply.Failure(code, message);
         words = new ArrayList<>(words.stream().limit(1).filter(name -> name.length <= Limits.ENVELOPE_BYTES).toList());

@@ -20,18 +20,18 @@ import io.balsa.kv.store.Caller;
 import jdk.net.ExtendedSocketOptions;
 
 /**
- * A connection to a node as its client, in direct mode: that node answers for itself or says who leads. Not for several
- * threads.
+ * Connects to a node as a client in direct mode, in which the node answers itself or names the leader. The class is not
+ * thread-safe.
  */
 public final class RespConnection implements AutoCloseable {
-    /** What a socket's buffers take without anybody reading. */
+    /** The bytes that the kernel's buffers take even if the peer does not read. */
     private static final int SENT_AT_ONCE_BYTES = 32 << 10;
     /** Nodes of every version answer this at once, for any user, before they look at the next request. */
     private static final byte[] RECEIPT_REQUEST = "*1\r\n$12\r\nBALSA.DIRECT\r\n".getBytes(UTF_8);
     private static final int PROBES = 2;
     private static final ThreadFactory PLATFORM = Thread.ofPlatform().daemon().name("resp-send").factory();
 
-    /** Beneath TLS, whose own close would wait for a writer that is stuck. */
+    /** The plain socket below TLS. It is closed directly, since closing TLS would wait for a blocked writer. */
     private final Socket socket = new Socket();
     private ByteArrayOutputStream unsent = new ByteArrayOutputStream();
     private RespWriter writer = new RespWriter(unsent);
@@ -69,17 +69,18 @@ public final class RespConnection implements AutoCloseable {
         return serverKey;
     }
 
+    /** Records that this connection has authenticated with the cluster key. */
     void provedKey() {
         provedKey = true;
         caller = Caller.KEY_HOLDER;
     }
 
-    /** Tells whether the node believes this connection that it speaks for a client. */
+    /** Tells whether the node accepts requests on behalf of {@code client} from this connection. */
     public boolean canActFor(Caller client) {
         return provedKey || client.isAnonymous();
     }
 
-    /** Has the next commands executed for a client. Returns true when that took a command, whose reply will come. */
+    /** Makes {@code client} the caller of later commands. Returns true if that queued a request, which gets a reply. */
     public boolean actFor(Caller client) {
         if (caller.equals(client)) {
             return false;
@@ -130,7 +131,7 @@ public final class RespConnection implements AutoCloseable {
         }
     }
 
-    /** Sets who is asked for the expected bytes of a reply before each string is read; a refusal is an error. */
+    /** Sets the {@code source} that grants memory for a reply before each string is read. A refusal fails the read. */
     public void takeMemoryFrom(LongPredicate source) {
         replies.takeMemoryFrom(source);
     }

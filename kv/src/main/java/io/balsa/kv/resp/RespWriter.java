@@ -11,7 +11,7 @@ import io.balsa.kv.data.KvReply;
 /** Writes RESP through a buffer of fixed size; a long value goes straight to the stream. Not for several threads. */
 public final class RespWriter {
     private static final int BUFFER_BYTES = 16 << 10;
-    /** The JDK copies what a channel writes to native memory, and keeps that for each thread. */
+    /** Bounds one write, since the JDK copies it to a native buffer that it keeps for each thread. */
     private static final int PIECE_BYTES = 1 << 20;
     private static final byte[] ABSENT = ascii("$-1\r\n");
     private static final byte[] ABSENT_ARRAY = ascii("*-1\r\n");
@@ -28,7 +28,7 @@ public final class RespWriter {
         this.out = out;
     }
 
-    /** Sets the version of the protocol for all that follows: 2, as at first, or 3. */
+    /** Sets the RESP version of later output: 2, which is the default, or 3. */
     public void protocol(int version) {
         resp3 = version == 3;
     }
@@ -71,12 +71,12 @@ public final class RespWriter {
         }
     }
 
-    /** Begins a message to a subscriber, which RESP3 tells from a reply. */
+    /** Writes the header of a pub/sub message of {@code length} items: a push in RESP3, an array in RESP2. */
     public void push(int length) throws IOException {
         header(resp3 ? '>' : '*', length);
     }
 
-    /** An array of bulk strings: several values, or a command. */
+    /** Writes an array of bulk strings, such as several values or a command. */
     public void strings(List<byte[]> strings) throws IOException {
         array(strings.size());
         for (final byte[] string : strings) {
@@ -84,11 +84,12 @@ public final class RespWriter {
         }
     }
 
+    /** Writes only the header of an array. The caller then writes its {@code length} items. */
     public void array(int length) throws IOException {
         header('*', length);
     }
 
-    /** Writes a bulk string; null is the absent one. */
+    /** Writes a bulk string, or RESP's null if {@code value} is null. */
     public void bulk(byte[] value) throws IOException {
         if (value == null) {
             put(resp3 ? NULL : ABSENT);
@@ -151,6 +152,7 @@ public final class RespWriter {
         used += bytes.length;
     }
 
+    /** Writes the buffer to the stream without flushing the stream. */
     private void drain() throws IOException {
         out.write(buffer, 0, used);
         used = 0;

@@ -31,7 +31,7 @@ public final class StoreWords {
     private StoreWords() {
     }
 
-    /** Returns the request that has these words answered with a packed reply. */
+    /** Returns {@code words} with the prefix that asks for a packed reply. */
     public static List<byte[]> packed(List<byte[]> words) {
         return Stream.concat(Stream.of(PACKED), words.stream()).toList();
     }
@@ -51,6 +51,7 @@ public final class StoreWords {
         return new Request.OfTransaction.Watch(keys(words, 1));
     }
 
+    /** Parses the request that follows the {@code BALSA.PACKED} prefix. */
     static Request unpacked(List<byte[]> words) {
         require(isPacked(words), "BALSA.PACKED");
         return operation(words.subList(1, words.size()));
@@ -60,7 +61,10 @@ public final class StoreWords {
         return operation(CommandTable.name(words.getFirst()), words);
     }
 
-    /** Returns the request, or null if it is about something else. Throws a {@link CommandException} if it is wrong. */
+    /**
+     * Parses a request on the store, or returns null if {@code name} is none. Throws a {@link CommandException} if the
+     * request is malformed.
+     */
     static Request operation(String name, List<byte[]> words) {
         if (name.equals("BALSA.DO")) {
             return inSession(words);
@@ -73,7 +77,10 @@ public final class StoreWords {
             : new Request.Plain(command.isLook() ? new Call.Point(command) : new Call.Update(command));
     }
 
-    /** As {@link #command}, and short enough: a node must never refuse what another one passed on as its command. */
+    /**
+     * Parses as {@link #command} does, and throws if the command is too large for the log. The first node checks this,
+     * so that the leader never refuses a forwarded command for its size.
+     */
     private static Command fitting(String name, List<byte[]> words) {
         final Command command = command(name, words);
         if (command != null && !command.fits()) {
@@ -108,7 +115,7 @@ public final class StoreWords {
         return new Command(OpCode.valueOf(name), keys(words, count));
     }
 
-    /** Returns the arguments, of which the first and then every {@code step}th is a key. */
+    /** Returns all arguments, after checking the length of the keys: the first argument and every {@code step}th. */
     private static List<byte[]> keys(List<byte[]> words, int step) {
         for (int i = 1; i < words.size(); i += step) {
             Needs.checkKey(words.get(i));
@@ -128,6 +135,7 @@ public final class StoreWords {
         return new Command(OpCode.INCRBY, List.of(words.get(1)), subtracts ? -amount : amount);
     }
 
+    /** Parses {@code BALSA.DO client sequence acknowledged command...}. */
     private static Request inSession(List<byte[]> words) {
         if (words.size() < 5) {
             throw new CommandException("BALSA.DO takes a client id, a sequence number, the highest sequence number "

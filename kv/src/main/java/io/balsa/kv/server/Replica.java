@@ -22,30 +22,40 @@ import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
 import org.agrona.DirectBuffer;
 
-/** What the server needs of the Raft node beside it: the methods of {@link RaftNode} of the same names, and its
- * snapshots. */
+/**
+ * Gives the server access to the Raft node in its process, and to that node's snapshots. The methods behave like those
+ * of {@link RaftNode} with the same names.
+ */
 public interface Replica {
+    /**
+     * Proposes a command without blocking. Returns {@link RaftNode#ACCEPTED} if {@code completion} will get the
+     * outcome, or else the code of the refusal.
+     */
     int offer(DirectBuffer buffer, int offset, int length, Completion<KvReply> completion);
 
+    /** Requests a read index as the leader, without blocking. Returns a code as {@link #offer} does. */
     int offerRead(ReadCompletion completion);
 
-    /** By default only the leader answers, which satisfies every {@link Reading}. */
+    /**
+     * Requests permission for a read of the given consistency. By default only the leader grants it, which satisfies
+     * every {@link Reading}.
+     */
     default int offerRead(Reading reading, ReadCompletion completion) {
         return offerRead(completion);
     }
 
-    /** As {@link RaftNode#age}. */
+    /** Returns an upper bound on the staleness of the local state, or empty if that is unknown. */
     default Optional<Duration> age() {
         return Optional.empty();
     }
 
-    /** Reads a field, so any thread may ask for each request. */
+    /** Returns what the node knows of its leader. It only reads a field, so any thread may call it per request. */
     Leadership leadership();
 
-    /** Waits for a turn of the node's loop. */
+    /** Returns the node's status. Blocks for one turn of the node's loop. */
     RaftStatus status();
 
-    /** As {@link RaftNode#metrics}, where the replica keeps them. */
+    /** Returns the node's metrics, or empty if the replica keeps none. */
     default Optional<RaftMetrics> metrics() {
         return Optional.empty();
     }
@@ -55,26 +65,33 @@ public interface Replica {
         return false;
     }
 
-    /** As {@link RaftNode#awaitLevelAsync}, without awaiting founders. By default the known level is final. */
+    /**
+     * Returns a future that completes empty when the group has reached {@code level}, or else with the obstacle. It
+     * does not wait for absent founders. By default it completes at once, from the known level.
+     */
     default CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevel(int level, Duration timeout) {
         return CompletableFuture.completedFuture(
             leadership().level() >= level ? Optional.empty() : Optional.of(SubmitOutcome.Reason.NOT_UPGRADED));
     }
 
+    /** Starts a snapshot. The future completes with the index of the last entry that the snapshot covers. */
     CompletableFuture<Long> takeSnapshot();
 
-    /** What the node has on its disk. */
+    /** Returns the snapshots on the node's disk. */
     SnapshotStore snapshots();
 
-    /** What the node's directory remembered when it was opened; {@link RaftStatus#voter} says what became of it. */
+    /**
+     * Returns the standing that the node's directory held when it was opened. {@link RaftStatus#voter} tells whether
+     * the node votes now.
+     */
     Storage.Standing standing();
 
-    /** As {@link RaftNode#change}; may wait as long. */
+    /** Changes the group's membership as {@link RaftNode#change} does, and blocks as long. */
     default ChangeOutcome change(Change change, Duration timeout) {
         throw new UnsupportedOperationException("the members of this replica's group do not change");
     }
 
-    /** As {@link RaftNode#handOver}; may wait as long. */
+    /** Transfers the leadership as {@link RaftNode#handOver} does. Returns why that failed, or empty on success. */
     default Optional<String> handOver(OptionalInt to, Duration timeout) {
         throw new UnsupportedOperationException("no other node can lead this replica's group");
     }
@@ -84,12 +101,12 @@ public interface Replica {
         return SealStatus.NONE;
     }
 
-    /** Returns the engine itself, over a transport without a cluster key. */
+    /** Returns a replica that delegates to {@code node}, whose transport has no cluster key. */
     static Replica of(RaftNode<KvReply> node, Storage storage) {
         return of(node, storage, () -> SealStatus.NONE);
     }
 
-    /** Returns the engine itself. */
+    /** Returns a replica that delegates to {@code node}; {@code seal} reports on the transport's encryption. */
     static Replica of(RaftNode<KvReply> node, Storage storage, Supplier<SealStatus> seal) {
         final CompletableFuture<Optional<String>> ended = node.ended();
         return new Replica() {

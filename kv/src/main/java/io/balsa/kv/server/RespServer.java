@@ -62,10 +62,10 @@ import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Threads;
 
-/** Accepts clients over TCP, and has a few threads serve all of them. */
+/** Accepts RESP clients over TCP, and spreads their connections over a few {@link SocketLoop}s. */
 public final class RespServer implements AutoCloseable {
     private static final int BACKLOG = 512;
-    /** One thread serves more than a node commits; the rest is for the replica, and for the client's side. */
+    /** One loop serves more requests than a node commits, so the other cores are left to the replica and clients. */
     private static final int CORES_PER_LOOP = 4;
     private static final int MAX_LOOPS = 4;
     private static final int MAX_CURSORS = 4_096;
@@ -84,10 +84,11 @@ public final class RespServer implements AutoCloseable {
      * Bounds what clients may take of this node.
      *
      * @param requestDeadline how long a request may look for a leader that answers it
-     * @param maxConnections  one more takes the place of an idle one, or is answered with an error and closed
-     * @param readBudget      bytes of large commands and replies that wait, of all connections together, and as
-     *                        many of long answers that come on shared routes; twice as many, outside the heap, of
-     *                        pipelines whose clients do not read yet; a quarter of messages that wait for subscribers
+     * @param maxConnections  the limit on open connections; a further one replaces an idle one, or is refused
+     * @param readBudget      the bytes that all connections together may hold in large commands and unsent replies.
+     *                        Three more budgets follow from it: as much for long replies on shared routes, twice as
+     *                        much off the heap for requests that were read ahead, and a quarter for subscribers'
+     *                        messages
      */
     public record Settings(Duration requestDeadline, int maxConnections, long readBudget) {
         public static final Settings DEFAULT = new Settings(Duration.ofSeconds(5), 1_024, 64 << 20);
@@ -155,9 +156,9 @@ public final class RespServer implements AutoCloseable {
     }
 
     /**
-     * Takes the port, so that it is known to be free before anything else starts.
+     * Binds the client port, so that a conflict shows before anything else starts.
      *
-     * @throws RaftException when it cannot be had
+     * @throws RaftException if the address cannot be bound
      */
     public static ServerSocket bind(HostPort address) {
         try {
@@ -181,12 +182,12 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
-    /** Gives a port back that was taken for a server that did not come to be. */
+    /** Closes a socket that {@link #bind} returned, and ignores a failure to do so. */
     public static void release(ServerSocket bound) {
         try {
             bound.close();
         } catch (IOException e) {
-            // closed is what it should be
+            // Nothing more can be done for a socket that fails to close.
         }
     }
 
@@ -224,12 +225,15 @@ public final class RespServer implements AutoCloseable {
         return server;
     }
 
-    /** Completes with the users when this node first knows them, from its directory or from a leader. */
+    /** Returns a future that completes when this node first knows the users, from its directory or a leader. */
     public CompletableFuture<Users> confirmedUsers() {
         return confirmedUsers;
     }
 
-    /** Asks early, so that this node can decide alone when it loses its leader later. */
+    /**
+     * Blocks until this node has caught up with the replicated users, and completes {@link #confirmedUsers}. This
+     * happens at the start, so that the node can still check access if it loses its leader later.
+     */
     private void confirmUsers() {
         long pauseNs = USERS_POLL_NS;
         while (!closed && !shared.router().usersAreConfirmed()) {
@@ -257,14 +261,14 @@ public final class RespServer implements AutoCloseable {
         return new StoreMetrics(shared, open);
     }
 
-    /** Returns what the page shows of the store. Does not wait. */
+    /** Returns the store's figures for the status page. Does not block. */
     public StoreUsage usage() {
         final GrowthGate gate = shared.router().gate();
         return new StoreUsage(shared.machine().view().map().size(), shared.machine().heapBytes(), gate.limit(),
             gate.isFull(), open.size());
     }
 
-    /** Tries the way to the leader from now on, for {@link #unreadiness} and the status. */
+    /** Starts a thread that keeps probing the leader's client port, for {@link #unreadiness} and the status. */
     public void watchWayToLeader(Duration electionTimeout) {
         final LeaderPath path = shared.node().paths().leader();
         path.begin(electionTimeout);
@@ -276,7 +280,7 @@ public final class RespServer implements AutoCloseable {
         });
     }
 
-    /** Says why clients should go to another node although the replica is ready. Does not wait. */
+    /** Returns why clients should avoid this node although its replica is ready, or empty. Does not block. */
     public Optional<String> unreadiness() {
         return shared.node().paths().unreadiness(Instant.now());
     }
@@ -285,13 +289,16 @@ public final class RespServer implements AutoCloseable {
         return serverSocket.getLocalPort();
     }
 
-    /** How much memory the small requests may take that a connection has served at once: less, the more there are. */
+    /** Returns the byte limit of one batch: a connection's equal share of the read budget, within fixed bounds. */
     private int batchBytes() {
         final long fair = settings.readBudget / Math.max(1, open.size());
         return (int) Math.max(MIN_BATCH_BYTES, Math.min(MAX_BATCH_BYTES, fair));
     }
 
-    /** From outside their connections: one that neither asks nor reads is held up in what it is being sent. */
+    /**
+     * Periodically closes the connections that have not authenticated in time, and checks the certificates' dates. It
+     * has its own thread, since a connection whose client does not read is blocked in a write.
+     */
     private void closeIdle() {
         final long loginTimeNs = shared.access().protection().costs().loginTime().toNanos();
         while (!closed) {
@@ -301,12 +308,13 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
+    /** Periodically asks the followers for their heap limits, until the server is closed. */
     private void pollFollowers() {
         boolean known = false;
         while (!closed) {
             LockSupport.parkNanos(known ? FOLLOWERS_POLL_NS : FIRST_POLL_NS);
             known = !closed && shared.node().paths().followers().ask();
-            shared.router().gate().isFull(); // for the log of a node that nobody asks
+            shared.router().gate().isFull(); // logs a change of fullness even if no client asks
         }
     }
 
@@ -338,7 +346,7 @@ public final class RespServer implements AutoCloseable {
         final ClientConnection connection =
             new ClientConnection(socket, origin, loop.sockets, loop.reads, shared, open::ended);
         open.add(connection, System.nanoTime());
-        if (closed) { // close() may have gone through the open ones just before this one was among them
+        if (closed) { // close() may have run just before this connection was added
             socket.close();
         }
         loop.sockets.execute(connection::start);
@@ -348,11 +356,11 @@ public final class RespServer implements AutoCloseable {
         try (socket) {
             socket.getOutputStream().write(FULL);
         } catch (IOException e) {
-            // it need not be told
+            // The client is refused whether it gets the message or not.
         }
     }
 
-    /** Stops accepting and cuts every connection; what was under way has an unknown outcome for its client. */
+    /** Stops accepting and closes every connection. Clients do not learn the outcome of requests in flight. */
     @Override
     public void close() {
         closed = true;
@@ -364,7 +372,7 @@ public final class RespServer implements AutoCloseable {
         upstreams.close();
         shared.node().statusLinks().close();
         if (Thread.currentThread() != acceptor) {
-            Threads.join(acceptor); // the port is free only when it has left its call
+            Threads.join(acceptor); // the port is free only after accept() has returned
         }
     }
 }

@@ -12,7 +12,7 @@ import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.Levels;
 
 /**
- * One operation on the store.
+ * Represents one operation on the store.
  *
  * @param arguments keys and values as {@link OpCode} says; never changed
  * @param number    what INCRBY adds, or the {@link Needs} of a command above level 1; see also {@link #allowing}
@@ -23,7 +23,8 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
     }
 
     /**
-     * Makes a command with {@link Needs} from a request, name first.
+     * Returns a CALL command for the {@code words} of a request, which begin with its name, and computes its
+     * {@link Needs}.
      *
      * @throws CommandException when the words are no such command
      */
@@ -31,7 +32,7 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
         return new Command(OpCode.CALL, List.copyOf(words), Needs.of(words));
     }
 
-    /** Returns the name that a client knows it by. */
+    /** Returns the name by which clients know this command. */
     public String name() {
         return switch (op) {
             case CALL -> CommandTable.name(arguments.getFirst());
@@ -41,7 +42,9 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
         };
     }
 
-    /** Returns the first of the {@link Levels} that has all its parts. A {@link ScriptRun} checks a script's calls. */
+    /**
+     * Returns the lowest of the {@link Levels} that supports this command. {@link ScriptRun} checks a script's calls.
+     */
     public int level() {
         return switch (op) {
             case GET, EXISTS, STRLEN, MGET, SET, APPEND, DEL, CAS, CASABSENT, INCRBY, MSET, NULL_VAL -> Levels.FIRST;
@@ -53,30 +56,30 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
     }
 
     /**
-     * Tells whether it carries {@link Needs}, as every command above level 1 does. Such a command runs only on a state
-     * that knows the time, and its reply is passed on as a {@link PackedReply}.
+     * Tells whether {@code number} holds {@link Needs} flags, as for every command above level 1. Such a command runs
+     * only on a state that knows the time, and its reply is forwarded as a {@link PackedReply}.
      */
     public boolean hasNeeds() {
         return op == OpCode.CALL || op == OpCode.TRANSACTION || op == OpCode.EFFECTS;
     }
 
-    /** Tells whether it has one of these {@link Needs}. */
+    /** Tells whether this command has any of the {@link Needs} flags in {@code bits}. */
     public boolean needs(long bits) {
         return hasNeeds() && (number & bits) != 0;
     }
 
     /**
-     * Returns this command with the mark of {@link Levels#COUNTED_WORK}: it counts its work as it does it, and ends
-     * where it needs more than so many bytes beside the state. The heaps of members differ, so the leader puts the
-     * bound into the entry, as KiB in the upper half of the number. Commands with short replies and little work need
-     * no mark.
+     * Returns this command with a memory allowance of {@code bytes}, which needs {@link Levels#COUNTED_WORK}. The
+     * command then counts its work, and fails if it needs more memory in addition to the state. The members' heaps
+     * differ, so the leader puts the allowance into the entry, as KiB in the upper half of {@code number}. A command
+     * with a short reply and little work is returned unchanged.
      */
     public Command allowing(long bytes) {
         final long kibibytes = Math.clamp(bytes >> 10, 1, Integer.MAX_VALUE);
         return takesAllowance() ? new Command(op, arguments, (kibibytes << Integer.SIZE) | (int) number) : this;
     }
 
-    /** Returns the bytes of {@link #allowing}; 0 for a command without the mark. */
+    /** Returns the memory allowance in bytes that {@link #allowing} has set, or 0 if there is none. */
     long allowance() {
         return takesAllowance() ? (number >>> Integer.SIZE) << 10 : 0;
     }
@@ -85,12 +88,12 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
         return hasNeeds() || op == OpCode.GET || op == OpCode.MGET || op == OpCode.DEL || op == OpCode.MSET;
     }
 
-    /** Tells whether the leader runs it first, and the log gets its {@link Effects}. */
+    /** Tells whether the leader executes this command first, and logs only its {@link Effects}. */
     public boolean runsAtLeader() {
         return needs(Needs.LEADER_RUN);
     }
 
-    /** Tells whether a view can answer it, without the log. */
+    /** Tells whether this command is a read that a view can answer without the log. */
     public boolean isLook() {
         return isRead() && op != OpCode.TRANSACTION && !needs(Needs.TIME | Needs.LEADER_RUN);
     }
@@ -99,7 +102,7 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
         return arguments.get(0);
     }
 
-    /** Whether it can stand in the log. */
+    /** Tells whether this command is within a log entry's limits on bytes and arguments. */
     public boolean fits() {
         long bytes = Limits.COMMAND_OVERHEAD;
         for (final byte[] argument : arguments) {
@@ -108,14 +111,14 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
         return bytes <= Limits.COMMAND_BYTES && arguments.size() <= Limits.ARGUMENTS;
     }
 
-    /** What to say of a command that does not fit. */
+    /** Returns the error message for a command that fails {@link #fits}. */
     public static String tooLong() {
         return "a command of more than " + (Limits.COMMAND_BYTES - Limits.COMMAND_OVERHEAD) + " bytes, "
             + Limits.ARGUMENT_OVERHEAD + " more counted for each argument, or of more than " + Limits.ARGUMENTS
             + " arguments; make it several";
     }
 
-    /** The command as RESP spells it. */
+    /** Returns this command as the words of a RESP request, beginning with its name. */
     public List<byte[]> words() {
         if (op == OpCode.CALL) {
             return arguments;

@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Writes log commands (kv.xml) into one buffer that is used again and again. Not for several threads. */
+/** Encodes log commands (kv.xml) into one reused buffer. The class is not thread-safe. */
 public final class CommandEncoder {
     private static final int INITIAL_BYTES = 256;
     private static final int KEPT_BYTES = 64 << 10;
@@ -23,17 +23,17 @@ public final class CommandEncoder {
     private Caller caller = Caller.ANONYMOUS;
     private MutableDirectBuffer buffer = new ExpandableArrayBuffer(INITIAL_BYTES);
 
-    /** Holds the command encoded last, from 0, until the next one. */
+    /** Returns the buffer that holds the last encoded command at offset 0. It is valid until the next encoding. */
     public DirectBuffer buffer() {
         return buffer;
     }
 
-    /** Sets for whom the next commands are executed. */
+    /** Sets the caller that later commands name. */
     public void actFor(Caller next) {
         caller = next;
     }
 
-    /** Names the caller, and returns where the command begins. */
+    /** Writes the prefix that names the caller, unless that is anonymous, and returns the offset of the command. */
     private int begin() {
         return caller.isAnonymous() ? 0
             : asUser.wrapAndApplyHeader(buffer, 0, header).user(caller.user()).password(caller.password()).limit();
@@ -45,19 +45,19 @@ public final class CommandEncoder {
         return new ChangeUsersEncoder().wrapAndApplyHeader(buffer, 0, header).putChange(bytes, 0, bytes.length).limit();
     }
 
-    /** Encodes the opening of a session. @return its length */
+    /** Encodes the opening of a session, and returns the encoded length. */
     public int open() {
         open.wrapAndApplyHeader(buffer, begin(), header);
         return open.limit();
     }
 
-    /** Encodes the closing of a session. @return its length */
+    /** Encodes the closing of session {@code client}, and returns the encoded length. */
     public int close(long client) {
         close.wrapAndApplyHeader(buffer, begin(), header).client(client);
         return close.limit();
     }
 
-    /** Encodes an operation under a session. @return its length */
+    /** Encodes {@code command} as number {@code sequence} of session {@code client}, and returns the encoded length. */
     public int execute(long client, long sequence, long acknowledged, Command command) {
         if (buffer.capacity() > KEPT_BYTES) {
             // One large value must not cost its connection that much memory for good.

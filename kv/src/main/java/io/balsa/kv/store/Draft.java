@@ -19,12 +19,15 @@ import io.balsa.kv.data.Value;
 import io.balsa.kv.data.ValueType;
 import org.agrona.collections.LongHashSet;
 
-/** Collects the changes of one log entry on top of a view. No reader sees them until the state machine takes them. */
+/**
+ * Collects the changes of one log entry on top of a view. No reader sees them until the state machine publishes the
+ * draft.
+ */
 sealed class Draft implements Keyspace permits TracedDraft {
-    /** Tells the state machine what it has to follow up when it takes the draft. */
+    /** Describes a change that the state machine has to act on when it publishes the draft. */
     sealed interface Event {}
 
-    /** A key has another item. It holds no value: a long transaction would keep all it has replaced alive. */
+    /** Records that a key changed. It holds no value, or a long transaction would keep all old values alive. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Replaced(byte[] key, Change change, long freedBytes) implements Event {
     }
@@ -41,13 +44,13 @@ sealed class Draft implements Keyspace permits TracedDraft {
     record Published(byte[] channel, byte[] message) implements Event {
     }
 
-    /** Names a point to which the draft can go back. */
+    /** Captures a state of the draft for {@link Draft#rollBackTo}. */
     record Savepoint(KvView view, int events) {
     }
 
-    /** What the first keys of an entry copy is too little to count. */
+    /** The first changes of an entry, up to this number, are not charged for the tree nodes that they copy. */
     private static final int FREE_KEYS = 16;
-    /** A node of the map of keys, or of the expiries; an event takes as much. */
+    /** The heap size of a tree node of the keys or the expiries, and also of an event. */
     private static final long NODE_BYTES = 40;
 
     private final long revision;
@@ -57,7 +60,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
     private RandomGenerator random;
     /** The expiries that {@link #after} gave out; null while they are not noted. */
     private LongHashSet lifetimes;
-    /** Null until it is set or needed. */
+    /** The meter of steps and memory; null until it is set or first needed. */
     private Work work;
     private long elementsSeen;
     private long stringBytes;
@@ -69,7 +72,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
         this.seed = seed;
     }
 
-    /** Begins a draft that is never taken. */
+    /** Returns a scratch draft, for a read or a dry run, which is never published. */
     static Draft aside(KvView view, long seed) {
         return new Draft(view, view.revision() + 1, seed);
     }
@@ -82,12 +85,12 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return events;
     }
 
-    /** Counts the keys that were walked and the elements of the values that were handed out, for older entries. */
+    /** Returns the number of keys scanned plus the elements of the values read, for estimating older entries' steps. */
     final long elementsSeen() {
         return elementsSeen;
     }
 
-    /** Counts the bytes of the strings that were set. The view below keeps the old ones alive meanwhile. */
+    /** Returns the total bytes of the strings that were set. The base view still keeps the old strings alive. */
     final long stringBytes() {
         return stringBytes;
     }
@@ -114,12 +117,12 @@ sealed class Draft implements Keyspace permits TracedDraft {
         view = view.writtenAt(written);
     }
 
-    /** Notes from here on which lifetimes commands begin, for {@link #lengthenLifetimes}. */
+    /** Starts recording the TTLs that commands set, for {@link #lengthenLifetimes}. */
     final void noteLifetimes() {
         lifetimes = new LongHashSet();
     }
 
-    /** Lets the lifetimes that commands began on this draft begin so much later. */
+    /** Postpones by {@code millis} the expiry of each key whose TTL was set since {@link #noteLifetimes}. */
     final void lengthenLifetimes(long millis) {
         final Set<byte[]> lengthened = new TreeSet<>(Arrays::compareUnsigned);
         for (final Event event : events) {
@@ -133,11 +136,17 @@ sealed class Draft implements Keyspace permits TracedDraft {
         }
     }
 
-    /** Looks a key up. Every question about one key comes through here. */
+    /**
+     * Returns the item of {@code key}, or null if it is absent or expired. Every read of one key comes through here.
+     */
     Item item(byte[] key) {
         return view.item(key);
     }
 
+    /**
+     * Sets {@code key} to {@code item}, or removes it if {@code item} is null. Records the event, and charges the
+     * copying.
+     */
     private void replace(byte[] key, Item item) {
         final Item old = view.map().get(key);
         final long bytesBefore = view.heapBytes();
@@ -161,7 +170,9 @@ sealed class Draft implements Keyspace permits TracedDraft {
         }
     }
 
-    /** Returns how many nodes of a tree the latest change copies: the changes before it have copied its top. */
+    /**
+     * Estimates how many nodes the latest change copies in a tree of {@code size}. Earlier changes have copied the top.
+     */
     private int newNodes(int size) {
         return Integer.SIZE - Integer.numberOfLeadingZeros(size / events.size());
     }
@@ -229,7 +240,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
             .filter(pair -> !walked.moment().isDue(pair.getValue().expiresAt())).map(Map.Entry::getKey).iterator();
     }
 
-    /** Notes that a walk has come to a key. */
+    /** Charges the visit of {@code key} during a scan. */
     void pass(byte[] key) {
         elementsSeen++;
         work().read(key.length);
@@ -273,7 +284,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return random;
     }
 
-    /** Sets the bounds of the commands that follow. */
+    /** Sets the meter to which later commands charge their steps and memory. */
     final void countIn(Work bounded) {
         work = bounded;
     }

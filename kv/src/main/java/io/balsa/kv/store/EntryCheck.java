@@ -69,16 +69,19 @@ final class EntryCheck {
         }
     }
 
+    /** Wraps {@code header} at offset {@code at}, and returns the offset after the message's fixed block. */
     private int behindBlock(DirectBuffer entry, int at) {
         final int block = behind(at, MessageHeaderDecoder.ENCODED_LENGTH);
         return behind(block, header.wrap(entry, at).blockLength());
     }
 
+    /** Returns the offset after the length-prefixed bytes that begin at {@code at}. */
     private int behindBytes(DirectBuffer entry, int at) {
         final int bytes = behind(at, Integer.BYTES);
         return behind(bytes, entry.getInt(at, ByteOrder.LITTLE_ENDIAN));
     }
 
+    /** Returns {@code at + length}, or throws if that is outside the entry. */
     private int behind(int at, int length) {
         require(length >= 0 && length <= end - at);
         return at + length;

@@ -21,14 +21,17 @@ sealed class Execution permits ScriptRun {
     private static final KvReply.Failure TOO_LONG = KvReply.Failure.error("the reply would pass " + Limits.REPLY_BYTES
         + " bytes, " + Limits.REPLY_VALUES + " values or " + Limits.REPLY_DEPTH + " nested arrays; nothing was "
         + "changed. Ask for less at a time");
-    /** Every member does the work of an entry, at each replay again. These bounds are part of what an entry means. */
+    /** Bounds the string bytes that one entry writes. Changing it would change how old entries replay. */
     private static final long MAX_STRING_BYTES = 32 << 20;
     static final KvReply.Failure TOO_COSTLY = KvReply.Failure.error("the commands would search more than " + Work.STEPS
         + " elements or rewrite more than " + MAX_STRING_BYTES + " bytes; nothing was changed. Split them");
 
     private final Draft draft;
     private final UnaryOperator<KvReply> asKept;
-    /** Whether the draft's work bounds the steps; entries from before that estimate them by the sizes of values. */
+    /**
+     * Whether the draft's {@link Work} counts steps. Entries below {@code COUNTED_WORK} estimate their steps from value
+     * sizes instead.
+     */
     private boolean countsSteps;
     private long estimatedSteps;
 
@@ -36,22 +39,25 @@ sealed class Execution permits ScriptRun {
         this(draft, UnaryOperator.identity());
     }
 
-    /** Lets {@code asKept} replace the reply of each command of the table by an equal one. */
+    /** Creates an execution in which {@code asKept} may replace each call's reply by an equal one, to share memory. */
     Execution(Draft draft, UnaryOperator<KvReply> asKept) {
         this.draft = draft;
         this.asKept = asKept;
     }
 
-    /** Bounds the commands that follow. */
+    /**
+     * Charges later commands to {@code work}. Unless {@code stepsToo} is set, their steps are also estimated from value
+     * sizes.
+     */
     final void bound(Work work, boolean stepsToo) {
         draft.countIn(work);
         countsSteps = stepsToo;
     }
 
-    /** Returns the reply. The watched keys of a transaction are for the caller to check. */
+    /** Executes {@code command}, and returns its reply. The caller has to check the watched keys of a transaction. */
     final KvReply run(Command command) {
         if (command.allowance() > 0) {
-            // A write by itself goes through one value at most, and must get through the longest.
+            // A single write has no step limit: it scans at most one value, and must succeed on the longest.
             final boolean isOneWrite = command.op() == OpCode.CALL && !command.isRead();
             bound(Work.ofEntry(isOneWrite ? Long.MAX_VALUE : Work.STEPS, command.allowance()), true);
         }
@@ -78,7 +84,10 @@ sealed class Execution permits ScriptRun {
         };
     }
 
-    /** As in Redis, the commands after one that fails are executed too. */
+    /**
+     * Executes the commands of a transaction. As in Redis, a failed command does not stop the later ones. If the work
+     * or the reply exceeds its limit, the draft is rolled back to {@code start}.
+     */
     private KvReply callAll(List<List<byte[]>> commands, Draft.Savepoint start) {
         final List<KvReply> replies = new ArrayList<>(commands.size());
         long bytes = 0;
@@ -98,7 +107,10 @@ sealed class Execution permits ScriptRun {
         return new KvReply.Many(KvReply.Shape.ARRAY, replies);
     }
 
-    /** Executes one command, name first. Throws an {@link IllegalStateException} for one that {@link Needs} refuses. */
+    /**
+     * Executes the command in {@code words} if its leading revision conditions hold. Throws an
+     * {@link IllegalStateException} for a command that {@link Needs} refuses.
+     */
     final KvReply call(List<byte[]> words) {
         int first = 0;
         String name = CommandTable.name(words.getFirst());
@@ -127,6 +139,7 @@ sealed class Execution permits ScriptRun {
         return asKept.apply(reply);
     }
 
+    /** Adds to {@code estimatedSteps} the cost of a command that has accessed values with so many {@code elements}. */
     private void estimate(Effort effort, long elements, KvReply reply) {
         estimatedSteps += switch (effort) {
             case LOOKS_UP, LISTS -> 0;
@@ -143,6 +156,7 @@ sealed class Execution permits ScriptRun {
         return estimatedSteps > Work.STEPS || draft.stringBytes() > MAX_STRING_BYTES;
     }
 
+    /** Returns null if the revision of {@code key} equals {@code expected}, or else the error reply. */
     private KvReply unmet(byte[] key, byte[] expected) {
         if (!Decimal.isNumber(expected)) {
             return KvReply.Failure.error("value is not an integer or out of range");
@@ -156,6 +170,7 @@ sealed class Execution permits ScriptRun {
         }
     }
 
+    /** Runs the body of one command. If the body fails, rolls back its changes and returns the error reply. */
     private KvReply execute(CommandSpec spec, List<byte[]> arguments) {
         final Draft.Savepoint start = draft.savepoint();
         try {
@@ -174,12 +189,13 @@ sealed class Execution permits ScriptRun {
         }
     }
 
+    /** Undoes all changes since {@code start}, and returns {@code why}. */
     KvReply rollBack(Draft.Savepoint start, KvReply.Failure why) {
         draft.rollBackTo(start);
         return why;
     }
 
-    /** Tells whether a snapshot could hold this reply for its session. */
+    /** Tells whether {@code reply} is within the limits on items and nesting that a snapshot has for stored replies. */
     private static boolean fits(KvReply reply, int depth) {
         return switch (reply) {
             case KvReply.Values values -> values.values().size() <= Limits.REPLY_VALUES;

@@ -65,7 +65,7 @@ public final class Footprint {
         return bytes > SMALL_BYTES || draws(command);
     }
 
-    /** Returns the reply of a command that runs aside, and asks {@code memory} for what it takes. */
+    /** Returns the reply of a dry run of {@code command}, which asks {@code memory} for the bytes that it takes. */
     public static KvReply tryOut(KvView view, Command command, long allowance, LongPredicate memory) {
         final Execution execution = new Execution(Draft.aside(view, 0));
         execution.bound(Work.ofTryOut(allowance, memory), true);
@@ -73,8 +73,8 @@ public final class Footprint {
     }
 
     /**
-     * Tells whether a command needs more than so many bytes beside the state, for a group whose entries cannot bear
-     * that bound yet. A command that names large values, or draws, is tried to find out.
+     * Tells whether {@code command} needs more than {@code allowance} bytes in addition to the state, for a group whose
+     * entries cannot carry an allowance yet. A command that names large values or draws random elements gets a dry run.
      */
     public static boolean exceeds(KvView view, Command command, long allowance) {
         if (!mayExceed(view, command, allowance)) {
@@ -87,7 +87,7 @@ public final class Footprint {
         return left.get() < 0;
     }
 
-    /** Tells whether {@link #exceeds} has to try a command. */
+    /** Tells whether {@link #exceeds} needs a dry run of {@code command}. */
     public static boolean mayExceed(KvView view, Command command, long allowance) {
         final boolean mayCopy = command.op() == OpCode.TRANSACTION || command.op() == OpCode.DEL
             || command.op() == OpCode.MSET || (command.op() == OpCode.CALL && !command.needs(Needs.MEMORY));
@@ -95,7 +95,10 @@ public final class Footprint {
             || namedBytes(view, command) + (long) ELEMENT_BYTES * command.arguments().size() > allowance);
     }
 
-    /** Keys that are named again count up to the size of the state. */
+    /**
+     * Estimates the unpacked size of the values that {@code command} names. A repeated key counts again, but the stored
+     * bytes count only up to the size of the state.
+     */
     private static long namedBytes(KvView view, Command command) {
         long stored = 0;
         long unpacking = 0;
@@ -113,12 +116,14 @@ public final class Footprint {
         return item.value().heapBytes() + PART_BYTES * item.value().partCount();
     }
 
-    /** A draw may repeat elements, so the size of its value says nothing about its reply. */
+    /**
+     * Tells whether {@code command} may draw random elements. They can repeat, so the value does not bound the reply.
+     */
     private static boolean draws(Command command) {
         return command.arguments().stream().anyMatch(word -> DRAWS.contains(CommandTable.name(word)));
     }
 
-    /** Returns at least what {@link #growth} finds in any state, without a look at it. */
+    /** Returns an upper bound on {@link #growth} in any state, without reading the state. */
     public static long growthAtMost(Command command) {
         return growth(KvView.EMPTY, command) + (command.op() == OpCode.APPEND ? HeapCost.HERE.regionBytes() : 0);
     }
@@ -180,7 +185,9 @@ public final class Footprint {
         return CommandTable.name(word).endsWith("INCRBYFLOAT");
     }
 
-    /** Only a key's first expiry takes memory, so a full store goes on renewing leases. */
+    /**
+     * Tells whether {@code command} only changes an existing expiry. That takes no memory, so a full store allows it.
+     */
     private static boolean renewsLease(KvView view, Command command) {
         final int at = command.name().equals(Needs.IF) ? Needs.IF_WORDS : 0;
         final CommandSpec spec = CommandTable.find(command.arguments().get(at));
@@ -189,7 +196,10 @@ public final class Footprint {
         return item != null && item.expiresAt() != Keyspace.NEVER;
     }
 
-    /** A key that expires is counted twice, and the sum of two short floats may have thousands of digits. */
+    /**
+     * Returns an upper bound on the bytes that one argument adds. It counts twice, as a key that expires does, and the
+     * sum of two short floats may have thousands of digits.
+     */
     private static long growthBy(byte[] word) {
         return ELEMENT_BYTES + HeapCost.HERE.array(word.length) + Math.min(word.length, Limits.KEY_BYTES)
             + (addsFloats(word) ? FLOAT_BYTES : 0);

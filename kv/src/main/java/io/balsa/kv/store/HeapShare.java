@@ -4,16 +4,16 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 
 /**
- * How much of the heap the state may take. The rest is for requests and answers under way, snapshots, and the
- * collector.
+ * Says how much of the heap the state may take. The rest is for requests and replies in flight, snapshots, and the
+ * garbage collector.
  *
- * @param growth   a command that would make the state larger is refused before it is in the log
- * @param capacity the state cannot be larger: a node whose heap is smaller than the others' may get there
+ * @param growth   the size in bytes beyond which a command that grows the state is refused before the log
+ * @param capacity the size in bytes beyond which the node stops; a node with less heap than others may reach it
  */
 public record HeapShare(long growth, long capacity) {
-    /** What a node takes that holds nothing, generously: it is most of a small heap. */
+    /** A generous estimate of the heap that an empty node takes. */
     private static final long EMPTY_NODE_BYTES = 16 << 20;
-    /** Enough to rewrite the longest string. */
+    /** The smallest allowance is enough to rewrite the longest string. */
     private static final long LEAST_ALLOWANCE = 3 << 20;
 
     public static final HeapShare UNLIMITED = new HeapShare(Long.MAX_VALUE, Long.MAX_VALUE);
@@ -31,7 +31,7 @@ public record HeapShare(long growth, long capacity) {
      * Returns the share of a heap.
      *
      * @param heap the most that the JVM may take
-     * @param old  the most of it that can be taken for long: with some collectors, two thirds
+     * @param old  the maximum size of the old generation, which is two thirds of {@code heap} with some collectors
      */
     static HeapShare of(long heap, long old) {
         return new HeapShare(Math.max(heap / 4, Math.min(heap / 16 * 10, old - 2 * EMPTY_NODE_BYTES)),

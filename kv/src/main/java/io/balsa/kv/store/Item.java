@@ -23,14 +23,14 @@ public sealed interface Item {
             ? new Plain(string.bytes(), revision) : new Full(value, revision, expiresAt);
     }
 
-    /** Returns the digest with a key. That of a string of level 1 is what programs of level 1 compute. */
+    /** Returns the digest of this item under {@code key}. For a string of level 1 it equals that of older programs. */
     default long digest(byte[] key) {
         final long pair = Digest.of(Digest.of(key), value().digest());
         return this instanceof Plain && revision() == FIRST_REVISION ? pair
             : Digest.of(Digest.of(pair, value().type().id()), Digest.of(revision(), expiresAt()));
     }
 
-    /** Returns what it takes on the heap with its key, and with its place among the keys that expire. */
+    /** Returns the heap bytes of this item, of {@code key}, and of their nodes in the map and the set of expiries. */
     default long heapBytes(byte[] key) {
         final long place = HeapCost.HERE.nodeBytes() + HeapCost.HERE.array(key.length) + Plain.BYTES;
         return value().heapBytes() + (this instanceof Plain ? 0 : Full.moreBytes(value()))
@@ -55,7 +55,7 @@ public sealed interface Item {
 
     /** Holds any other value. */
     record Full(Value value, long revision, long expiresAt) implements Item {
-        /** Returns what it takes beyond a plain item; a string leaves its wrapper uncounted. */
+        /** Returns the heap bytes beyond a plain item's, including the wrapper that a string does not count itself. */
         private static long moreBytes(Value value) {
             return HeapCost.HERE.object(1, 2 * Long.BYTES) - Plain.BYTES
                 + (value instanceof StringValue ? HeapCost.HERE.object(1, 0) : 0);

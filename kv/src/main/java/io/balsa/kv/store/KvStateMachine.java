@@ -26,15 +26,18 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The replicated key/value store: an ordered map from keys to items, changed by the commands of kv.xml, each executed
- * once per session and sequence number ({@link Sessions}). Deterministic: the same log gives the same replies.
+ * Applies the commands of kv.xml to the replicated store, an ordered map from keys to items. Each command is executed
+ * once per session and sequence number ({@link Sessions}). The same log always gives the same replies.
  *
- * <p>{@link #apply} belongs to one thread at a time; {@link #view} may be taken by any.
+ * <p>One thread at a time may call {@link #apply}; any thread may call {@link #view}.
  */
 public final class KvStateMachine implements StateMachine<KvReply>, Timed {
-    /** How many expired keys one time entry removes; the others count as absent, and ask for the next entry. */
+    /** The most expired keys that one time entry removes. The others count as absent until later entries do so. */
     static final int EXPIRIES_AT_ONCE = 500;
-    /** No node proposes such a command. Executed, it would leave a state that the snapshots of level 1 cannot hold. */
+    /**
+     * Answers a command that needs the time before the state has one. No node proposes such a command; executing it
+     * would leave a state that a snapshot of level 1 cannot hold.
+     */
     private static final KvReply BEFORE_TIME = KvReply.Failure.error("the group knows no time yet; not executed");
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -48,7 +51,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     private final List<StoreListener> listeners = new CopyOnWriteArrayList<>();
     Sessions sessions;
     private int entryBytes;
-    /** Of the time entry that is being applied; 0 below the level that has dates. */
+    /** The date of the time entry that is being applied, or 0 below the level that has dates. */
     private long toldDate;
     private volatile boolean timeLags;
     private Removals removals = new Removals();
@@ -56,7 +59,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     private volatile Users users = Users.INITIAL;
     private volatile int sessionCount;
     private volatile LongSupplier clientBytes = () -> 0;
-    /** The engine holds it for as long as it needs it. */
+    /** The snapshot in progress. The reference is weak, since the engine holds the snapshot while it needs it. */
     private volatile WeakReference<SnapshotUnderWay> snapshot = new WeakReference<>(null);
 
     public KvStateMachine() {
@@ -67,36 +70,38 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         this(bounds, HeapShare.UNLIMITED);
     }
 
-    /** @param share where the state does not fit any more, the machine throws, and the node stops */
+    /**
+     * Creates a state machine that throws, and so stops its node, if the state outgrows the capacity of {@code share}.
+     */
     public KvStateMachine(Sessions.Bounds bounds, HeapShare share) {
         this.bounds = bounds;
         this.share = share;
         this.sessions = new Sessions(bounds);
-        // loads the commands now: on the applying thread that would delay the first write
+        // This dry run loads the command classes, which would otherwise delay the first write.
         new Execution(Draft.aside(view, 0)).run(new Command(OpCode.INCRBY, List.of(new byte[0])));
     }
 
-    /** How much of the heap the state may take. */
+    /** Returns how much of the heap the state may take. */
     public HeapShare share() {
         return share;
     }
 
-    /** What the state takes on the heap, with what a snapshot under way keeps alive. Any thread. */
+    /** Returns the heap bytes of the state, plus those that a snapshot in progress keeps alive. For any thread. */
     public long heapBytes() {
         return stateBytes.get() + keptBytes(snapshot.get());
     }
 
-    /** The store after the last command applied; O(1). */
+    /** Returns an immutable view of the keys after the last applied command, in constant time. */
     public KvView view() {
         return view;
     }
 
-    /** Returns the users; taken after a {@link #view}, they are at least as new as that. Any thread. */
+    /** Returns the users, which are at least as new as any {@link #view} taken before. For any thread. */
     public Users users() {
         return users;
     }
 
-    /** How many sessions are known after the last command applied. */
+    /** Returns the number of open sessions after the last applied command. */
     public int sessionCount() {
         return sessionCount;
     }
@@ -110,7 +115,10 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return reply;
     }
 
-    /** The date waits with a fall until the keys that have expired by it are removed: they must not come back. */
+    /**
+     * Records the date for the next {@link #onTime}. The date moves backwards only after the keys that expired by the
+     * old date are removed, since they would otherwise reappear.
+     */
     @Override
     public void onDate(long millis) {
         final KvView keys = view;
@@ -134,11 +142,12 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         timeLags = lags;
     }
 
-    /** Tells whether a lifetime that this node proposed now could end early. Any thread. */
+    /** Tells whether the cluster time lags, so that a TTL proposed now could expire early. For any thread. */
     public boolean timeLags() {
         return timeLags;
     }
 
+    /** Advances the cluster time to {@code millis}, and removes up to {@link #EXPIRIES_AT_ONCE} expired keys. */
     @Override
     public void onTime(long index, long millis) {
         final Draft draft = new Draft(view.at(new Moment(millis, toldDate)), index, index);
@@ -152,7 +161,10 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return view.now();
     }
 
-    /** Asks for the first time at once: commands with {@link Needs} wait for it. */
+    /**
+     * Returns the cluster time of the next expiry, or {@code NEVER}. A state without a time asks for one at once, since
+     * commands with {@link Needs} wait for it.
+     */
     @Override
     public long wakeAt() {
         final KvView keys = view;
@@ -163,7 +175,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return next == null ? NEVER : Math.max(keys.now() + 1, keys.moment().dueAt(next.at()));
     }
 
-    /** Sets who knows the heap that clients hold, which a snapshot under way must leave to them. Any thread. */
+    /** Sets the supplier of the heap bytes that clients hold, which a snapshot must leave free. For any thread. */
     public void shareHeapWith(LongSupplier bytes) {
         clientBytes = bytes;
     }
@@ -178,8 +190,9 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     }
 
     /**
-     * What this node cannot hold stops it: to refuse the command here would make it differ from the others. Pairs alone
-     * can do that, or reads could stop all nodes: the replies that sessions keep have a bound of their own.
+     * Updates {@code stateBytes}, and abandons a snapshot in progress if the heap cannot hold it too. Throws if the
+     * keys and values alone exceed the capacity: the node must stop, since refusing the command would make it diverge.
+     * The sessions' replies have their own bound and are left out of that check, or reads could stop all nodes.
      */
     private void count() {
         final long pairs = view.heapBytes();
@@ -211,7 +224,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         };
     }
 
-    /** Answers 1 where the users are as the change wants them, by this copy of it or an earlier one; else 0. */
+    /** Applies a change of users. Replies 1 if this entry or an earlier copy of it made the change, or else 0. */
     private KvReply changeUsers(DirectBuffer command, int offset) {
         final UnsafeBuffer encoded = new UnsafeBuffer();
         new ChangeUsersDecoder().wrapAndApplyHeader(command, offset, header).wrapChange(encoded);
@@ -223,13 +236,13 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return after.version() == change.version() + 1 && after.reflects(change) ? KvReply.Int.ONE : KvReply.Int.ZERO;
     }
 
-    /** Kept up to date by every command, whose cost it shares: what a command touches is digested, nothing else. */
+    /** Returns a hash of the whole state. Each command updates the hash for just the data that it touches. */
     @Override
     public long stateHash() {
         return stateHash(view, removals, sessions.digest(), users);
     }
 
-    /** Users and time count from the entries on that bring them, so a state of level 1 has the hash it always had. */
+    /** Combines the digests of a state. Users and time count only once set, so a state of level 1 keeps its hash. */
     static long stateHash(KvView view, Removals removals, long sessions, Users users) {
         final long pairs = !view.knowsTime() ? view.digest()
             : Digest.of(Digest.of(view.digest(), removals.digest()),
@@ -240,7 +253,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return digest == NO_HASH ? 1 : digest;
     }
 
-    /** O(1): the pairs are a persistent map, and the sessions are copied as they change. */
+    /** Captures the state for a snapshot in constant time: the map is persistent, and sessions are copy-on-write. */
     @Override
     public Optional<View> freeze() {
         final SnapshotUnderWay written = new SnapshotUnderWay(
@@ -251,8 +264,8 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     }
 
     /**
-     * The new state is built aside: until it is whole, and where it never is, the old one is read. Where the heap has
-     * no room for both, the old one goes first.
+     * Replaces the state by a snapshot. Readers see the old state until the new one is complete, and also if loading
+     * fails. If the heap cannot hold both, the old state is dropped first.
      */
     @Override
     public void restore(InputStream state) throws IOException {
@@ -267,6 +280,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         listeners.forEach(StoreListener::restored);
     }
 
+    /** Drops the old state if the heap cannot hold it beside the part of a snapshot that is restored so far. */
     private void makeRoomFor(Sessions restored, long pairBytes) {
         share.require(pairBytes);
         if (!view.isReplaced()
@@ -280,11 +294,13 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         }
     }
 
+    /** Updates {@code sessionCount}, and returns {@code reply} unchanged. */
     private KvReply counted(KvReply reply) {
         sessionCount = sessions.size();
         return reply;
     }
 
+    /** Checks the caller's rights and the session, and executes the command unless it is a duplicate. */
     private KvReply applyExecute(long index, DirectBuffer buffer, int offset, Caller caller) {
         execute.wrapAndApplyHeader(buffer, offset, header);
         final Command command = decoded();
@@ -339,6 +355,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return reply;
     }
 
+    /** Applies the {@code effects} of a script, unless a watched key has changed or the effects are outdated. */
     private KvReply execute(long index, Effects effects) {
         if (!removals.areUntouched(effects.watched(), view)) {
             return KvReply.Many.ABSENT;
@@ -351,7 +368,10 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return effects.reply();
     }
 
-    /** Makes a draft the state, at once: a reader sees all of an entry or none of it. */
+    /**
+     * Makes {@code after} the current view atomically, so that a reader sees all of an entry or none of it. Then passes
+     * {@code events} to the snapshot in progress, the listeners and {@code removals}.
+     */
     private void publish(long index, KvView after, List<Draft.Event> events) {
         final KvView before = view;
         view = after;

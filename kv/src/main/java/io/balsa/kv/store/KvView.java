@@ -18,14 +18,14 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * Holds the keys as they were at one moment; never changes, for any thread. Keys are ordered as unsigned bytes.
+ * Holds the keys as they were at one moment, ordered as unsigned bytes. A view is immutable and thread-safe.
  *
- * @param map       also has the keys that have expired and wait to be removed
+ * @param map       the items by key, including expired ones that are not yet removed
  * @param expiries  the keys that expire: those with a date, then those with a lifetime, each the earliest first
  * @param digest    the sum of the items' digests
  * @param heapBytes what the keys take on this JVM's heap
  * @param moment    the cluster time
- * @param revision  of the last change of any key
+ * @param revision  the revision of the last change of any key
  * @param written   the revision of the last change by a command, and not by an expiry
  */
 public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long digest, long heapBytes,
@@ -33,7 +33,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
     static final KvView EMPTY = new KvView(TreePMap.empty(Arrays::compareUnsigned),
         TreePSet.empty(Comparator.comparingLong(Expiry::at).thenComparing(Expiry::key, Arrays::compareUnsigned)),
         0, 0, Moment.NONE, Item.FIRST_REVISION, Item.FIRST_REVISION);
-    /** Stands where a state was given up for another that is not whole yet: nothing may be read from it. */
+    /** Stands in for a state that was dropped to make room for a snapshot being loaded. It must not be read. */
     static final KvView REPLACED = EMPTY.at(Moment.NONE);
     private static final Expiry BEFORE_LIFETIMES = new Expiry(0, new byte[0]);
 
@@ -55,7 +55,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         return now() != 0;
     }
 
-    /** Returns the time that lifetimes count. */
+    /** Returns the cluster time in milliseconds against which TTLs run, or 0 if the state has none yet. */
     public long now() {
         return moment.now();
     }
@@ -90,7 +90,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         return read(command, Work.unbounded());
     }
 
-    /** Answers a command that only reads, or says that it has passed a bound of {@code work}. */
+    /** Executes a read-only command, and returns an error reply if it exceeds a bound of {@code work}. */
     public KvReply read(Command command, Work work) {
         if (!command.isRead()) {
             throw new IllegalArgumentException(command.name() + " does not only read");
@@ -104,9 +104,10 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
     }
 
     /**
-     * The keys that start with {@code prefix}, in order, at most {@code limit} of them and {@link Limits#RANGE_BYTES}.
+     * Returns the keys that start with {@code prefix}, in order, up to {@code limit} keys and
+     * {@link Limits#RANGE_BYTES}.
      *
-     * @param after only keys greater than this one; null: from the start
+     * @param after the key after which the range begins, or null to begin with the first
      */
     public Range range(byte[] prefix, byte[] after, int limit) {
         final boolean resumes = after != null && Arrays.compareUnsigned(after, prefix) >= 0;
@@ -138,6 +139,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         return new KvView(map, expiries, digest, heapBytes, other, revision, written);
     }
 
+    /** Returns a copy whose {@code written} revision is {@code newWritten}. */
     KvView writtenAt(long newWritten) {
         return new KvView(map, expiries, digest, heapBytes, moment, revision, newWritten);
     }
@@ -169,7 +171,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         return new KvView(EMPTY.map, EMPTY.expiries, 0, 0, moment, newRevision, newRevision);
     }
 
-    /** Whether this stands for a state that is not whole yet, and answers nothing. */
+    /** Tells whether this is the placeholder {@link #REPLACED}, which must not be read. */
     @SuppressWarnings("ReferenceEquality") // an empty state is equal, and may be read
     public boolean isReplaced() {
         return this == REPLACED;

@@ -3,28 +3,32 @@ package io.balsa.kv.store;
 import io.balsa.kv.data.Digest;
 import io.balsa.kv.data.KvReply;
 
-/** One client's part of the replicated state: what it executed last, and the replies it may still ask for again. */
+/** Holds one client's last executed sequence number, and the replies that its retries may still need. */
 final class Session {
     private static final int INITIAL_SLOTS = 2;
-    /** A session that once had much under way gives its memory back, since most sessions are idle. */
+    /** An empty ring buffer with more slots than this shrinks, since most sessions are idle. */
     private static final int KEPT_SLOTS = 64;
-    /** What a kept reply costs beside its own bytes: many small ones must not pass for nothing. */
+    /** The overhead that is charged for each kept reply, so that many small replies count too. */
     private static final int SLOT_BYTES = 24;
 
     final long client;
-    /** The user that opened it, see {@link Caller#owner}. */
+    /** The user that opened the session; see {@link Caller#owner}. */
     final long owner;
-    /** How often the table had been frozen when this object was made. Frozen since, it belongs to a view as well. */
+    /** The table's freeze count when this object was made. After a later freeze, a snapshot shares the object. */
     final long freezes;
-    /** Neighbours in the order of last use; they change under a view too, which goes by {@link #lastUse}. */
+    /**
+     * The neighbours in the order of last use. They change even when frozen, so a snapshot sorts by {@link #lastUse}.
+     */
     Session older;
     Session newer;
-    /** Greater than that of all sessions used before; a number of this process, no two members need agree on it. */
+    /** A counter value above that of all sessions used earlier. It is local: members need not agree on it. */
     long lastUse;
     private long lastSequence;
-    /** The replies of {@code firstKept..lastSequence}, each at its sequence modulo the length, a power of two. */
+    /** A ring buffer of the replies {@code firstKept..lastSequence}. Its length is a power of two. */
     private KvReply[] replies;
-    /** Their digests, each with its sequence number, at the same places; and the sum of them. */
+    /**
+     * The digest of each reply with its sequence number, indexed like {@code replies}; {@code keptDigest} is their sum.
+     */
     private long[] replyDigests;
     private long keptDigest;
     private long firstKept;
@@ -41,7 +45,9 @@ final class Session {
         this.replyDigests = new long[INITIAL_SLOTS];
     }
 
-    /** The same session in an object that no view knows of. The digests go over to it: views do not look at them. */
+    /**
+     * Copies a session that a snapshot holds. The copy takes over {@code replyDigests}, which snapshots do not read.
+     */
     Session(Session frozen, long freezes) {
         this.client = frozen.client;
         this.owner = frozen.owner;
@@ -61,7 +67,7 @@ final class Session {
         return lastSequence;
     }
 
-    /** The lowest sequence number whose reply is kept; {@code lastSequence + 1} when none is. */
+    /** Returns the lowest sequence number whose reply is kept, or {@code lastSequence + 1} if there is none. */
     long firstKept() {
         return firstKept;
     }
@@ -75,12 +81,15 @@ final class Session {
         return owner == 0 ? digest : Digest.of(digest, owner);
     }
 
-    /** The reply of an executed sequence number, or null when it is no longer kept. */
+    /** Returns the reply of an executed sequence number, or null if it is no longer kept. */
     KvReply reply(long sequence) {
         return sequence < firstKept ? null : replies[slot(sequence)];
     }
 
-    /** Keeps the reply of {@code lastSequence + 1}; the newest is kept whatever its size. */
+    /**
+     * Advances {@code lastSequence} and stores its {@code reply}, whatever the size. Drops the oldest replies that
+     * exceed {@code maxReplies} or {@code maxBytes}.
+     */
     void executed(KvReply reply, int maxReplies, long maxBytes) {
         lastSequence++;
         if (lastSequence - firstKept == replies.length) {
@@ -95,7 +104,7 @@ final class Session {
         }
     }
 
-    /** Drops the replies the client has: those of {@code acknowledged} and before. */
+    /** Drops the replies up to and including {@code acknowledged}, which the client has received. */
     void acknowledge(long acknowledged) {
         while (firstKept <= lastSequence && firstKept <= acknowledged) {
             dropOldest();

@@ -11,45 +11,46 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.pcollections.TreePMap;
 
 /**
- * Exactly-once execution (thesis §6.3), part of the replicated state: every decision here follows from log entries
- * alone, so all replicas expire the same sessions and give the same replies.
+ * Keeps the session table for exactly-once execution (thesis §6.3). The table is part of the replicated state: every
+ * decision follows from log entries alone, so all replicas expire the same sessions and give the same replies.
  *
  * <p>Everything is bounded: the sessions by number, the kept replies by number and bytes for each session and by bytes
  * for all. What does not fit any more is dropped oldest first, in the order of last use in the log.
  *
- * <p>The table is frozen in constant time, and costs a command nothing while no view is written: a session stays one
- * mutable object until the table was frozen, and is then copied by the first command that changes it. The view keeps
- * the old object.
+ * <p>A snapshot freezes the table in constant time. Sessions are copy-on-write: a session is changed in place until the
+ * table is frozen, and is then copied by the first command that changes it. The snapshot keeps the old object.
  */
 public final class Sessions {
     /**
      * Bounds what the table keeps.
      *
-     * @param sessions        how many are known at once
+     * @param sessions        how many sessions are open at once
      * @param replies         how many replies one session keeps; at least what a client has under way at once
-     * @param replyBytes      their bytes; the newest reply is kept whatever its size
+     * @param replyBytes      the bytes of one session's replies; the newest reply is kept whatever its size
      * @param totalReplyBytes the bytes of the replies of all sessions
      */
     public record Bounds(int sessions, int replies, long replyBytes, long totalReplyBytes) {
-        /** The same on every node: they decide what is executed. */
+        /** The bounds must be the same on every node, since they decide which commands are executed. */
         public static final Bounds DEFAULT = new Bounds(16_384, 1_024, 1 << 20, 64 << 20);
     }
 
-    /** A session that keeps more loses its replies before the others do. */
+    /** A session that keeps more reply bytes than this loses its replies before the others do. */
     private static final int LONG_BYTES = 16 << 10;
-    /** The shared strings are collected anew after they have grown by this much, and by this part of all replies. */
+    /** {@code strings} is rebuilt after it has grown by this much plus {@code heapBytes() / STALE_PART}. */
     private static final int STALE_BYTES = 256 << 10;
     private static final int STALE_PART = 16;
 
     private final Bounds bounds;
     private final Long2ObjectHashMap<Session> byClient = new Long2ObjectHashMap<>();
-    /** The same again, for views: it changes only where a session is opened, closed, or copied for a view's sake. */
+    /**
+     * A persistent copy of {@code byClient} for snapshots. It changes only when a session is added, removed or copied.
+     */
     private TreePMap<Long, Session> all = TreePMap.empty();
     private long freezes;
     private long uses;
-    /** A ring through all sessions in the order of last use: {@code ends.newer} is the oldest. */
+    /** The sentinel of a circular list of all sessions in the order of last use; {@code ends.newer} is the oldest. */
     final Session ends = new Session(0, 0, 0, 0);
-    /** Where to look for replies to drop: no older session keeps any. */
+    /** The session at which the search for replies to drop begins. No older session keeps any. */
     private Session oldestKeeping = ends;
     private long totalReplyBytes;
     /** How many sessions keep more than {@link #LONG_BYTES}. */
@@ -57,7 +58,7 @@ public final class Sessions {
     /** The sum of the sessions' digests, and of those of each two neighbours in the ring, which give the order. */
     private long digest;
     private Session executing;
-    /** Null while entries have an allowance, which bounds the kept replies as copies. */
+    /** Interns the strings of kept replies. It is null while entries have an allowance, which bounds the copies. */
     private KeptStrings strings;
     private long collectedBytes;
 
@@ -76,15 +77,15 @@ public final class Sessions {
         return byClient.size();
     }
 
-    /** What they take on the heap. */
+    /** Returns the heap bytes of all sessions and their replies. */
     long heapBytes() {
         return HeapCost.sessions(byClient.size()) + totalReplyBytes;
     }
 
     /**
-     * Opens a session. When the table is full, the session used least recently expires.
+     * Opens a session, and replies with its id. If the table is full, the least recently used session expires.
      *
-     * @param index of the log entry, which is the new client's id: no id is ever used twice
+     * @param index the index of the log entry, which becomes the id, so that no id is used twice
      */
     KvReply open(long index, long owner) {
         if (byClient.size() == bounds.sessions) {
@@ -94,7 +95,7 @@ public final class Sessions {
         return new KvReply.Int(index);
     }
 
-    /** Takes in a session that another table had, as the one used last. */
+    /** Adds a session from a snapshot as the most recently used one. */
     void restore(long client, long owner, long lastSequence, List<KvReply> kept) {
         final Session session = new Session(client, owner, lastSequence - kept.size(), freezes);
         for (final KvReply reply : kept) {
@@ -103,15 +104,15 @@ public final class Sessions {
         add(session);
     }
 
-    /** All sessions as they are now. */
+    /** Captures all sessions for a snapshot, in constant time. */
     Frozen freeze() {
         freezes++;
         return new Frozen(all);
     }
 
-    /** The sessions of one moment: of each an object that is not changed any more, but for its neighbours. */
+    /** Holds the sessions of one moment. Only their {@code older} and {@code newer} links may still change. */
     record Frozen(TreePMap<Long, Session> sessions) {
-        /** From the one used longest ago to the one used last. */
+        /** Returns the sessions from the least to the most recently used. */
         List<Session> inOrderOfUse() {
             final List<Session> sorted = new ArrayList<>(sessions.values());
             sorted.sort(Comparator.comparingLong(session -> session.lastUse));
@@ -130,9 +131,11 @@ public final class Sessions {
     }
 
     /**
-     * Decides whether a command is to be executed now. Another user's session counts as unknown.
+     * Decides whether a command is to be executed now, and drops the replies up to {@code acknowledged}. Another user's
+     * session counts as unknown.
      *
-     * @return null: execute it, then call {@link #executed}; else the answer: a kept reply, or why there is none
+     * @return null if the caller has to execute the command and then call {@link #executed}; otherwise the stored reply
+     *         of a duplicate, or an error
      */
     KvReply admit(long client, long owner, long sequence, long acknowledged) {
         final Session known = byClient.get(client);
@@ -147,7 +150,7 @@ public final class Sessions {
                 + (session.lastSequence() + 1) + ", not " + sequence + "; not executed");
         }
         count(session, -1);
-        // An acknowledgement of what was not executed yet would be a lie: it counts up to what was.
+        // An acknowledgement counts only up to the last executed sequence number.
         session.acknowledge(acknowledged);
         count(session, 1);
         if (sequence == session.lastSequence() + 1) {
@@ -168,7 +171,7 @@ public final class Sessions {
         return strings.shared(reply);
     }
 
-    /** Lets go of the strings of replies that were dropped. */
+    /** Rebuilds {@code strings} from the kept replies, which frees the strings of dropped ones. */
     private void collectStrings() {
         strings = new KeptStrings();
         for (Session at = oldestKeeping; at != ends; at = at.newer) {
@@ -180,9 +183,9 @@ public final class Sessions {
     }
 
     /**
-     * Keeps the reply of the command admitted last.
+     * Stores the reply of the command that was admitted last, and drops older replies that exceed the bounds.
      *
-     * @param allowance of its entry, of which the replies before this one may take half; 0 where the entry has none
+     * @param allowance the entry's memory allowance, of which earlier replies may take half; 0 if it has none
      */
     void executed(KvReply reply, long allowance) {
         final long maxBytes =
@@ -208,6 +211,10 @@ public final class Sessions {
         }
     }
 
+    /**
+     * Drops the replies of other sessions above {@link #LONG_BYTES}, oldest first, until the total fits
+     * {@code maxBytes}.
+     */
     private void dropLongReplies(long maxBytes) {
         final int own = executing.keptBytes() > LONG_BYTES ? 1 : 0;
         Session at = oldestKeeping;
@@ -233,7 +240,7 @@ public final class Sessions {
         linkNewest(session);
     }
 
-    /** The session, or where a view may hold on to it, a copy in its place. */
+    /** Returns {@code session} for changing. If a snapshot may hold it, replaces it by a copy and returns the copy. */
     private Session changeable(Session session) {
         if (session.freezes == freezes) {
             return session;
@@ -249,6 +256,7 @@ public final class Sessions {
         return copy;
     }
 
+    /** Makes {@code session} the most recently used one. */
     private void use(Session session) {
         if (session.newer != ends) {
             unlink(session);
@@ -263,7 +271,10 @@ public final class Sessions {
         count(session, -1);
     }
 
-    /** Takes what a session adds to the totals out of them, before it changes, or in again. */
+    /**
+     * Subtracts {@code session} from the totals before it changes ({@code sign} -1), or adds it afterwards
+     * ({@code sign} 1).
+     */
     private void count(Session session, int sign) {
         totalReplyBytes += sign * session.keptBytes();
         keepingLong += session.keptBytes() > LONG_BYTES ? sign : 0;
@@ -291,6 +302,7 @@ public final class Sessions {
         }
     }
 
+    /** Returns the digest of two neighbours in the list, by which the table's digest covers their order. */
     private static long order(Session older, Session newer) {
         return Digest.of(older.client, newer.client);
     }

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
+/** Runs the scenarios of MIT 6.824's lab 3A. An id such as 3A-05 names a {@link KvScenario} of this package. */
 @DisplayName("Lab 3A: key/value service")
 class Lab3ATest {
     static final List<KvScenario> SCENARIOS = List.of(GenericLab.BASIC, GenericLab.CONCURRENT, GenericLab.UNRELIABLE,

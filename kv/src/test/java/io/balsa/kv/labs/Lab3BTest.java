@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
+/** Runs the scenarios of MIT 6.824's lab 3B. An id such as 3B-02 names a {@link KvScenario} of this package. */
 @DisplayName("Lab 3B: key/value service with snapshots")
 class Lab3BTest {
     private static final KvScenario SPEED =

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Labs 3B-01 and 3B-02 on real nodes: UDP, logs and snapshots on disk, clients over TCP, and the course's limits. */
+/** Labs 3B-01 and 3B-02 on real nodes: UDP, logs and snapshots on disk, clients over TCP, and MIT 6.824's limits. */
 @Tag("real")
 @DisplayName("Lab 3B on real nodes")
 class RealStoreLabTest {

@@ -34,8 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A leader is lost at the worst moment, and what its clients must be told: scripts on simulated servers, each under a
- * few seeds. The T- numbers are those of the acceptance list.
+ * Checks what clients are told when a leader is lost at the worst moment. Each test is a script on simulated servers,
+ * and runs under a few seeds.
  */
 class ExactlyOnceTest {
     private static final int SEEDS = 10;
@@ -234,7 +234,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    @DisplayName("RSM-04: what a leader in the minority was asked is answered after the heal, and none of it was done")
+    @DisplayName("what a leader in the minority was asked is answered after the heal, and none of it was done")
     void whatAMinorityWasAskedIsNotDone() throws InterruptedException {
         play(PLAIN_RAFT, store -> {
             final int first = leader(store);

@@ -91,7 +91,7 @@ class KvSnapshotTest {
     }
 
     @Test
-    void oneClientThatPutsAndGetsLeavesASmallSnapshot() throws IOException { // 3B-02: 500 bytes at most
+    void oneClientThatPutsAndGetsLeavesASmallSnapshot() throws IOException { // MIT 6.824 allows 500 bytes
         final KvStateMachine machine = new KvStateMachine();
         applied(machine, 1, Commands.open());
         long sequence = 0;

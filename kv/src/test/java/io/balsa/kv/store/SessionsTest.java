@@ -26,7 +26,7 @@ import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Exactly once, thesis §6.3; the T- numbers are those of the acceptance list. */
+/** Checks that sessions execute each command exactly once (Ongaro's thesis, §6.3). */
 class SessionsTest {
     private static final Sessions.Bounds SMALL = new Sessions.Bounds(3, 4, 1_000, 2_000);
 

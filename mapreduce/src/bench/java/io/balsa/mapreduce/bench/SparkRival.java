@@ -13,7 +13,7 @@ import org.apache.spark.api.java.JavaPairRDD;
 import org.apache.spark.api.java.JavaSparkContext;
 import scala.Tuple2;
 
-/** The lab's job, strings for keys and values, on Spark in this process. */
+/** Runs the job of MIT 6.824's lab 1, with strings for keys and values, on Spark in this process. */
 final class SparkRival {
     private static final int REDUCES = 10;
     private static final int SLICES = 8;

@@ -46,7 +46,7 @@ import org.agrona.concurrent.NanoClock;
  * another for the disk.
  */
 public final class Coordinator implements Coordination, AutoCloseable {
-    /** The paper's and the lab's: how long a worker is believed to be alive without a word. */
+    /** How long a silent worker is believed to be alive, as in MIT 6.824's lab 1. */
     public static final Duration LEASE = Duration.ofSeconds(10);
 
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(50);

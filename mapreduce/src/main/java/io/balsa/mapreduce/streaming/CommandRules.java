@@ -8,7 +8,7 @@ import io.balsa.mapreduce.hadoop.Setting;
 import io.balsa.mapreduce.task.CounterLimit;
 
 /**
- * How a job has a command watched and judged.
+ * Holds a job's rules for a streaming command: its timeout, its reports on stderr, and which exit statuses succeed.
  *
  * @param hadoop         see {@link JobSpec#followsHadoop}
  * @param reporterPrefix begins the lines of counters and status
@@ -23,7 +23,9 @@ record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boole
     private static final int NOT_EXECUTABLE = 126;
     private static final int NOT_FOUND = 127;
 
-    /** @param jobsOwn false for a command of the engine, such as the combiner's sort */
+    /**
+     * Returns the rules of {@code spec}; {@code jobsOwn} is false for a built-in command, such as the combiner's sort.
+     */
     static CommandRules of(JobSpec spec, boolean jobsOwn, Supplier<Optional<String>> scriptWithCrLf) {
         final boolean heeds = jobsOwn && spec.followsHadoop();
         return new CommandRules(spec.followsHadoop(), spec.taskTimeoutMs(),
@@ -32,18 +34,18 @@ record CommandRules(boolean hadoop, long timeoutMs, String reporterPrefix, boole
             spec.followsHadoop() ? CounterLimit.of(spec).most() : FORMER_COUNTERS, scriptWithCrLf);
     }
 
-    /** A program that cannot be started always fails its task, as on Hadoop. */
+    /** Tells whether exit {@code status} is a success. As on Hadoop, a program that cannot be started always fails. */
     boolean accepts(int status) {
         return status == 0 || (mayFail && !isFailedStart(status));
     }
 
-    /** Returns what the shell's own message hides, with a colon before it. */
+    /** Returns a suffix for the error message if CR LF in a script's #! line explains {@code status}, or else empty. */
     Optional<String> explain(int status) {
         return (isFailedStart(status) ? scriptWithCrLf.get() : Optional.<String>empty())
             .map(script -> ": the #! line of " + script + " ends with CR LF; save the script with Unix line ends");
     }
 
-    /** Says that a command has passed {@link #maxCounters}, and what to do. */
+    /** Returns the error message for a command that exceeds {@link #maxCounters}. */
     String excessOfCounters() {
         final boolean canRise = hadoop && maxCounters < CounterLimit.MESSAGE.most();
         return "reports more than " + maxCounters + " counters; emit such figures as pairs"

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The seven tests of the course's lab 1: one coordinator, workers in processes, by the lab's rules. Five of them share
+ * The seven tests of MIT 6.824's lab 1: one coordinator, workers in processes, by the lab's rules. Five of them share
  * their processes, one job after the other.
  */
 @Execution(ExecutionMode.CONCURRENT)

@@ -16,7 +16,7 @@ import io.balsa.kv.store.Right;
 import io.balsa.kv.store.Users;
 
 /**
- * Keeps who the client of one connection is, and decides which of its requests are taken.
+ * Keeps the identity of one connection's client, and decides which of its requests are allowed.
  *
  * <p>For reads and writes this only refuses early. They are checked again where they are executed, against the users at
  * that point of the log, so a node that lags or has just started lets nothing through.
@@ -52,12 +52,12 @@ public final class Permissions {
         provedKey = authenticated.holdsKey();
     }
 
-    /** The next requests are passed on by a node for one of its clients. */
+    /** Sets the {@code client} on whose behalf another node forwards the next requests. */
     public void actAs(Caller client) {
         caller = client;
     }
 
-    /** From now on no request of this connection is passed on to the leader. */
+    /** Records that this connection's requests are no longer forwarded to the leader. */
     public void direct() {
         direct = true;
     }
@@ -67,19 +67,19 @@ public final class Permissions {
         return !provedKey && !users.knows(caller);
     }
 
-    /** A request that another node passes on is never local, wherever that node runs. */
+    /** Tells whether the client is on this host. A holder of the cluster key, such as a forwarding node, never is. */
     public boolean isLocal() {
         return origin.isLocal() && !provedKey;
     }
 
-    /** Returns the next request, or its refusal in its place. */
+    /** Returns {@code request} if it is allowed, or else an immediate reply that refuses it. */
     public Request admit(Users users, Request request, List<byte[]> itsWords) {
         words = itsWords;
         final KvReply.Failure refusal = refusal(users, request);
         return refusal == null ? request : new Request.Immediate(refusal);
     }
 
-    /** Lets go of the request taken last, which may be large or hold a password. */
+    /** Drops the words of the latest request, which may be large or hold a password. */
     public void answered() {
         words = List.of();
     }
@@ -134,15 +134,20 @@ public final class Permissions {
         };
     }
 
-    /** A node that passes a request on may know newer users than this one: the execution decides. */
+    /**
+     * Returns a refusal if the caller lacks {@code right}, or else null. A forwarding node always passes: it may know
+     * newer users than this node, so the check at execution decides.
+     */
     private KvReply.Failure unless(Users users, Right right) {
         return provedKey || users.allows(caller, right) ? null : users.refusal(caller, right, command());
     }
 
+    /** Returns NOAUTH if the caller is not authenticated, or else null. */
     private KvReply.Failure unlessKnown(Users users) {
         return users.knows(caller) ? null : Users.NOAUTH;
     }
 
+    /** Returns null for an admin who is local, has a password or holds the cluster key; otherwise a refusal. */
     private KvReply.Failure unlessAdmin(Users users) {
         if (!users.allows(caller, Right.ADMIN)) {
             return users.refusal(caller, Right.ADMIN, command());

@@ -29,20 +29,20 @@ public final class SnapshotHandler implements AutoCloseable {
     private final Replica replica;
     private final ClientSnapshots shared;
     private final long requestDeadlineNs;
-    /** The last one this connection asked for. */
+    /** The last snapshot that this connection asked for. */
     private Optional<Snapshot> taken = Optional.empty();
     private boolean isFetching;
     private long fetchIndex;
     private long position;
 
-    /** @param shared by all connections of the node */
+    /** Creates the handler of one connection; all connections of the node use the same {@code shared}. */
     public SnapshotHandler(Replica replica, ClientSnapshots shared, long requestDeadlineNs) {
         this.replica = replica;
         this.shared = shared;
         this.requestDeadlineNs = requestDeadlineNs;
     }
 
-    /** May take as long as a snapshot takes to be written. */
+    /** Returns the reply to {@code request}. It may block until a snapshot is written. */
     public KvReply answer(Request.OfSnapshots request) {
         try {
             return switch (request) {
@@ -63,7 +63,7 @@ public final class SnapshotHandler implements AutoCloseable {
         }
     }
 
-    /** Nobody has to wait where nothing was applied since the last one: that one is the answer. */
+    /** Runs {@code taking} within the rate limit on snapshots, which does not apply while the newest one is current. */
     private KvReply rateLimited(Supplier<KvReply> taking) {
         final RaftStatus status = replica.status();
         final boolean costsNothing = status.snapshots().index() == status.appliedIndex();
@@ -143,7 +143,9 @@ public final class SnapshotHandler implements AutoCloseable {
         position = 0;
     }
 
-    /** Throws a failure as it was thrown, so that a full heap does not pass for a reply. */
+    /**
+     * Waits for {@code step}, and rethrows its failure unwrapped, so that an OutOfMemoryError does not become a reply.
+     */
     private static <T> T await(CompletableFuture<T> step) {
         try {
             return step.join();

@@ -30,6 +30,7 @@ final class BlockingRead {
         this.read = parsed(command);
     }
 
+    /** Tells whether {@code call} is a valid XREAD with BLOCK. */
     static boolean waits(Call call) {
         try {
             return call instanceof Call.Point(Command command) && command.op() == OpCode.CALL
@@ -61,7 +62,10 @@ final class BlockingRead {
         }
     }
 
-    /** Pins all ends at once, or one by one where the last entries are too much for a reply. Returns the last reply. */
+    /**
+     * Replaces each {@code $} in {@code read} by the id of its stream's last entry. Reads all streams at once, or one
+     * by one if their last entries exceed a reply. Returns the last read's reply, which is a failure if this failed.
+     */
     private KvReply pinEnds() throws IOException {
         KvReply reply = pin(read.keysAtAnEnd());
         if (reply instanceof KvReply.Failure why && why.code() == KvReply.Code.ERR) {
@@ -75,6 +79,7 @@ final class BlockingRead {
         return reply;
     }
 
+    /** Reads the last entries of {@code keys}, puts their ids into {@code read}, and returns the reply. */
     private KvReply pin(List<byte[]> keys) throws IOException {
         final KvReply reply = attempt(StreamRead.ofLastEntries(keys));
         if (reply instanceof KvReply.Many lastEntries) {

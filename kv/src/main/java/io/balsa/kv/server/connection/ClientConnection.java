@@ -28,19 +28,22 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.GuardedLogger;
 
 /**
- * One client's connection: reads what has come, has it answered in order, and again. It reads on only when all it read
- * before is answered and written, so the requests of a client that does not take its replies have to wait.
+ * Serves one client: reads a batch of requests, answers them in order, and repeats. The next batch begins only when all
+ * replies are written, which is back pressure on a client that does not read.
  *
- * <p>The loop's thread does this while it waits for the replica in this process or for a shared route. A virtual thread
- * does the rest of a batch that needs more, and then leaves the connection to the loop.
+ * <p>The loop's thread drives a batch as long as it only awaits the local replica or a shared route. If the batch has
+ * to block, a virtual thread finishes it, and then returns the connection to the loop.
  */
 public final class ClientConnection implements Client, SocketLoop.Handler {
     private static final System.Logger LOG = GuardedLogger.of("io.balsa.kv.server.ClientConnection");
     private static final int LINGER_BYTES = 1 << 20;
     private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(1);
-    /** An answer that takes longer is waited for on a virtual thread, which has the time of the request in view. */
+    /** A batch that is unanswered for this long moves to a virtual thread, which enforces the request deadline. */
     private static final long LEAVE_LOOP_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** Libraries look for another node only after a lost connection, so a node without a leader closes it at last. */
+    /**
+     * A node without a leader closes a connection after this many timeouts, since client libraries try another node
+     * only after a lost connection.
+     */
     private static final int TIMEOUTS_WITHOUT_LEADER = 3;
 
     private final ClientSocket socket;
@@ -61,19 +64,19 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     private final AtomicBoolean deliveryIsQueued = new AtomicBoolean();
     private final long acceptedNs = System.nanoTime();
     private volatile long activeNs = acceptedNs;
-    /** How many batches ran out of time while the commit index of this node stood still, and at which. */
+    /** How many batches timed out while this node's commit index stayed at {@code timeoutsAtIndex}. */
     private int timeouts;
     private long timeoutsAtIndex;
     private boolean endsAfterReply;
-    /** The loop has this batch, and waits for answers. */
+    /** Whether the loop drives the current batch and awaits its answers. */
     private boolean pending;
-    /** A virtual thread has this batch, and all of the connection. */
+    /** Whether a virtual thread owns the connection, including its current batch. */
     private volatile boolean isOffLoop;
     private boolean answered;
     private boolean ended;
     private volatile boolean awaitsHandshake;
 
-    /** Calls {@code onEnd} once, when the socket is closed. */
+    /** Creates a connection that calls {@code onEnd} once, after its socket is closed. */
     public ClientConnection(ClientSocket socket, Origin origin, SocketLoop loop, SharedReads reads, Shared shared,
                             Consumer<Client> onEnd) {
         this.socket = socket;
@@ -137,7 +140,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         endsAfterReply = true;
     }
 
-    /** A connection that is busy looks for messages at the end of its batch. */
+    /** Schedules the delivery of pub/sub messages. A busy connection delivers them at the end of its batch. */
     private void deliverSoon() {
         if (deliveryIsQueued.compareAndSet(false, true)) {
             loop.execute(() -> {
@@ -154,6 +157,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         return permissions.origin();
     }
 
+    /** Tells whether the client has yet to finish the TLS handshake or to authenticate. */
     @Override
     public boolean isStranger() {
         return awaitsHandshake || permissions.isStranger(shared.machine().users());
@@ -164,7 +168,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         loop.execute(this::abandon);
     }
 
-    /** Begins to listen to the client. On the loop's thread, like the methods that follow. */
+    /** Registers the socket with the loop, which then reports the client's input. For the loop's thread. */
     public void start() {
         try {
             socket.onStall(room::stalled);
@@ -199,16 +203,16 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     @Override
     public void abandon() {
         if (isOffLoop) {
-            closeSocket(); // its thread notices, and ends the connection
+            closeSocket(); // the virtual thread notices, and ends the connection
         } else {
             end();
         }
     }
 
-    /** Serves one batch as far as nothing is to be waited for. */
+    /** Begins or continues a batch on the loop's thread, as far as that is possible without blocking. */
     private void proceed() {
         if (isOffLoop || ended) {
-            return; // woken once too often
+            return; // a spurious wake-up
         }
         try {
             if (!pending && !beginBatch()) {
@@ -230,7 +234,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             }
         } catch (IOException e) {
             end(); // the client is gone
-        } catch (RuntimeException e) { // the other connections of the loop have nothing to do with it
+        } catch (RuntimeException e) { // it must not affect the loop's other connections
             LOG.log(System.Logger.Level.ERROR, "a request failed unexpectedly; its connection is closed", e);
             end();
         } catch (Error e) {
@@ -239,7 +243,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
-    /** @return false when there is nothing to do here */
+    /** Collects and submits the next batch. Returns false if there is no work, or a virtual thread took over. */
     private boolean beginBatch() throws IOException {
         pipeline.actFor(permissions.caller()); // first: the last request of a batch may change the caller
         batch.collect();
@@ -265,6 +269,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         return true;
     }
 
+    /** Records that the batch awaits answers, so that the loop checks whether they are overdue. Does not block. */
     private void awaitAnswers() {
         if (!pending) {
             pending = true;
@@ -272,6 +277,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
+    /** Clears the answered batch, and then resumes reading or ends the connection. */
     private void endBatch() {
         if (batch.becomesDirect()) {
             pipeline.direct();
@@ -287,13 +293,13 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
         socket.listen(true);
         if (batch.hasMoreInput()) {
-            loop.execute(proceed); // after the others
+            loop.execute(proceed); // the other connections go first
         } else if (subscriber.hasMessages()) {
             deliverSoon();
         }
     }
 
-    /** Has the rest of this batch served where waiting is allowed. */
+    /** Hands the rest of this batch to a new virtual thread, which may block. */
     private void leaveLoop() {
         pending = false;
         isOffLoop = true;
@@ -301,6 +307,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         Thread.ofVirtual().name("resp-" + conversation.id()).start(this::serveOffLoop);
     }
 
+    /** Takes the connection back from its virtual thread. Runs on the loop's thread. */
     private void returnToLoop() {
         activeNs = System.nanoTime();
         isOffLoop = false;
@@ -331,6 +338,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
+    /** Finishes the batch on a virtual thread, and then has the loop resume or end the connection. */
     private void serveOffLoop() {
         boolean goesOn = false;
         try {
@@ -343,7 +351,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
                 countTimeouts();
             }
             if (batch.last() != null) {
-                writer.flush(); // what was before need not wait for a snapshot
+                writer.flush(); // earlier replies need not wait for a slow last request
                 final Response response = batch.last() instanceof Request.Plain(Call call)
                     ? Response.of(awaitKeys(call)) : blocking.answer(batch.last());
                 room.cover(response instanceof Response.One(KvReply reply) ? reply.keptBytes() : 0);
@@ -369,6 +377,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
+    /** Serves a blocking pop or stream read, and returns its reply once a key has data or its timeout passes. */
     private KvReply awaitKeys(Call call) throws IOException {
         final Attempts attempts = new Attempts(shared.machine(), pipeline, conversation.reads());
         batch.keepOnlyLast();
@@ -382,6 +391,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         return reply;
     }
 
+    /** Counts the batch if it timed out, and sets {@code endsAfterReply} after repeated timeouts without a leader. */
     private void countTimeouts() {
         if (System.nanoTime() - activeNs >= shared.requestDeadlineNs()) {
             final RaftStatus status = shared.replica().status();
@@ -391,6 +401,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
+    /** Sends the protocol error that ends the connection. An HTTP request is only reported to the operator. */
     private void reportProtocolError() throws IOException {
         if (batch.broken() instanceof HttpException) {
             writer.flush();
@@ -403,7 +414,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         lingerBeforeClose();
     }
 
-    /** Takes what a client still sends: closing before that would cut the connection, and the error with it. */
+    /**
+     * Shuts down the output, and discards the client's input for a while. Closing with unread input would reset the
+     * connection, and the client could lose the last reply.
+     */
     private void lingerBeforeClose() throws IOException {
         socket.dropReadAhead();
         socket.shutdownOutput();
@@ -426,6 +440,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
+    /** Closes the socket and releases all that the connection holds. Later calls do nothing. */
     private void end() {
         if (ended) {
             return;
@@ -449,7 +464,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         try {
             socket.close();
         } catch (IOException e) {
-            // closed is what it should be
+            // Nothing more can be done for a socket that fails to close.
         }
     }
 }

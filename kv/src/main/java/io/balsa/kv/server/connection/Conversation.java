@@ -15,9 +15,9 @@ import io.balsa.kv.server.route.ConnectionReads;
 import io.balsa.raft.Reading;
 
 /**
- * Keeps what a client has said about its connection, since that decides what its next requests mean. Another
- * database, which does not exist here, is refused with all that belongs to it: a client that sends its
- * requests at once cannot take back the rest when it reads that the first was refused.
+ * Keeps the settings that a client has made on its connection, and answers the requests about them. After a SELECT of a
+ * database other than 0, all requests on keys are refused too: a pipelining client has sent them before it learns that
+ * the SELECT failed.
  */
 final class Conversation {
     /** A longer name is cut: it stays on the heap as long as the connection, outside every budget. */
@@ -28,12 +28,14 @@ final class Conversation {
     private final long id;
     private final ConnectionReads reads = new ConnectionReads();
     private final ClientProfile profile = new ClientProfile();
+    /** Whether the client has selected a database other than 0. */
     private boolean elsewhere;
+    /** Whether {@code CLIENT REPLY OFF} is in force. */
     private boolean silent;
     private boolean skipsNext;
     private boolean skipsThis;
 
-    /** @param id no other connection of the node has it */
+    /** Creates the default settings of a connection whose {@code id} is unique within the node. */
     Conversation(long id) {
         this.id = id;
     }
@@ -54,7 +56,7 @@ final class Conversation {
         profile.name = new String(newName, 0, Math.min(newName.length, NAME_BYTES), US_ASCII);
     }
 
-    /** Takes the next request. Returns its answer, or nothing where it is to be executed. */
+    /** Processes the next request. Returns its answer, or empty if the caller has to execute the request. */
     Optional<KvReply> take(Request request) {
         skipsThis = skipsNext;
         skipsNext = false;
@@ -74,7 +76,7 @@ final class Conversation {
         });
     }
 
-    /** Whether the client reads an answer to the request that was taken last. */
+    /** Tells whether the reply to the latest request is to be sent, which {@code CLIENT REPLY} may have turned off. */
     boolean isAnswered() {
         return !silent && !skipsThis;
     }

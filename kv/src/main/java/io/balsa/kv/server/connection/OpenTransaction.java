@@ -54,14 +54,17 @@ final class OpenTransaction {
     private long bytes;
     private long wordCount;
     private int reserved;
-    /** Of transactions that have ended and whose batch is still under way. */
+    /** The bytes still reserved for ended transactions whose batch is not yet answered. */
     private int reservedByEnded;
 
     OpenTransaction(Memory budget) {
         this.budget = budget;
     }
 
-    /** Takes the next request of the connection. */
+    /**
+     * Processes the connection's next request, and returns what to execute in its place: the request itself, an
+     * immediate reply such as QUEUED, a read of the revision for WATCH, or the whole transaction at EXEC.
+     */
     Taken take(Request request, List<byte[]> words) {
         if (request instanceof Request.OfConnection.Reset) {
             end();
@@ -87,7 +90,10 @@ final class OpenTransaction {
         };
     }
 
-    /** A client that sends all at once cannot hold back EXEC when it reads that WATCH has failed. */
+    /**
+     * Watches {@code keys} from {@code revision} on, and returns the reply to WATCH. A failure also aborts the next
+     * EXEC, which a pipelining client has sent already.
+     */
     private KvReply watch(List<byte[]> keys, KvReply revision) {
         final KvReply refusal = revision instanceof KvReply.Int ? makeRoom(keys) : revision;
         if (refusal != null) {
@@ -115,6 +121,7 @@ final class OpenTransaction {
         };
     }
 
+    /** Queues a command; {@code reply} is its result if that needs no store, or else null. */
     private Taken queue(List<byte[]> words, KvReply reply) {
         if (hasFailed) {
             return Taken.answered(QUEUED);
@@ -131,7 +138,7 @@ final class OpenTransaction {
         return Taken.answered(QUEUED);
     }
 
-    /** Returns why the words cannot be kept, or null. */
+    /** Reserves memory for {@code words}. Returns null on success, or else the refusal. */
     private KvReply makeRoom(List<byte[]> words) {
         bytes += words.stream().mapToLong(word -> word.length).sum();
         wordCount += words.size();
@@ -158,6 +165,7 @@ final class OpenTransaction {
         return Taken.answered(why);
     }
 
+    /** Ends the transaction, and returns it as one command for the log, or the reply that aborts it. */
     private Taken execute() {
         try {
             if (hasFailed || hasLostWatch) {
@@ -178,6 +186,7 @@ final class OpenTransaction {
         return new KvReply.Failure(KvReply.Code.EXECABORT, "Transaction discarded because of: " + why);
     }
 
+    /** Returns the reply to EXEC: the store's replies, with those in {@code ofNode} inserted at their positions. */
     private static KvReply merged(KvReply ofStore, SortedMap<Integer, KvReply> ofNode) {
         if (ofStore instanceof KvReply.Failure failure && failure.code() == KvReply.Code.ERR) {
             return aborted(failure.message());

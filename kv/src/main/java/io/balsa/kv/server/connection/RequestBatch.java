@@ -29,15 +29,15 @@ import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.PackedReply;
 
 /**
- * What a connection has read and not answered yet: some requests in their order, and what their answers look like. Not
- * for several threads.
+ * Parses a connection's requests into a batch, holds them until they are answered, and writes their replies in order.
+ * The class is not thread-safe.
  */
 final class RequestBatch {
     private static final int MAX_REQUESTS = 1_024;
-    /** What a request takes beside its bytes until it is answered. */
+    /** The heap overhead of one unanswered request, in addition to its own bytes. */
     private static final int REQUEST_BYTES = 400;
 
-    /** All but the {@link #last} one. */
+    /** The requests of the batch in order, except {@link #last}. */
     final List<Slot> slots = new ArrayList<>();
     private final ClientSocket socket;
     private final SocketLoop loop;
@@ -51,23 +51,24 @@ final class RequestBatch {
     private final RequestReader requests;
     private final OpenTransaction transaction;
     private final List<RequestReader.RawRequest> held = new ArrayList<>();
-    /** By position: requests whose answers the client does not read. */
+    /** The positions of the requests whose replies {@code CLIENT REPLY} has turned off. */
     private final BitSet unanswered = new BitSet();
-    /** By position: questions for the age of the read before them, which is known when their turn comes. */
+    /** The positions of {@code BALSA.AGE} requests, whose answer is known only after the read before them. */
     private final BitSet ages = new BitSet();
-    /** Was read, and begins the next batch. Or null. */
+    /** A request that was read but has to begin the next batch, or null. */
     private RequestReader.RawRequest deferred;
-    /** Asked last, and answered after everything else: it may have to wait. Or null. */
+    /** A request that may block, and so ends the batch and is answered after all slots; or null. */
     private Request last;
-    /** Follows these requests and cannot be understood. Or null. */
+    /** The protocol error that follows the requests of this batch, or null. */
     private ProtocolException broken;
     private boolean hasSlowSlot;
     private boolean becomesDirect;
     /** Whether a node passes on the requests of several clients over this connection. */
     private boolean isShared;
     private boolean quit;
-    /** Whether the socket may hold something, and whether all that was read is here or was answered. */
+    /** Whether the socket may have more input. */
     private boolean readable;
+    /** Whether {@link #collect} stopped for lack of input, rather than at the end of a batch. */
     private boolean collectedAll;
 
     RequestBatch(ClientSocket socket, SocketLoop loop, Shared shared, Conversation conversation,
@@ -85,45 +86,47 @@ final class RequestBatch {
         this.transaction = new OpenTransaction(memory);
     }
 
-    /** The socket has something to read. */
+    /** Records that the socket has input, so that {@link #collect} reads it. */
     void onReadable() {
         readable = true;
     }
 
+    /** Returns the blocking request that ends this batch, or null if there is none. */
     Request last() {
         return last;
     }
 
+    /** Returns the protocol error that ended this batch, or null. */
     ProtocolException broken() {
         return broken;
     }
 
-    /** Whether nothing is to be answered. */
+    /** Tells whether the batch has nothing to answer. */
     boolean isEmpty() {
         return slots.isEmpty() && last == null && broken == null;
     }
 
-    /** Whether some of it takes long, or may have to wait. */
+    /** Tells whether the batch is slow or may block, so that it must leave the loop's thread. */
     boolean takesTime() {
         return last != null || broken != null || hasSlowSlot;
     }
 
-    /** Whether the client wants no more of this connection. */
+    /** Tells whether the client has sent QUIT or closed its side of the connection. */
     boolean endsConnection() {
         return quit;
     }
 
-    /** Whether later requests are not to be passed on. */
+    /** Tells whether the client has sent {@code BALSA.DIRECT}, after which no request is forwarded to the leader. */
     boolean becomesDirect() {
         return becomesDirect;
     }
 
-    /** Whether more was read that is not here. */
+    /** Tells whether input may remain after this batch, so that the next batch must not wait for the selector. */
     boolean hasMoreInput() {
         return !collectedAll || socket.hasReadAhead();
     }
 
-    /** Takes all that is there, within bounds. On the loop's thread. */
+    /** Reads and parses the available requests, up to the limits of a batch. Runs on the loop's thread. */
     void collect() throws IOException {
         final int batchBytes = shared.batchBytes().getAsInt();
         long bytes = 0;
@@ -137,10 +140,10 @@ final class RequestBatch {
         while (more && slots.size() < MAX_REQUESTS && bytes < batchBytes) {
             final RequestReader.RawRequest raw = next();
             if (broken != null) {
-                more = false; // everything before it is answered first
+                more = false; // the requests before the error are answered first
             } else if (raw != null) {
                 final Request request = admit(raw);
-                if (!isLook(request)) { // it may send the looks before it through the log
+                if (!isLook(request)) { // a write sends the reads before it through the log
                     bytes += expected.count(slots, shared.machine().view());
                 }
                 if (bytes >= batchBytes || (hasSlowSlot && !isLook(request)) || !conversation.reads().admit(request)) {
@@ -171,17 +174,24 @@ final class RequestBatch {
         }
     }
 
-    /** Only looks follow a slow one: a write would send it through the log, to every member. */
+    /**
+     * Tells whether {@code request} is a read that bypasses the log. Only such reads may follow a slow read, since a
+     * write would send the slow read through the log, to every member.
+     */
     private static boolean isLook(Request request) {
         return request instanceof Request.Plain(Call.Look look);
     }
 
+    /** Parses {@code raw}. Returns a refusal in its place if the user's rights or a subscription forbid the request. */
     private Request admit(RequestReader.RawRequest raw) {
         final Request request = permissions.admit(shared.machine().users(), RequestParser.parse(raw), raw.words());
         return subscriber.isSubscribed() && conversation.profile().protocol == 2
             ? Subscriber.restrict(request, raw.words()) : request;
     }
 
+    /**
+     * Returns the deferred or next complete request. Returns null if there is none, or after setting {@code broken}.
+     */
     private RequestReader.RawRequest next() {
         final RequestReader.RawRequest first = deferred;
         deferred = null;
@@ -202,7 +212,7 @@ final class RequestBatch {
             broken = e;
             return;
         }
-        readable = length == buffer.length; // else that was all for now
+        readable = length == buffer.length; // a short read has emptied the socket
         if (length < 0) {
             quit = true;
         } else {
@@ -210,7 +220,7 @@ final class RequestBatch {
         }
     }
 
-    /** @return false when the batch ends with this request */
+    /** Adds {@code request} to the batch, after an open transaction has seen it. Returns false if it ends the batch. */
     private boolean take(Request request, List<byte[]> words) {
         final OpenTransaction.Taken taken = transaction.take(request, words);
         final int position = slots.size();
@@ -221,6 +231,7 @@ final class RequestBatch {
         return more;
     }
 
+    /** Adds {@code request}, with its answer if {@code conversation} has one. Returns false if it ends the batch. */
     private boolean take(Request request) {
         final Optional<KvReply> answer = conversation.take(request);
         if (!conversation.isAnswered()) {
@@ -238,7 +249,7 @@ final class RequestBatch {
         return accept(request);
     }
 
-    /** @return false when the batch ends with this request */
+    /** Adds {@code request} as a slot or as {@link #last}. Returns false if it ends the batch. */
     private boolean accept(Request request) {
         switch (request) {
             case Request.Immediate immediate -> slots.add(Slot.answered(immediate.reply()));
@@ -318,13 +329,13 @@ final class RequestBatch {
         return false;
     }
 
-    /** Whether the client reads an answer to the {@link #last} request. */
+    /** Tells whether the reply to {@link #last} is to be sent, which {@code CLIENT REPLY} may have turned off. */
     boolean isLastAnswered() {
         return !unanswered.get(slots.size()) || last instanceof NodeRequest.Subscribe
             || last instanceof NodeRequest.Unsubscribe;
     }
 
-    /** Writes the answer to a request. @return false when the client must take something before there is more */
+    /** Writes the reply to the slot at {@code position}. Returns false if the socket is congested afterwards. */
     boolean answer(int position, KvReply reply) throws IOException {
         final Slot slot = slots.get(position);
         conversation.reads().answered(slot.call, reply);
@@ -334,7 +345,7 @@ final class RequestBatch {
             writer.reply(ages.get(position) ? conversation.reads().lastAge() : shown);
         }
         if (slot.runsAtLeader() && !loop.isCurrentThread()) {
-            writer.flush(); // the next script may take seconds, and a node that passed both on gives up in silence
+            writer.flush(); // the next script may take seconds, and a forwarding node gives up on silence
         }
         if (socket.isCongested()) {
             return false; // the socket keeps a copy
@@ -343,7 +354,7 @@ final class RequestBatch {
         return true;
     }
 
-    /** Lets go of all requests before the {@link #last} one, which are answered. */
+    /** Releases the memory of the answered requests before {@link #last}, which may block for long. */
     void keepOnlyLast() {
         slots.replaceAll(slot -> Slot.answered(KvReply.Ok.OK));
         transaction.answered();
@@ -352,7 +363,7 @@ final class RequestBatch {
         held.add(own);
     }
 
-    /** All is answered: lets go of it. */
+    /** Empties the batch and releases its memory, once all its requests are answered. */
     void clear() {
         slots.clear();
         room.written();
@@ -365,13 +376,14 @@ final class RequestBatch {
         releaseHeld();
     }
 
+    /** Adds the held requests to the node's request count, and releases their memory. */
     private void releaseHeld() {
         shared.node().requests().add(held.size());
         held.forEach(requests::release);
         held.clear();
     }
 
-    /** Nothing more will be read. */
+    /** Releases all memory when the connection ends, including that of incomplete requests. */
     void close() {
         slots.clear(); // replies that are still to come must not pile up here
         if (deferred != null) {

@@ -26,9 +26,9 @@ import io.balsa.kv.store.Caller;
  * thread.
  */
 final class ForwardBatcher {
-    /** Senders for one kind of round. More would shorten the wait, but send smaller batches at a higher cost. */
+    /** The usual limit on senders for each {@link Kind}. More would shorten the wait, but send smaller batches. */
     private static final int USUAL_SENDERS = 2;
-    /** The limit where the leader answers slowly. The additional senders start {@link #APART_NS} apart. */
+    /** The limit on senders while the leader answers slowly. The additional ones start {@link #APART_NS} apart. */
     private static final int MAX_SENDERS = 8;
     private static final long APART_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int PLATFORM_THREADS = 16;
@@ -54,7 +54,7 @@ final class ForwardBatcher {
     }
 
     private final LongFunction<Optional<Route>> leader;
-    /** A platform thread reads its socket without a poller between, for about half the processor time. */
+    /** Runs the senders, on platform threads if possible: they need no poller, which about halves the CPU time. */
     private final Executor threads = new ThreadPoolExecutor(0, PLATFORM_THREADS, IDLE_THREAD_SECONDS, TimeUnit.SECONDS,
         new SynchronousQueue<>(), Thread.ofPlatform().daemon().name("resp-forward-", 0).factory(),
         (sender, full) -> Thread.ofVirtual().name("resp-forward").start(sender));
@@ -68,7 +68,7 @@ final class ForwardBatcher {
         this.leader = leader;
     }
 
-    /** Takes a round, whose reads follow its writes. It is sent at the next {@link #dispatch}. */
+    /** Queues {@code round}, in which all reads follow the writes, for the next {@link #dispatch}. */
     synchronized void add(Caller caller, List<ForwardedCall> round, long roundDeadlineNs) {
         final Kind kind = new Kind(caller, round.getFirst().call instanceof Call.Look);
         queues.computeIfAbsent(kind, absent -> new RoundQueue()).rounds.add(round);
@@ -76,7 +76,7 @@ final class ForwardBatcher {
         hasNewRounds = true;
     }
 
-    /** Sends what waits, as far as senders are free. Does not wait. */
+    /** Starts senders for the queued rounds, up to the limit on senders. Does not block. */
     void dispatch() {
         if (hasNewRounds) {
             startSenders();
@@ -108,6 +108,7 @@ final class ForwardBatcher {
         return batch;
     }
 
+    /** Runs a sender: forwards {@code first}, and then further batches until {@code queue} is empty. */
     private void serve(Kind kind, RoundQueue queue, List<ForwardedCall> first) {
         try {
             for (List<ForwardedCall> batch = first; !batch.isEmpty(); batch = next(queue)) {
@@ -122,6 +123,7 @@ final class ForwardBatcher {
         return takeBatch(queue);
     }
 
+    /** Ends a sender. Starts another if rounds have arrived meanwhile, and removes a queue that is unused. */
     private synchronized void retire(Kind kind, RoundQueue queue) {
         queue.senders--;
         if (!queue.rounds.isEmpty()) {
@@ -131,6 +133,7 @@ final class ForwardBatcher {
         }
     }
 
+    /** Sends {@code batch} to the leader, and completes every call with its result or as abandoned. */
     private void forward(Caller caller, List<ForwardedCall> batch) {
         final long byNs = deadlineNs;
         int answered = 0;

@@ -15,7 +15,10 @@ final class ForwardedCall extends ReplicaCall {
 
     /** Counts the replies of one round. */
     interface Round {
-        /** Counts a reply that has come, or returns false where it must be dropped. For a sender thread. */
+        /**
+         * Charges a reply, or returns false if it must be dropped; {@code isLook} is true for a read that bypasses the
+         * log. A sender thread calls this.
+         */
         boolean keep(long bytes, boolean isLook);
     }
 
@@ -24,7 +27,7 @@ final class ForwardedCall extends ReplicaCall {
     private final long client;
     private final long sequence;
     private final long acknowledged;
-    /** Set by the thread that sends it, or by a caller that gives up first. */
+    /** Whether the sender has taken this call, or its caller has given up. Whichever comes first decides. */
     private final AtomicBoolean isClaimed = new AtomicBoolean();
 
     ForwardedCall(Round round, Call call, long client, long sequence, long acknowledged) {
@@ -35,6 +38,7 @@ final class ForwardedCall extends ReplicaCall {
         this.acknowledged = acknowledged;
     }
 
+    /** Submits this call to {@code leader}, or returns a refusal if its caller has given up already. */
     Attempt submitTo(Route leader) {
         if (isClaimed.getAndSet(true)) {
             return Route.Unsent.OVERLOADED;
@@ -43,7 +47,10 @@ final class ForwardedCall extends ReplicaCall {
             ? leader.submit(client, sequence, acknowledged, update.command()) : leader.submit(call);
     }
 
-    /** Ends it with the leader's result, and returns the bytes of a reply that its round had no room for. */
+    /**
+     * Completes this call with {@code result} and returns 0. If the round has no memory for the reply, completes the
+     * call as lost and returns the dropped bytes.
+     */
     long deliver(Result result) {
         final long bytes = result instanceof Result.Answered answered ? answered.reply().keptBytes() : 0;
         final boolean isKept = bytes == 0 || round.keep(bytes, call instanceof Call.Look);
@@ -51,11 +58,12 @@ final class ForwardedCall extends ReplicaCall {
         return isKept ? 0 : bytes;
     }
 
-    /** Ends it without an answer from the leader. */
+    /** Completes this call without an answer from the leader; see {@link #overdue}. */
     void abandon() {
         complete(overdue());
     }
 
+    /** Cancels an unsent call and returns a refusal. If the call was claimed before, reports it as lost. */
     @Override
     protected Result overdue() {
         return isClaimed.getAndSet(true) ? new Result.Lost("the leader did not answer in time") : UNSENT;

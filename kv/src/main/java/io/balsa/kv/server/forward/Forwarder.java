@@ -20,16 +20,16 @@ import io.balsa.raft.spi.Levels;
 
 /** Opens routes to a leader in another process, for one connection or shared by many. For any thread. */
 public final class Forwarder {
-    /** Short, since a machine that is gone never answers, and another member may lead by then. */
+    /** The connect timeout is short, since a dead host never answers, and another member may lead by then. */
     private static final long CONNECT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** Says how the last round of a batch ended. */
     public enum LastRound {
-        /** There was none, or it went well. */
+        /** This is the first round, or the last one succeeded. */
         FINE,
-        /** A new leader may be slow to answer. */
+        /** The last round was refused, so there may be a new leader that is slow to answer. */
         REFUSED,
-        /** An answer did not come, so the leader may be too slow for a receipt. */
+        /** An answer was lost, so the leader may be too slow even for the receipt that {@link Upstream} asks for. */
         LOST
     }
 
@@ -39,7 +39,7 @@ public final class Forwarder {
     private final ReadBudget replies;
     private final ForwardBatcher batcher;
 
-    /** Keeps {@code replyBytes} for replies on shared routes that turn out long. */
+    /** Creates a forwarder with a budget of {@code replyBytes} for unexpectedly long replies on shared routes. */
     public Forwarder(Replica replica, KvStateMachine machine, Upstreams upstreams, long replyBytes) {
         this.replica = replica;
         this.machine = machine;
@@ -55,12 +55,18 @@ public final class Forwarder {
             : Optional.of(HostPort.parse(known.address()));
     }
 
-    /** Returns a route on a connection of its own, if the leader is known; {@code room} may be null. */
+    /**
+     * Returns a route to the leader over a connection that it uses alone, or empty if no other member is known to lead.
+     * It may block to connect; {@code room} may be null.
+     */
     public Optional<Route> route(Leadership known, ReplyRoom room, LastRound last, long deadlineNs) {
         return remote(known, room, last, false, deadlineNs);
     }
 
-    /** Returns the route by which a batch goes to the leader with those of others, or null. Does not wait. */
+    /**
+     * Returns a route that forwards {@code slots} together with other clients' calls. Returns null if no leader is
+     * known, the group's level is too low, or the batch is too large or slow. Does not block.
+     */
     public Route shared(List<Slot> slots, Caller caller, long deadlineNs) {
         final Leadership known = replica.leadership();
         if (known.level() < Levels.SHARED_FORWARDING || !known.hasLeader()
@@ -77,6 +83,7 @@ public final class Forwarder {
         batcher.dispatch();
     }
 
+    /** Borrows a connection to the leader, if one is known. If connecting fails, the route refuses every call. */
     private Optional<Route> remote(Leadership known, ReplyRoom room, LastRound last, boolean isShared,
                                    long deadlineNs) {
         final Optional<HostPort> address = leaderAddress(known);

@@ -21,7 +21,7 @@ public final class LeaderPath {
     /**
      * Says why the leader is out of reach.
      *
-     * @param lasts whether it has been so for longer than an election takes to replace a leader that has stopped
+     * @param lasts whether the fault has lasted longer than an election takes to replace a stopped leader
      */
     public record Fault(String why, boolean lasts) {
     }
@@ -63,7 +63,7 @@ public final class LeaderPath {
         return isUnproven && last.isEmpty();
     }
 
-    /** Connects to the leader, unless that has succeeded lately. For one thread. */
+    /** Probes the leader, unless a recent probe has succeeded. It blocks, and only one thread may call it. */
     public void poll(long nowNs) {
         final Leadership known = replica.leadership();
         if (known.leads()) {
@@ -82,6 +82,7 @@ public final class LeaderPath {
         return last.filter(probe -> address.equals(Optional.of(probe.address))).flatMap(Probe::fault);
     }
 
+    /** Connects to the leader and asks for its status. Returns the fault, or empty if the leader is reachable. */
     private Optional<Fault> attempt(int leader, HostPort address, long nowNs) {
         final long answerByNs = System.nanoTime() + TIMEOUT_NS;
         try (RespConnection connection = connector.open(address, answerByNs, answerByNs + TIMEOUT_NS)) {

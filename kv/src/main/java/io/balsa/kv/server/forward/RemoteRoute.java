@@ -44,7 +44,7 @@ final class RemoteRoute implements Route {
     private long sent;
     private long received;
     private boolean broken;
-    /** Whether this round may take long, or cost work or replies if it is repeated without need. */
+    /** Whether to ask for a receipt (see {@link Upstream}), since this round may be slow, or costly to repeat. */
     private boolean needsReceipt;
     /** The session of the last command of this round that the log gets; 0 before the first. */
     private long lastClient;
@@ -53,11 +53,11 @@ final class RemoteRoute implements Route {
     /** Whether nothing had come by {@link #silentUntilNs}, so that waiting for the same deadline again is useless. */
     private boolean silent;
     private long silentUntilNs;
-    /** Null for the {@link ForwardBatcher}, whose replies count with their rounds. */
+    /** Reserves memory for replies. It is null for the {@link ForwardBatcher}, whose rounds count their own. */
     private final ReplyRoom room;
     /** Whether the reply that comes next is unpacked into a second copy. */
     private boolean unpacks;
-    /** The time that replies have waited for memory, which is not the leader's fault. */
+    /** The time spent waiting for reply memory, by which the deadline is extended. */
     private long waitedNs;
     private boolean lacksRoom;
 
@@ -65,7 +65,7 @@ final class RemoteRoute implements Route {
      * Begins a round on a borrowed connection.
      *
      * @param room       the memory for the answers, or null
-     * @param stillLeads whether that member is still believed to lead
+     * @param stillLeads tells whether {@code leader} is still believed to lead
      */
     RemoteRoute(Upstreams upstreams, Upstream upstream, int leader, HostPort address, ReplyRoom room,
                 BooleanSupplier stillLeads) {
@@ -137,6 +137,7 @@ final class RemoteRoute implements Route {
         }
     }
 
+    /** Reserves memory for an incoming reply of {@code bytes}, and tells whether it succeeded. It may block. */
     private boolean makeRoom(long bytes) {
         if (room == null || bytes <= ReadBudget.SMALL_BYTES) {
             return true;
@@ -147,6 +148,7 @@ final class RemoteRoute implements Route {
         return !lacksRoom;
     }
 
+    /** Returns the connection to the pool, or closes it if it is broken or has replies outstanding. */
     @Override
     public void close() {
         connection.takeMemoryFrom(bytes -> true);
@@ -164,6 +166,7 @@ final class RemoteRoute implements Route {
         return send(words, false);
     }
 
+    /** Buffers a request until {@link #flush}; {@code isPacked} asks for a {@link PackedReply}. */
     private Attempt send(List<byte[]> words, boolean isPacked) {
         if (!connection.canActFor(caller)) {
             return WITHOUT_KEY;
@@ -207,6 +210,7 @@ final class RemoteRoute implements Route {
         }
     }
 
+    /** Records that the connection is broken, and warns if the failure shows that it had died silently. */
     private void breakOff(IOException failure) {
         broken = true;
         breakCause = " (" + failure.getMessage() + ")";

@@ -29,7 +29,10 @@ final class SharedRoute implements Route, ForwardedCall.Round {
     private final long deadlineNs;
     private final List<ForwardedCall> round = new ArrayList<>(1);
     private Caller caller = Caller.ANONYMOUS;
-    /** Reply bytes that are not reserved in the budget. The monitor guards these three fields. */
+    /**
+     * The reply bytes that are not reserved in {@code budget}. The monitor guards it, {@code reserved} and
+     * {@code isClosed}.
+     */
     private long uncounted;
     private long reserved;
     private boolean isClosed;
@@ -40,7 +43,9 @@ final class SharedRoute implements Route, ForwardedCall.Round {
         this.deadlineNs = deadlineNs;
     }
 
-    /** Tells whether a batch is so short and quick that other clients can wait behind it, judged by a member's view. */
+    /**
+     * Tells whether {@code slots} are small and quick enough to share a route; {@code view} gives the sizes of values.
+     */
     static boolean takes(List<Slot> slots, KvView view) {
         if (slots.size() > MAX_CALLS) {
             return false;
@@ -102,7 +107,10 @@ final class SharedRoute implements Route, ForwardedCall.Round {
         }
     }
 
-    /** Drops the reply of a read beyond {@link #MAX_BYTES}: its client repeats the read on its own connection. */
+    /**
+     * Charges a reply of {@code bytes}, and returns false if it must be dropped. Beyond {@link #MAX_BYTES}, a write's
+     * reply needs room in {@code budget}, and a read's is dropped: the pipeline repeats the read on a route of its own.
+     */
     @Override
     public synchronized boolean keep(long bytes, boolean isLook) {
         final long due = uncounted + bytes;

@@ -8,7 +8,8 @@ import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.RespConnection;
 
 /**
- * Tells a kept connection that a firewall has forgotten from one whose answer is merely slow. For one thread at a time.
+ * Wraps a pooled connection to another member, and distinguishes a dead connection, such as one that a firewall has
+ * dropped, from a slow answer. One thread at a time may use it.
  *
  * <p>A round first asks for a receipt, which the leader sends at once, whatever follows it. A connection that brings no
  * byte in time is dead. After the first byte the kernel's probes decide, so a long upload or a slow commit is never
@@ -36,7 +37,7 @@ public final class Upstream {
         begunNs = clock.nowNs() - SUCCESSION_NS;
     }
 
-    /** Returns true the first time, when the other member has yet to learn that clients share this connection. */
+    /** Records that clients share this connection. Returns true the first time, when the peer has to be told. */
     boolean share() {
         final boolean isFirst = !isShared;
         isShared = true;
@@ -48,7 +49,7 @@ public final class Upstream {
         handshakeIsReceipt = true;
     }
 
-    /** Sends the commands of a round. */
+    /** Starts a round: requests a receipt if one is due, and sends the buffered commands. */
     void begin(boolean needsReceipt, long nowNs) throws IOException {
         final boolean followsQuickly = nowNs - begunNs < SUCCESSION_NS;
         begunNs = nowNs;
@@ -75,7 +76,7 @@ public final class Upstream {
         return nowNs - begunNs >= SILENCE_NS;
     }
 
-    /** Notes that an answer is still missing, and throws when the connection is dead. */
+    /** Checks a round whose answer is overdue: throws if no byte has arrived, or else starts TCP keepalive probes. */
     void checkSilence(long nowNs) throws IOException {
         if (isOverdue(nowNs) && !probing) {
             if (!isHeard()) {

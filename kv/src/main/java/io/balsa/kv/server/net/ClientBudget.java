@@ -14,14 +14,14 @@ import java.util.function.LongSupplier;
 import io.balsa.kv.resp.Memory;
 
 /**
- * Shares memory among the connections of a node. When it runs out, the client that has been stalled longest gives way:
- * its connection is closed, and its share is free at once. At the ceiling, which only replies that came unasked can
- * pass, the client that holds most does. For any thread.
+ * Shares a memory budget among the connections of a node. When the budget runs out, the client that has been stalled
+ * longest is evicted: its connection is closed, and its share is free at once. Only replies without a reservation can
+ * exceed {@code ceiling}; then the client that holds most is evicted. The class is thread-safe.
  */
 public final class ClientBudget {
     /** A client that has neither sent nor read for so long is stalled. */
     public static final long STALL_NS = TimeUnit.SECONDS.toNanos(1);
-    /** Far above the budget, a client gives way after this time already. */
+    /** When the budget is overdrawn by a quarter, a stall of this length is enough for an eviction. */
     static final long HURRIED_STALL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -30,7 +30,7 @@ public final class ClientBudget {
         /** Returns how long the node has waited for the client; negative while the node is the one to act. */
         long stalledNs(long nowNs);
 
-        /** Closes the connection. Does not wait. */
+        /** Closes the connection of an evicted client. Does not block. */
         void giveWay();
 
         /** Returns the address of the client. */
@@ -42,13 +42,14 @@ public final class ClientBudget {
     private final long timeoutNs;
     private final LongSupplier clockNs;
     private final Set<Account> holding = new HashSet<>();
+    /** Queues the connections that wait for memory. The holder of the permit "has the turn", and is served next. */
     private final Semaphore turn = new Semaphore(1, true);
     private final RareWarning evictions = new RareWarning();
-    /** Written under the monitor. */
+    /** The bytes that all accounts hold. It is written under the monitor. */
     private final AtomicLong used = new AtomicLong();
-    /** The part of it that replies take. */
+    /** The part of {@code used} that replies take. */
     private long allReplies;
-    /** What is to be logged once the monitor is free, or null. */
+    /** The warning to log once the monitor is released, or null. */
     private final AtomicReference<String> warning = new AtomicReference<>();
     private long evicted;
     private volatile long turnEndedNs;
@@ -66,7 +67,7 @@ public final class ClientBudget {
         return used.get();
     }
 
-    /** Counts the clients that have given way. */
+    /** Returns how many clients have been evicted. */
     public synchronized long evicted() {
         return evicted;
     }
@@ -75,7 +76,9 @@ public final class ClientBudget {
         return new Account(holder);
     }
 
-    /** Closes accounts that have been stalled for longer than a time, until no more than so many bytes are used. */
+    /**
+     * Evicts clients stalled for over {@code stalledLongerNs}, the longest first, until at most {@code bytes} are used.
+     */
     private void evictDownTo(long bytes, long stalledLongerNs, long nowNs) {
         while (used() > bytes) {
             Account victim = null;
@@ -103,7 +106,7 @@ public final class ClientBudget {
         victim.holder.giveWay();
     }
 
-    /** Outside the monitor, since a log may block. */
+    /** Logs the pending warning, if any. Call it outside the monitor, since logging may block. */
     private void warn() {
         final String text = warning.getAndSet(null);
         if (text != null) {
@@ -127,7 +130,10 @@ public final class ClientBudget {
             return total;
         }
 
-        /** Takes memory, if need be from clients that have been stalled for longer than this one. */
+        /**
+         * Reserves memory for a request without blocking, and tells whether it succeeded. It may evict clients that
+         * have been stalled for longer than this one.
+         */
         @Override
         public boolean reserve(long bytes) {
             return reserve(bytes, false, false);
@@ -148,12 +154,15 @@ public final class ClientBudget {
             return isTaken;
         }
 
-        /** As {@link #reserve}, for a reply. */
+        /**
+         * Reserves memory for a reply, as {@link #reserve} does. With {@code hasTurn}, the reply may go up to the
+         * ceiling if no other account holds replies.
+         */
         public boolean reserveReply(long bytes, boolean hasTurn) {
             return reserve(bytes, true, hasTurn);
         }
 
-        /** Counts a reply that is there already. This client may be the one to give way. */
+        /** Charges an existing reply even beyond the budget, and then evicts clients as needed, perhaps this one. */
         public void overdraw(long bytes) {
             synchronized (ClientBudget.this) {
                 add(bytes, true);
@@ -192,6 +201,7 @@ public final class ClientBudget {
             }
         }
 
+        /** Adds {@code bytes}, which may be negative, to this account and the totals. Returns false if it is closed. */
         private boolean add(long bytes, boolean isReply) {
             if (isClosed) {
                 return false;
@@ -213,7 +223,10 @@ public final class ClientBudget {
             return turn.availablePermits() == 0;
         }
 
-        /** Waits behind those that came before, and tells whether the turn has come; {@link #endTurn} ends it. */
+        /**
+         * Blocks until this account is first in the queue for memory. Returns false after an interrupt; otherwise the
+         * caller must call {@link #endTurn}.
+         */
         public boolean awaitTurn() {
             try {
                 turn.acquire(); // each turn ends within the timeout
@@ -224,7 +237,10 @@ public final class ClientBudget {
             }
         }
 
-        /** Waits in its turn until the memory for a reply is reserved, and tells whether it is. */
+        /**
+         * Blocks until {@code bytes} are reserved for a reply. The caller has the turn, and began to wait at
+         * {@code sinceNs}. Returns false after the timeout, an interrupt or the account's closing.
+         */
         public boolean await(long bytes, long sinceNs) {
             final long untilNs = (turnEndedNs - sinceNs > 0 ? turnEndedNs : sinceNs) + timeoutNs;
             while (!reserveReply(bytes, true)) {
@@ -236,7 +252,7 @@ public final class ClientBudget {
             return true;
         }
 
-        /** Lets the next one go on. If this one was served, the timeout of all begins anew. */
+        /** Passes the turn to the next waiter. If {@code wasServed}, the timeout of all waiters restarts. */
         public void endTurn(boolean wasServed) {
             if (wasServed) {
                 turnEndedNs = clockNs.getAsLong();
@@ -250,7 +266,7 @@ public final class ClientBudget {
             }
         }
 
-        /** Gives back all, and refuses what is asked later. */
+        /** Releases all memory of this account, and refuses later reservations. */
         public void close() {
             synchronized (ClientBudget.this) {
                 add(-replies, true);

@@ -17,9 +17,9 @@ import io.balsa.kv.resp.HostPort;
 import jdk.net.ExtendedSocketOptions;
 
 /**
- * A client's socket, watched by a {@link SocketLoop}. On the loop's thread nothing waits: what the kernel does not take
- * is kept, see {@link #isCongested}. On any other thread a write waits until all is taken, and meanwhile reads
- * ahead: many clients send a whole pipeline before they read its first reply.
+ * Reads and writes a client's socket, which a {@link SocketLoop} watches. On the loop's thread no call blocks: bytes
+ * that the kernel does not take are buffered, see {@link #isCongested}. On any other thread a write blocks until all
+ * bytes are sent. Meanwhile it reads ahead, since many clients send a whole pipeline before they read a reply.
  */
 public final class ClientSocket extends OutputStream implements TlsLayer.Wire, ClientBudget.Holder {
     /** After this silence the kernel probes the client, and closes the socket when the probes go unanswered. */
@@ -28,9 +28,9 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     private static final int PROBES = 3;
     /** A client that takes some of its replies within this time is only slow, and TCP holds it back. */
     private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** A virtual thread keeps its carrier until it waits, so it waits after so many bytes, also for a fast client. */
+    /** A writer yields after this many bytes, since a virtual thread otherwise keeps its carrier. */
     private static final int TURN_BYTES = 1 << 20;
-    /** No turn begins in the first {@link #REST_NS} of each such period. */
+    /** Writers that yield stay parked during the first {@link #REST_NS} of each period of this length. */
     private static final long REST_PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long BUSY = Long.MIN_VALUE;
@@ -41,20 +41,21 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     private final ReadAhead ahead;
     private final long timeoutNs;
     private boolean readsAhead;
-    /** Whether the requests behind a blocked one have used up the budget, and since when. */
+    /** Whether the requests behind a blocked one have used up the budget; {@code backedUpNs} says since when. */
     private boolean backedUp;
     private long backedUpNs;
     private SelectionKey key;
     private SocketLoop.Handler handler;
-    /** From when the client counts as stalled; {@link #BUSY} while the node is the one to act. */
+    /** The time from which the client counts as stalled, or {@link #BUSY} while the client waits for the node. */
     private volatile long stalledAtNs = BUSY;
     private Runnable onStall = () -> {};
     /** Null without TLS, and until the handshake is complete. */
     private TlsLayer tls;
+    /** The output that the kernel did not take from the loop's thread. */
     private ByteBuffer kept = NOTHING;
-    /** What was written apart from the loop since the last wait. */
+    /** The bytes written off the loop since the writer last waited. */
     private long bytesOfTurn;
-    /** Waits for the socket, on a thread of its own. */
+    /** The thread that is parked until the socket is ready, or null. */
     private volatile Thread waiter;
 
     /** Gives a client {@code timeoutNs} to read replies before it loses the requests that exceed the budget. */
@@ -65,7 +66,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         this.loop = loop;
     }
 
-    /** Begins to be watched for what the client sends. On the loop's thread. */
+    /** Sets the socket's options and registers it with the selector for reading. For the loop's thread. */
     public void register(SocketLoop.Handler connection) throws IOException {
         handler = connection;
         channel.configureBlocking(false);
@@ -79,17 +80,20 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         key = channel.register(loop.selector(), SelectionKey.OP_READ, connection);
     }
 
-    /** Sets what a write that waits does now and then while the client is stalled. */
+    /** Sets the action that a blocked write runs periodically while the client is stalled. */
     public void onStall(Runnable action) {
         onStall = action;
     }
 
-    /** Notes that the next step is the client's. One that merely sends nothing has the whole timeout. */
+    /**
+     * Records that the node has waited for the client since {@code sinceNs}. A client that is merely silent gets the
+     * whole timeout before a budget may evict it.
+     */
     public void startStallTimer(long sinceNs) {
         stalledAtNs = sinceNs + Math.max(0, timeoutNs - ClientBudget.STALL_NS);
     }
 
-    /** Notes that the next step is the node's. */
+    /** Records that the client waits for the node, so that it does not count as stalled. */
     public void stopStallTimer() {
         stalledAtNs = BUSY;
     }
@@ -100,6 +104,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         return sinceNs == BUSY ? -1 : nowNs - sinceNs;
     }
 
+    /** Has the loop close this connection, since a budget has evicted it. */
     @Override
     public void giveWay() {
         loop.execute(handler::abandon);
@@ -110,7 +115,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         return remoteAddress().toString();
     }
 
-    /** Makes the TLS handshake. Not on the loop's thread. */
+    /** Performs the TLS handshake. It blocks, so the loop's thread must not call it. */
     public void secure(SSLEngine engine, SlowWork computing, long deadlineNs) throws IOException, TimeoutException {
         final TlsLayer layer = new TlsLayer(engine, this);
         layer.handshake(computing, deadlineNs);
@@ -127,7 +132,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         return channel.isOpen();
     }
 
-    /** Whether the client is to be heard. On the loop's thread. */
+    /** Turns the selector's interest in input from this socket on or off. For the loop's thread. */
     public void listen(boolean listens) {
         final int wanted = listens ? SelectionKey.OP_READ : 0;
         try {
@@ -135,34 +140,35 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
                 key.interestOps(wanted);
             }
         } catch (CancelledKeyException closed) {
-            // by the server, which ends this connection
+            // The server has closed the socket, and ends this connection.
         }
     }
 
-    /** Lets a thread go on that waits for the socket. On the loop's thread. */
+    /** Unparks the thread that waits for this socket, if there is one. */
     public void wake() {
         final Thread waiting = waiter;
         waiter = null;
         LockSupport.unpark(waiting);
     }
 
-    /** Takes what has come: how much, or -1 at the end. Does not wait. */
+    /** Reads and decrypts available input without blocking. Returns the byte count, or -1 at the end of input. */
     public int read(byte[] into) throws IOException {
         return tls == null ? receive(ByteBuffer.wrap(into)) : tls.read(into);
     }
 
+    /** Reads raw bytes below TLS, beginning with those that were read ahead. Returns -1 at the end of input. */
     @Override
     public int receive(ByteBuffer into) throws IOException {
         backedUp = false;
         return ahead.hasInput() ? ahead.take(into) : channel.read(into);
     }
 
-    /** Tells whether input waits of which the selector knows nothing. */
+    /** Tells whether input was read ahead and is unconsumed. The selector does not report such input. */
     public boolean hasReadAhead() {
         return ahead.hasInput();
     }
 
-    /** Sets whether a write that waits may take memory for the client's next requests. */
+    /** Sets whether a blocked write may read the client's next requests into memory. */
     public void allowReadAhead(boolean allowed) {
         readsAhead = allowed;
     }
@@ -174,8 +180,8 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     }
 
     /**
-     * Tells without waiting whether the client has closed. What it has sent can still be read, within the bound on
-     * pipelines: the close shows only after all input, so input that exceeds the bound for too long is dropped.
+     * Tells, without blocking, whether the client has closed the connection. The close shows only after all input, so
+     * this method reads ahead. That input stays readable, unless it exceeds the budget for the whole timeout.
      */
     public boolean clientHasLeft() {
         try {
@@ -203,6 +209,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         await(SelectionKey.OP_READ, deadlineNs);
     }
 
+    /** Tells whether output is buffered because the kernel did not take it. */
     @Override
     public boolean isCongested() {
         return kept.hasRemaining();
@@ -226,6 +233,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         }
     }
 
+    /** Writes raw bytes below TLS. The loop's thread buffers what does not fit; any other thread blocks. */
     @Override
     public void send(ByteBuffer data) throws IOException {
         if (loop.isCurrentThread()) {
@@ -241,7 +249,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         }
     }
 
-    /** Waits until the client has taken all that was written. Not on the loop's thread. */
+    /** Blocks until the kernel has taken all buffered output. Does nothing on the loop's thread. */
     @Override
     public void flush() throws IOException {
         if (!loop.isCurrentThread()) {
@@ -250,7 +258,9 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         }
     }
 
-    /** Leaves room for more, since a long answer comes in many pieces. */
+    /**
+     * Appends {@code data} to {@code kept}, which grows with spare capacity since a long reply comes in many pieces.
+     */
     private void keep(ByteBuffer data) {
         final int length = data.remaining();
         if (kept.capacity() - kept.limit() < length) {
@@ -260,6 +270,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         kept.limit(end + length).put(end, data, data.position(), length);
     }
 
+    /** Blocks until the kernel has taken all of {@code data}, and tracks since when the client is stalled. */
     private void drain(ByteBuffer data) throws IOException {
         long progressNs = System.nanoTime();
         stopStallTimer();
@@ -279,7 +290,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
                 }
                 awaitRoom(progressNs);
                 if (ahead.received() != before && System.nanoTime() - progressNs < timeoutNs) {
-                    stalledAtNs = System.nanoTime(); // it still sends its pipeline
+                    stalledAtNs = System.nanoTime(); // the client is still sending its pipeline
                 }
             }
         }
@@ -295,6 +306,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         LockSupport.parkNanos(this, REST_NS - Math.floorMod(System.nanoTime(), REST_PERIOD_NS));
     }
 
+    /** Waits a while for the socket to become writable, and reads ahead if the client has stopped reading. */
     private void awaitRoom(long unreadSinceNs) throws IOException {
         final long nowNs = System.nanoTime();
         final long unreadNs = nowNs - unreadSinceNs;
@@ -315,7 +327,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         }
     }
 
-    /** Returns when to do so again. */
+    /** Runs {@code onStall} if the client has been stalled for long enough, and returns the time of the next check. */
     private long reportStall(long nowNs) {
         final long stalledNs = stalledNs(nowNs);
         if (stalledNs <= ClientBudget.HURRIED_STALL_NS) {
@@ -325,6 +337,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         return nowNs + ClientBudget.STALL_NS - stalledNs % ClientBudget.STALL_NS + 1;
     }
 
+    /** Parks until the socket is ready for {@code operation} or closed, the deadline passes, or an interrupt comes. */
     private void await(int operation, long deadlineNs) {
         final Thread thread = Thread.currentThread();
         bytesOfTurn = 0;
@@ -347,7 +360,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         }
     }
 
-    /** Tells a TLS client that the end is intended. For the thread that has the connection. */
+    /** Sends TLS's {@code close_notify} if the socket uses TLS. For the thread that has the connection. */
     public void endTls() {
         if (tls != null) {
             tls.close();

@@ -26,11 +26,12 @@ public interface Response {
         }
     }
 
+    /** Returns {@code text} as a bulk string in UTF-8. */
     static KvReply text(String text) {
         return new KvReply.Bulk(text.getBytes(UTF_8));
     }
 
-    /** Makes a map of names and values in turn. What is not a reply becomes a bulk string. */
+    /** Returns a map reply of alternating names and values. A field that is no reply becomes a bulk string. */
     static KvReply map(Object... fields) {
         return new KvReply.Many(KvReply.Shape.MAP,
             Stream.of(fields).map(field -> field instanceof KvReply reply ? reply : text(field.toString())).toList());

@@ -14,16 +14,19 @@ import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 
 /**
- * Serves many connections on one thread, as long as none of them has to be waited for: a command then costs one read,
- * one write and no change of threads of its own. What waits goes on in a virtual thread of its connection.
+ * Serves many connections on one selector thread, which never blocks for any of them. A command thus costs one read and
+ * one write, and no thread switch of its own. A connection that has to block continues on a virtual thread.
  */
 public final class SocketLoop implements AutoCloseable {
     /** Owns a socket that the loop watches. The loop's thread calls these methods. */
     public interface Handler {
-        /** Takes note that the socket can be read, or written by the thread that waits for that. */
+        /** Handles a selector event: the socket is readable, or is writable for a thread that waits for that. */
         void ready();
 
-        /** Moves the wait for overdue answers to another thread, and tells whether it still waits for some here. */
+        /**
+         * Moves the connection to another thread if its answers are overdue. Returns true if it still awaits answers on
+         * the loop.
+         */
         boolean checkOverdue(long nowNs);
 
         /** Ends the connection, whatever is under way. */
@@ -32,27 +35,27 @@ public final class SocketLoop implements AutoCloseable {
 
     private static final System.Logger LOG = GuardedLogger.of("io.balsa.kv.server.SocketLoop");
     private static final int READ_BYTES = 16 << 10;
-    /** So many before the sockets have their turn. */
+    /** Bounds the tasks between two selects, so that tasks cannot starve the sockets. */
     private static final int MAX_TASKS_PER_TURN = 1_024;
-    /** How often to look for connections whose answers do not come. */
+    /** The interval between two checks for connections whose answers are overdue. */
     private static final long CHECK_MS = 100;
     private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(CHECK_MS);
 
     private final Selector selector;
     private final Thread thread;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    /** Set before the last look at the tasks, so that either side sees the other. */
+    /** The loop sets this before it checks {@code tasks}, so it sees a new task or {@link #execute} wakes it. */
     private final AtomicBoolean asleep = new AtomicBoolean();
     private final Runnable afterTurn;
     private final byte[] buffer = new byte[READ_BYTES];
     private final Consumer<SelectionKey> ready = this::ready;
-    /** Whether a connection waits for answers, and when to look whether they are overdue. */
+    /** Whether some connection awaits answers. If so, the next check for overdue ones is at {@code checkAtNs}. */
     private boolean answersDue;
     private long checkAtNs = System.nanoTime();
     private volatile boolean closed;
     private volatile boolean ended;
 
-    /** Runs {@code afterTurn} on its thread whenever it has served the sockets and tasks that were ready. */
+    /** Creates a loop whose thread runs {@code afterTurn} whenever it has served the ready sockets and tasks. */
     public SocketLoop(String name, Runnable afterTurn) {
         this.afterTurn = afterTurn;
         try {
@@ -72,12 +75,12 @@ public final class SocketLoop implements AutoCloseable {
         return selector;
     }
 
-    /** A connection waits for answers: {@link Handler#look} will be asked. On the thread of the loop. */
+    /** Schedules calls of {@link Handler#checkOverdue}, since a connection awaits answers. For the loop's thread. */
     public void expectAnswers() {
         answersDue = true;
     }
 
-    /** For what was just read, until the next read of any connection. */
+    /** Returns the read buffer that all connections of this loop share. The next read of any overwrites it. */
     public byte[] buffer() {
         return buffer;
     }
@@ -86,7 +89,9 @@ public final class SocketLoop implements AutoCloseable {
         return Thread.currentThread() == thread;
     }
 
-    /** Runs this soon on the thread of the loop; at once on this thread when the loop has ended. For any thread. */
+    /**
+     * Queues {@code task} for the loop's thread, or runs it at once if the loop has ended. Any thread may call this.
+     */
     public void execute(Runnable task) {
         tasks.add(task);
         if (asleep.get() && asleep.compareAndSet(true, false)) {
@@ -102,7 +107,7 @@ public final class SocketLoop implements AutoCloseable {
             while (!closed) {
                 try {
                     turn();
-                } catch (RuntimeException | Error e) { // such as no memory: whoever is told of such things decides
+                } catch (RuntimeException | Error e) { // the handler decides, as after an OutOfMemoryError
                     thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
                 }
             }
@@ -110,16 +115,17 @@ public final class SocketLoop implements AutoCloseable {
         } catch (IOException e) {
             LOG.log(System.Logger.Level.ERROR, "cannot wait for the sockets of clients any more; restart this node", e);
         }
-        ended = true; // from here on either this finds a task, or the thread that brings it
+        ended = true; // from now on, either the drain below or execute() runs each task
         while (!tasks.isEmpty()) {
             runTasks();
         }
     }
 
+    /** Waits for socket events or tasks, serves them, and checks for overdue answers. */
     private void turn() throws IOException {
         asleep.set(true);
         if (tasks.isEmpty()) {
-            selector.select(ready, answersDue ? CHECK_MS : 0); // 0: for ever
+            selector.select(ready, answersDue ? CHECK_MS : 0); // 0 means no timeout
         } else {
             selector.selectNow(ready);
         }
@@ -156,7 +162,7 @@ public final class SocketLoop implements AutoCloseable {
         }
     }
 
-    /** The connections of the others have nothing to do with an error in one. */
+    /** Runs {@code task} and logs its exception, so that one connection's failure does not affect the others. */
     private static void perform(Runnable task) {
         try {
             task.run();
@@ -169,7 +175,7 @@ public final class SocketLoop implements AutoCloseable {
         return (Handler) key.attachment();
     }
 
-    /** Ends the thread, and all connections. */
+    /** Asks the loop's thread to end all connections and stop. Does not wait for that. */
     @Override
     public void close() {
         closed = true;

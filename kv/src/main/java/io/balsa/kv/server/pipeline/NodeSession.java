@@ -3,7 +3,7 @@ package io.balsa.kv.server.pipeline;
 /** Numbers the writes of connections that bring no session of their own. One connection uses it at a time. */
 final class NodeSession {
     final long client;
-    /** See {@link io.balsa.kv.store.Caller#owner}. */
+    /** The user that owns the session; see {@link io.balsa.kv.store.Caller#owner}. */
     final long owner;
     private long lastAssigned;
     private long acknowledged;
@@ -17,19 +17,20 @@ final class NodeSession {
         return acknowledged;
     }
 
+    /** Assigns and returns the next sequence number. */
     long assign() {
         return ++lastAssigned;
     }
 
-    /** Notes that the replies up to this number have come. */
+    /** Records that all replies up to {@code sequence} have arrived. */
     void answered(long sequence) {
         acknowledged = sequence;
     }
 
     /**
-     * Takes a number back that never was in the log, so that the next command can have it.
+     * Frees {@code sequence}, which never reached the log, for the next command.
      *
-     * @return false when a later one was given out as well: the session is of no use any more
+     * @return false if a later number was assigned too, in which case the caller must drop the session
      */
     boolean rollBack(long sequence) {
         if (sequence != lastAssigned) {
@@ -39,7 +40,7 @@ final class NodeSession {
         return true;
     }
 
-    /** Takes back this number and all later ones, none of which is in the log or on its way there. */
+    /** Frees {@code sequence} and all later numbers. None of them may be in the log or on its way there. */
     void rollBackFrom(long sequence) {
         lastAssigned = sequence - 1;
     }

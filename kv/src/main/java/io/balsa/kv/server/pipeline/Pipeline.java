@@ -24,9 +24,9 @@ import io.balsa.kv.store.Effects;
 /**
  * Brings one connection's requests to the leader and its answers back, in order, whoever leads meanwhile.
  *
- * <p>All requests at hand are submitted before the first answer is awaited. When one of them must be tried again, it
- * and everything after it are submitted again, under the same session and the same numbers: whatever was executed
- * already gives its stored reply (thesis §6.3). Therefore
+ * <p>All requests of a batch are submitted before the first answer is awaited. When one must be retried, it and all
+ * later ones are submitted again, under the same session and sequence numbers. A command that was executed already
+ * gives its stored reply (thesis §6.3). These invariants follow:
  * <ul>
  * <li>no number is submitted after one before it was refused, until that one was submitted again;
  * <li>a client's writes under two sessions are never under way at once, since no number keeps them in order;
@@ -34,13 +34,14 @@ import io.balsa.kv.store.Effects;
  * <li>when time runs out, what certainly was not executed is refused as such, and all else is {@code UNKNOWN}; the
  * session is then given up, since it could not tell the next number.
  * </ul>
- * Not for several threads.
+ * A socket loop drives a batch without blocking, by {@link #begin} and {@link #advance}. A thread that may block drives
+ * it, or finishes it, by {@link #run}. The class is not thread-safe.
  */
 public final class Pipeline {
     /** Takes the answers in order. */
     @FunctionalInterface
     public interface Answers {
-        /** Takes the next one; returns false when the one after it should be kept back for a while. */
+        /** Takes the reply to the slot at {@code position}. Returns false to ask for a pause before the next reply. */
         boolean add(int position, KvReply reply) throws IOException;
     }
 
@@ -48,15 +49,15 @@ public final class Pipeline {
     public enum Progress {
         /** Every slot is answered. */
         DONE,
-        /** An answer will come. */
+        /** An answer is outstanding, and the wake-up callback runs when it arrives. */
         PENDING,
-        /** {@link #run} must do the rest. */
+        /** The batch cannot go on without blocking, so {@link #run} must finish it. */
         STUCK
     }
 
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
-    /** A thread that must not wait has to copy what the socket does not take. */
+    /** A longer reply is left to {@link #run}, since the loop would have to copy what the socket does not take. */
     private static final long MAX_COPIED_REPLY_BYTES = 128 << 10;
     private static final Result NO_LEADER = new Result.Refused(
         new KvReply.Failure(Code.UNAVAILABLE, "no leader is known here; not executed"), true);
@@ -64,23 +65,24 @@ public final class Pipeline {
     private static final KvReply NOT_KEPT = new KvReply.Failure(Code.UNKNOWN,
         "it was executed, but its result is no longer kept; read before doing it again");
 
-    /** What a result means for its slot. */
+    /** Says what the result of an attempt means for its slot. */
     private enum Verdict {
-        /** It has its answer, from the state machine. */
+        /** The slot has its answer from the state machine. */
         ANSWERED,
-        /** Certainly not executed, and answered so. */
+        /** The command was certainly not executed, and the slot's reply says so. */
         REFUSED,
-        /** Time is up and it may have been executed. */
+        /** The command is not retried any more, and may have been executed. */
         UNKNOWN,
-        /** Certainly not executed, since its session is gone or counts otherwise; it may run under another. */
+        /** The command was not executed: its session is gone or expects another number. It gets a new session. */
         EXPIRED,
-        /** To be submitted again as it is. */
+        /** The command is to be submitted again, unchanged. */
         AGAIN
     }
 
     private final Router router;
+    /** The route to the local replica that {@link #run} uses. */
     private final Route blockingRoute;
-    /** The local route for a thread that must not wait. */
+    /** The route to the local replica that {@link #begin} uses, on a thread that must not block. */
     private final Route nonBlockingRoute;
     private final ConnectionReads reads;
     private final SessionPool sessions;
@@ -95,11 +97,11 @@ public final class Pipeline {
     private long deadlineNs;
     /** The first slot whose answer was not handed out. */
     private int next;
-    /** Whether attempts are under way that {@link #begin} made. */
+    /** Whether attempts that {@link #begin} submitted are in flight. */
     private boolean begun;
     /** The shared route to which {@link #begin} gave this batch, and which counts its replies; or null. */
     private Route sharedRoute;
-    /** Whether this batch has the memory for its replies from the log of this member. */
+    /** Whether memory is reserved for the replies that this member's log will give to the batch. */
     private boolean hasRoom;
     /** Whether a script of this batch was outdated, after which the leader's state has a time within the batch. */
     private boolean wasOutdated;
@@ -108,7 +110,7 @@ public final class Pipeline {
         this(router, new ConnectionReads(), null, sessions, requestDeadlineNs, CallClock.SYSTEM);
     }
 
-    /** Makes the pipeline of a connection; {@code shared} asks for the reads of the thread that must not wait. */
+    /** Creates the pipeline of a connection; {@code shared} batches the read index requests of its socket loop. */
     public Pipeline(Router router, ConnectionReads reads, SharedReads shared, SessionPool sessions,
                     long requestDeadlineNs, CallClock clock) {
         this.router = router;
@@ -120,12 +122,12 @@ public final class Pipeline {
         this.clock = clock;
     }
 
-    /** From now on this connection's requests are answered here or not at all. */
+    /** Turns forwarding off for good: later requests that need the leader get NOTLEADER at a follower. */
     public void direct() {
         direct = true;
     }
 
-    /** Sets for whom the next batch is executed. A session stays with its user. */
+    /** Sets the caller of the next batch. If the user changes, the former user's session returns to the pool. */
     public void actFor(Caller next) {
         if (next.owner() != caller.owner()) {
             close();
@@ -134,7 +136,7 @@ public final class Pipeline {
         nonBlockingRoute.actFor(next);
     }
 
-    /** Takes slots to be answered, and submits them if that is possible here and now. Does not wait. */
+    /** Starts a batch, and submits its slots if that is possible without blocking. */
     public void begin(List<Slot> slots) {
         start();
         if (!router.levels().passes(slots)) {
@@ -146,7 +148,7 @@ public final class Pipeline {
             if (slot.needsNumber() && session == null) {
                 session = sessions.take(caller.owner());
                 if (session == null) {
-                    return; // one must be opened
+                    return; // run() has to open a session
                 }
             }
         }
@@ -165,9 +167,9 @@ public final class Pipeline {
     }
 
     /**
-     * Hands out the answers that are there. Does not wait.
+     * Passes the replies that have arrived to {@code answers}, in order. Does not block.
      *
-     * @param wake called when it can go on, perhaps more than once, after {@link Progress#PENDING}
+     * @param wake runs after {@link Progress#PENDING} when the batch can go on, perhaps more than once
      */
     public Progress advance(List<Slot> slots, Answers answers, Runnable wake) throws IOException {
         boolean goesOn = true;
@@ -196,13 +198,13 @@ public final class Pipeline {
         return Progress.DONE;
     }
 
-    /** Answers every slot, or those left of a batch that was begun. */
+    /** Blocks until every slot is answered, retrying until the deadline. Continues a batch that was begun. */
     public void run(List<Slot> slots, Answers answers) throws IOException {
         if (!running) {
             start();
         }
         if (!begun) {
-            // The rest needs time too.
+            // Half of the timeout is kept for the requests themselves.
             router.levels().await(slots, reads.needed(), clock.toSystemNs(deadlineNs - requestDeadlineNs / 2));
         }
         while (next < slots.size()) {
@@ -216,6 +218,7 @@ public final class Pipeline {
         end();
     }
 
+    /** Resets the position, deadline and backoff for a new batch. */
     private void start() {
         running = true;
         wasOutdated = false;
@@ -225,6 +228,7 @@ public final class Pipeline {
         pauseNs = FIRST_PAUSE_NS;
     }
 
+    /** Ends the batch, and releases the memory that was reserved for its replies. */
     private void end() {
         running = false;
         if (reads.room() != null) {
@@ -241,7 +245,10 @@ public final class Pipeline {
         }
     }
 
-    /** Gives the session back, if nothing under it is open, and the room of the replies that were not handed out. */
+    /**
+     * Releases the shared route and the session. The session returns to the pool unless a batch is unfinished. The
+     * pipeline stays usable.
+     */
     public void close() {
         closeSharedRoute();
         if (session != null && !running) {
@@ -250,7 +257,10 @@ public final class Pipeline {
         session = null;
     }
 
-    /** Gives every write that has none its number, under this connection's session. */
+    /**
+     * Assigns sequence numbers to the writes from {@code first} on that lack one. Blocks if a session has to be opened;
+     * if that fails, the write gets the failure as its reply.
+     */
     private void numberFrom(List<Slot> slots, int first) {
         for (int i = first; i < slots.size(); i++) {
             final Slot slot = slots.get(i);
@@ -299,14 +309,16 @@ public final class Pipeline {
         return clock.toSystemNs(deadlineNs);
     }
 
+    /** Sleeps before a retry, with a growing backoff that ends at the deadline. */
     private void pause() {
         clock.pause(Math.min(pauseNs, deadlineNs - clock.nowNs()));
-        pauseNs = Math.min(pauseNs + pauseNs / 8, MAX_PAUSE_NS); // slowly: a hand-over is soon over
+        pauseNs = Math.min(pauseNs + pauseNs / 8, MAX_PAUSE_NS); // a leadership transfer is short
         if (lastRound == LastRound.FINE) {
             lastRound = LastRound.REFUSED;
         }
     }
 
+    /** Returns the route for the next round, or empty if the batch needs a leader and none is known. */
     private Optional<Route> route() {
         final Optional<Route> way =
             direct ? Optional.of(blockingRoute) : router.route(blockingRoute, reads, lastRound, systemDeadlineNs());
@@ -315,7 +327,10 @@ public final class Pipeline {
         return way;
     }
 
-    /** Submits what has no answer, or goes on with what was begun, and waits for one answer after the other. */
+    /**
+     * Submits the unanswered slots, unless {@link #begin} has done so, and awaits their results in order. The round
+     * ends at the first slot that has to be retried.
+     */
     private void round(List<Slot> slots, Answers answers) throws IOException {
         answerKnown(slots, answers);
         if (next == slots.size()) {
@@ -353,7 +368,7 @@ public final class Pipeline {
         }
     }
 
-    /** Reserves the memory for the replies. The wait for it does not count against the deadline. */
+    /** Reserves memory for the replies, and tells whether it succeeded. A wait extends the deadline by its length. */
     private boolean takeRoom(List<Slot> slots, boolean mayWait) {
         if (!hasRoom) {
             final long sinceNs = mayWait ? clock.nowNs() : 0;
@@ -363,12 +378,17 @@ public final class Pipeline {
         return hasRoom;
     }
 
+    /** Hands out replies from {@code next} on, up to the first slot that has none. */
     private void answerKnown(List<Slot> slots, Answers answers) throws IOException {
         while (next < slots.size() && slots.get(next).reply != null) {
             handOut(slots, answers);
         }
     }
 
+    /**
+     * Passes the reply of slot {@code next} to {@code answers}, advances {@code next}, and returns what {@code answers}
+     * returned.
+     */
     private boolean handOut(List<Slot> slots, Answers answers) throws IOException {
         final Slot slot = slots.get(next);
         if (slot.isWatched) {
@@ -380,6 +400,7 @@ public final class Pipeline {
         return goesOn;
     }
 
+    /** Submits the unanswered slots from {@code first} on, and stops where a slot could overtake an earlier one. */
     private void submit(Route way, List<Slot> slots, int first) {
         final boolean isLocal = way.equals(nonBlockingRoute) || way.equals(blockingRoute);
         Slot lastWrite = null;
@@ -419,7 +440,7 @@ public final class Pipeline {
         }
     }
 
-    /** Decides what a result means, and sets the slot's answer if it is final. */
+    /** Returns what {@code result} means for {@code slot}, and sets the slot's reply if the result is final. */
     private Verdict judge(Slot slot, Result result) {
         final boolean late = clock.nowNs() >= deadlineNs || Thread.currentThread().isInterrupted();
         return switch (result) {
@@ -465,7 +486,7 @@ public final class Pipeline {
     private Verdict refuse(Slot slot, KvReply.Failure failure) {
         if (slot.unknown) {
             slot.reply = new KvReply.Failure(Code.UNKNOWN, "it may have been executed, or may yet be: "
-                + failure.message().replace("; not executed", ""));
+                + failure.reason());
             return Verdict.UNKNOWN;
         }
         slot.reply = failure.code() == Code.NOTLEADER ? notLeader()
@@ -473,6 +494,7 @@ public final class Pipeline {
         return Verdict.REFUSED;
     }
 
+    /** Returns a redirect to the leader for a direct connection, and UNAVAILABLE for any other. */
     private KvReply.Failure notLeader() {
         return direct ? router.notLeader()
             : new KvReply.Failure(Code.UNAVAILABLE, "no leader took it in time; not executed");

@@ -58,7 +58,7 @@ public final class Router {
         return levels;
     }
 
-    /** Sets who answers a script's INFO and PUBSUB. */
+    /** Sets the function that answers a script's INFO and PUBSUB calls. */
     public void answerScriptsBy(Function<NodeRequest, KvReply> answers) {
         scripts.askNodeBy(answers);
     }
@@ -67,6 +67,7 @@ public final class Router {
         return forwarder;
     }
 
+    /** Returns the registry of clients that are blocked on keys. */
     public KeyWaiters waiters() {
         return waiters;
     }
@@ -90,20 +91,24 @@ public final class Router {
         return local(reads, null);
     }
 
-    /** Returns a local route for a thread that must not wait. */
+    /** Returns a local route, which is non-blocking if {@code shared} is given to request its read indexes. */
     Route local(ConnectionReads reads, SharedReads shared) {
         return new ScriptRoute(new LocalRoute(replica, machine, gate, shared, reads, this::usersAreConfirmed), runner);
     }
 
-    /** Tells whether entries bound their own memory. Until they do, a write on large values is tried before the log. */
+    /**
+     * Tells whether the group's level lets entries bound their own memory. Below that level, a write on large values
+     * gets a dry run before it is proposed.
+     */
     boolean countsWork() {
         return replica.leadership().level() >= Levels.COUNTED_WORK;
     }
 
     /**
-     * Takes the memory for what the log of this member will answer to some slots, and tells whether it is there.
+     * Reserves memory in {@code room} for the replies to the logged commands from slot {@code first} on, and tells
+     * whether it succeeded.
      *
-     * @param mayTakeTime whether this thread may try a command out
+     * @param mayTakeTime whether this thread may do a dry run; if not, a command that needs one yields false
      */
     boolean expect(List<Slot> slots, int first, ReplyRoom room, boolean mayTakeTime) {
         long bytes = 0;
@@ -124,25 +129,28 @@ public final class Router {
         return room.expect(bytes, dryRun);
     }
 
-    /** Tells whether the replica in this process serves such a batch. Does not wait. */
+    /** Tells whether the local replica serves a batch of this consistency without forwarding. Does not block. */
     boolean servesHere(Reading reading) {
         return serves(replica.leadership(), reading);
     }
 
-    /** At level 1 the leader may be an older program, which tells its followers no read index. */
+    /**
+     * Tells whether this member leads, or may serve {@code reading} as a follower. At level 1 a follower serves only
+     * stale reads, since an older leader gives it no read index.
+     */
     private static boolean serves(Leadership known, Reading reading) {
         return known.leads() || reading.equals(Reading.STALE)
             || (!reading.equals(Reading.LEADER) && known.level() >= Levels.MEMBERS);
     }
 
     /**
-     * Returns the route to the member that serves a batch: this one, or the leader if it is known.
+     * Returns {@code local} if this member serves the batch, or else a route to the leader; empty if none is known.
      *
-     * @param local this connection's route to the replica beside it
+     * @param local the connection's route to the replica in this process
      */
     Optional<Route> route(Route local, ConnectionReads reads, LastRound last, long deadlineNs) {
         final Leadership known = replica.leadership();
-        // A member that stopped by itself says so, rather than be passed by: its operator must notice.
+        // A failed member reports its failure instead of forwarding, so that its operator notices.
         if (serves(known, reads.needed()) || replica.hasFailed()) {
             return Optional.of(local);
         }

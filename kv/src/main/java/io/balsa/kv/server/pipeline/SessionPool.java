@@ -30,6 +30,7 @@ public final class SessionPool {
         idle.clear();
     }
 
+    /** Adds an idle session, and drops the least recently used one if the pool is over its capacity. */
     synchronized void giveBack(NodeSession session) {
         idle.push(session);
         if (idle.size() > capacity) {

@@ -9,7 +9,7 @@ import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.server.route.Route.Result;
 import io.balsa.kv.server.route.Slot;
 
-/** Finds out what became of writes that were under way behind one that has no answer. */
+/** Determines the outcome of the writes that were in flight behind a write without an answer. */
 final class Settlement {
     /** How long to wait for the results of all abandoned attempts of a round together. */
     private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -17,12 +17,12 @@ final class Settlement {
     private Settlement() {
     }
 
-    /** Returns the {@link System#nanoTime} at which a settlement ends that begins now. */
+    /** Returns the deadline, by {@link System#nanoTime}, of a settlement that begins now. */
     static long deadlineNs(CallClock clock) {
         return clock.toSystemNs(clock.nowNs() + TIMEOUT_NS);
     }
 
-    /** Gives the later writes the same refusal, since a session executes its numbers in order. */
+    /** Copies the refusal at {@code position} to the later writes, since a session executes its numbers in order. */
     static void refuseAfter(List<Slot> slots, int position) {
         for (final Slot later : slots.subList(position + 1, slots.size())) {
             if (later.isNumberedHere()) {
@@ -31,7 +31,10 @@ final class Settlement {
         }
     }
 
-    /** Ends the attempts from here on, before the numbers that they had are forgotten. */
+    /**
+     * Briefly awaits the attempts from slot {@code start} on, and sets {@code unknown} on each write that may have been
+     * executed. Call it before their sequence numbers are forgotten.
+     */
     static void settleFrom(List<Slot> slots, int start, CallClock clock) {
         final long untilNs = deadlineNs(clock);
         for (final Slot slot : slots.subList(start, slots.size())) {
@@ -41,7 +44,10 @@ final class Settlement {
         }
     }
 
-    /** Ends the attempt under way, notes whether it may yet be executed, and returns its answer or null. */
+    /**
+     * Awaits and clears the attempt of a write, and sets {@code slot.unknown} if the attempt is lost. Returns the reply
+     * if the write was executed, or else null. The attempt of a harmless call is only cleared.
+     */
     static KvReply settle(Slot slot, long untilNs) {
         final Attempt attempt = slot.attempt;
         slot.attempt = null;

@@ -12,17 +12,17 @@ import io.balsa.kv.server.Replica;
 import io.balsa.raft.Reading;
 
 /**
- * Keeps how one connection reads, and how old its last read was.
+ * Keeps the read consistency of one connection, and the staleness of its last read.
  *
  * <p>A batch is either for the leader, or holds only reads that this member serves in one way. It begins when the batch
  * before is answered, which orders the reads at this member with the connection's writes at the leader. Not for several
  * threads.
  */
 public final class ConnectionReads {
-    /** Null for the reads of the member itself, which are short. */
+    /** Reserves memory for replies. It is null for the member's own reads, which are short. */
     private ReplyRoom room;
     private Reading chosen = Reading.LEADER;
-    /** Null until the batch holds a request for the store. */
+    /** The consistency of the current batch; null until the batch holds a request for the store. */
     private Reading ofBatch;
     /** Whether the state of this member may lack a write of this connection. */
     private boolean behindOwnWrites;
@@ -36,7 +36,7 @@ public final class ConnectionReads {
         room = replies;
     }
 
-    /** As {@link ReplyRoom#build}. */
+    /** Runs {@code read} within the reply budget, as {@link ReplyRoom#build} does, or unbounded if there is none. */
     Route.Result build(Function<LongPredicate, Route.Result> read) {
         return room == null ? read.apply(bytes -> true) : room.build(read);
     }
@@ -58,7 +58,7 @@ public final class ConnectionReads {
         ofBatch = null;
     }
 
-    /** Counts a request into the batch. Returns false when it must wait for the next one. */
+    /** Admits {@code request} to the batch. Returns false if it needs another consistency, and so the next batch. */
     public boolean admit(Request request) {
         return switch (request) {
             case Request.Plain(Call call) ->
@@ -79,7 +79,10 @@ public final class ConnectionReads {
         return ofBatch.equals(reading);
     }
 
-    /** Returns what the reads of this batch ask of the replica. */
+    /**
+     * Returns the consistency that this batch needs. A read of bounded staleness becomes linearizable while this member
+     * may lack one of the connection's writes.
+     */
     public Reading needed() {
         if (ofBatch == null) {
             return Reading.LEADER;
@@ -99,7 +102,7 @@ public final class ConnectionReads {
         servedAgeMs = ageMs == Long.MAX_VALUE ? ReadingWords.UNKNOWN_AGE : ageMs;
     }
 
-    /** Notes the answer to a call, in the order of the connection. */
+    /** Records the age of a read, or that this member may lack a write. Call it for each reply, in order. */
     public void answered(Call call, KvReply reply) {
         if (call instanceof Call.Update update && !update.command().isRead()) {
             behindOwnWrites = true;

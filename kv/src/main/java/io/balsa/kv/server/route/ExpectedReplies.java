@@ -33,7 +33,7 @@ public final class ExpectedReplies {
         longestWritten = 0;
     }
 
-    /** Notes in each slot that is new since the last call how long its reply would be, and returns the sum. */
+    /** Sets {@code expectedBytes} in each slot that was added since the last call, and returns their sum. */
     public long count(List<Slot> slots, KvView view) {
         long bytes = 0;
         for (; next < slots.size(); next++) {
@@ -45,6 +45,7 @@ public final class ExpectedReplies {
         return bytes;
     }
 
+    /** Estimates the bytes of the reply to {@code command}, and updates {@code longestWritten} for a write. */
     private long of(Command command, KvView view) {
         if (command.op() == OpCode.TRANSACTION) {
             long bytes = 0;
@@ -54,7 +55,7 @@ public final class ExpectedReplies {
             return Math.min(bytes, Limits.REPLY_BYTES);
         }
         if (command.needs(Needs.EFFORT | Needs.LEADER_RUN)) {
-            return command.runsAtLeader() ? 1 : longestWritten; // the former only to be watched
+            return command.runsAtLeader() ? 1 : longestWritten; // 1 makes the pipeline watch a script's reply
         }
         if (command.isRead()) {
             final KvReply reply = view.read(command, Work.ofEntry(Work.STEPS, Limits.REPLY_BYTES));

@@ -10,15 +10,16 @@ import io.balsa.kv.store.KvStateMachine;
 import io.balsa.raft.spi.GuardedLogger;
 
 /**
- * Refuses commands by which the state would outgrow the heap of this member or of one that it leads. Asked before a
- * command is proposed: what is in the log is executed by all. Reads, deletes and writes that make a value shorter pass.
- * For any thread.
+ * Refuses commands by which the state would outgrow the heap of this member or of a follower. The gate is asked before
+ * a command is proposed, since every member must execute what is in the log. Reads, deletes and writes that shorten a
+ * value always pass. The class is thread-safe.
  */
 public final class GrowthGate {
     /** The answer of {@link #admit} to a command that may not be proposed. */
     static final long REFUSED = -1;
 
     private final KvStateMachine machine;
+    /** The bytes of growth that are reserved for commands in flight. */
     private final AtomicLong underWay = new AtomicLong();
     private final Fullness fullness = new Fullness(GuardedLogger.of("io.balsa.kv.server.GrowthGate")::log);
     private volatile long followersLimit = Long.MAX_VALUE;
@@ -27,12 +28,12 @@ public final class GrowthGate {
         this.machine = machine;
     }
 
-    /** Sets the least that a follower's heap has for the state. */
+    /** Sets the smallest limit on the state's size that any follower has reported. */
     public void followersLimit(long bytes) {
         followersLimit = bytes;
     }
 
-    /** Returns how large the state may grow. */
+    /** Returns the size in bytes to which the state may grow. */
     public long limit() {
         return Math.min(machine.share().growth(), followersLimit);
     }
@@ -42,7 +43,10 @@ public final class GrowthGate {
         return fullness.update(machine.heapBytes(), limit(), false, System.nanoTime());
     }
 
-    /** Returns what the command may add, for {@link #settled} when its fate is known, or {@link #REFUSED}. */
+    /**
+     * Reserves the bytes by which {@code command} may grow the state and returns them, or returns {@link #REFUSED}. The
+     * caller passes the bytes to {@link #settled} when the outcome is known.
+     */
     long admit(Command command) {
         final long unpacking = Footprint.unpacking(machine.view(), command);
         final long maxGrowth = Footprint.growthAtMost(command) + unpacking;
@@ -63,7 +67,7 @@ public final class GrowthGate {
         return HeapShare.allowance(machine.heapBytes(), Math.max(0, room() - underWay.get()));
     }
 
-    /** Admits this growth, for {@link #settled}, if there is room for it. */
+    /** Reserves {@code growth} bytes until {@link #settled}, and returns false if they would exceed the limit. */
     boolean tryReserve(long growth) {
         if (machine.heapBytes() + underWay.addAndGet(growth) <= limit()) {
             return true;
@@ -79,7 +83,7 @@ public final class GrowthGate {
         }
     }
 
-    /** Notes that a write is refused, and returns its answer. */
+    /** Records that the store is full, and returns the OOM error for a refused write. */
     public KvReply.Failure refusal() {
         fullness.update(machine.heapBytes(), limit(), true, System.nanoTime());
         return new KvReply.Failure(KvReply.Code.OOM, "command not allowed: the state takes "

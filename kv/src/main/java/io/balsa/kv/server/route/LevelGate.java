@@ -19,14 +19,15 @@ import io.balsa.raft.SubmitOutcome.Reason;
 import io.balsa.raft.spi.Levels;
 
 /**
- * Holds back a command until the group has committed its level, since older members would stop at it. A command with
- * {@link io.balsa.kv.store.Needs} also waits for the first time in the state. For any thread.
+ * Holds back a command until the group has committed the command's feature level, since older members would stop at it.
+ * A command with {@link io.balsa.kv.store.Needs} also waits until the state has a cluster time. The class is
+ * thread-safe.
  */
 public final class LevelGate {
     private static final KvReply.Failure NOT_YET = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
         "the group is starting or has no leader, and cannot take this command yet; not executed. Try again");
     private static final long TIME_POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    /** The engine ends a wait for a level. A caller adds so much to its deadline, for a loop that hangs. */
+    /** The engine times out a wait for a level. A caller waits this much longer, in case the engine's loop hangs. */
     private static final long SLACK_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Replica replica;
@@ -51,7 +52,7 @@ public final class LevelGate {
     /** Tells whether all slots may be submitted. Does not wait. */
     public boolean passes(List<Slot> slots) {
         if (level() >= Levels.newest() && machine.view().knowsTime()) {
-            return true; // every command does, and none need be parsed for its level
+            return true; // every command passes, so none need be parsed for its level
         }
         for (int i = 0; i < slots.size(); i++) {
             if (isHeld(slots.get(i))) {
@@ -88,19 +89,22 @@ public final class LevelGate {
         }
     }
 
-    /** Waits until a level is committed and returns null, or returns the refusal of what needs it. */
+    /** Waits until level {@code needed} is committed and returns null, or returns an error that names {@code what}. */
     public KvReply.Failure await(String what, int needed, long deadlineNs) {
         return refusal(what, needed, awaitLevel(needed, deadlineNs));
     }
 
-    /** Tells {@code then} what {@link #await(String, int, long)} would return. Does not wait. */
+    /** Passes to {@code then} what {@link #await(String, int, long)} would return. Does not block. */
     @SuppressWarnings("FutureReturnValueIgnored") // the wait never fails
     public void ask(String what, int needed, Duration timeout, Consumer<KvReply.Failure> then) {
         replica.awaitLevel(needed, timeout)
             .thenAccept(obstacle -> then.accept(refusal(what, needed, isSettled(obstacle))));
     }
 
-    /** Returns false when time is up and the group may have the level, or be about to reach it. */
+    /**
+     * Waits for level {@code needed}, and tells whether the answer is definite: the level is reached, or the group is
+     * known to lack an upgrade. Returns false if the wait ended without either.
+     */
     private boolean awaitLevel(int needed, long deadlineNs) {
         if (needed <= level()) {
             return true;
@@ -117,10 +121,15 @@ public final class LevelGate {
         }
     }
 
+    /** Tells whether a wait ended definitely: with the level, or with the finding that the group lacks it. */
     private static boolean isSettled(Optional<Reason> obstacle) {
         return obstacle.map(reason -> reason == Reason.NOT_UPGRADED).orElse(true);
     }
 
+    /**
+     * Returns null if level {@code needed} is committed; otherwise a final error if {@code isSettled}, or a temporary
+     * one.
+     */
     private KvReply.Failure refusal(String what, int needed, boolean isSettled) {
         final int level = level();
         if (needed <= level) {

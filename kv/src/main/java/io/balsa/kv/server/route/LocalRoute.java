@@ -27,7 +27,7 @@ import io.balsa.raft.spi.Levels;
 public final class LocalRoute implements Route {
     public static final KvReply.Failure UNCONFIRMED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
         "this node could not learn from a leader who has access; not executed. Try later, or with the cluster key");
-    /** Tried again, since a new leader knows the clocks within a moment. */
+    /** This refusal is retried, since a new leader learns the members' clocks within a moment. */
     private static final Result TIME_LAGS = new Result.Refused(Lifetimes.TIME_LAGS, true);
     private static final Result TOO_MUCH_AT_ONCE = Result.Refused.of(KvReply.Code.OOM, "this needs more memory than "
         + "the heap has for one request; not executed. Do less at a time, delete keys, or give the nodes more heap",
@@ -37,7 +37,7 @@ public final class LocalRoute implements Route {
     private final KvStateMachine machine;
     private final GrowthGate gate;
     private final CommandEncoder encoder = new CommandEncoder();
-    /** Null: this route asks for its reads itself. */
+    /** Batches the read index requests of a socket loop, or is null if this route makes its own. */
     private final SharedReads shared;
     private final ConnectionReads reads;
     private final BooleanSupplier usersAreConfirmed;
@@ -49,7 +49,9 @@ public final class LocalRoute implements Route {
         this(replica, machine, gate, null, new ConnectionReads(), () -> true);
     }
 
-    /** Makes the route of one connection. Where {@code shared} asks for its reads, nothing here waits. */
+    /**
+     * Creates the route of one connection. With {@code shared} it serves a socket loop; with null, a blocking thread.
+     */
     public LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate, SharedReads shared,
                       ConnectionReads reads, BooleanSupplier usersAreConfirmed) {
         this.replica = replica;
@@ -60,13 +62,17 @@ public final class LocalRoute implements Route {
         this.usersAreConfirmed = usersAreConfirmed;
     }
 
-    /** A store without users names no caller in its log, which programs of level 1 must be able to read. */
+    /**
+     * Sets the caller of later calls. While the store has no users, a holder of the cluster key is logged as anonymous,
+     * so that programs of level 1 can read the log.
+     */
     @Override
     public void actFor(Caller next) {
         caller = next;
         encoder.actFor(next.holdsKey() && machine.users().isInitial() ? Caller.ANONYMOUS : next);
     }
 
+    /** Proposes {@code command}, unless it needs too much memory or would start a TTL while the cluster time lags. */
     @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
         if (couldEndEarly(command)) {
@@ -79,16 +85,18 @@ public final class LocalRoute implements Route {
             return new Unsent(TOO_MUCH_AT_ONCE);
         }
         final long growth = gate.admit(command);
-        // A follower leaves it to the leader. Where nothing may wait it is tried again.
-        if (growth == GrowthGate.REFUSED && (shared != null || replica.leadership().leads())) {
+        // On the socket loop the refusal is provisional: the pipeline retries on a thread that may block.
+        if (growth == GrowthGate.REFUSED && checksAdmission()) {
             final Write refused = new Write(gate, 0, false);
-            refused.complete(new Result.Refused(gate.refusal(), shared != null));
+            refused.complete(new Result.Refused(gate.refusal(), isNonBlocking()));
             return refused;
         }
         return offer(encoder.execute(client, sequence, acknowledged, withAllowance(command)), Math.max(0, growth));
     }
 
-    /** Hands over the effects of a script run, which has measured their growth. */
+    /**
+     * Proposes the {@code effects} of a script run, which has measured that they add {@code growth} bytes to the state.
+     */
     public Attempt submit(long client, long sequence, long acknowledged, Command effects, long growth) {
         if (couldEndEarly(effects)) {
             return new Unsent(TIME_LAGS);
@@ -98,15 +106,29 @@ public final class LocalRoute implements Route {
             : new Unsent(new Result.Refused(gate.refusal(), false));
     }
 
-    /** Returns a command as it goes into the log. */
+    /**
+     * Returns {@code command} as it is logged: with the current memory allowance, if the group's level supports that.
+     */
     public Command withAllowance(Command command) {
         return replica.leadership().level() >= Levels.COUNTED_WORK ? command.allowing(gate.allowance()) : command;
     }
 
-    /** A follower leaves it to the leader. */
+    /** Tells whether to refuse {@code command} because it starts a TTL that a lagging cluster time could cut short. */
     private boolean couldEndEarly(Command command) {
-        return machine.timeLags() && (shared != null || replica.leadership().leads())
-            && Lifetimes.areStartedBy(command);
+        return machine.timeLags() && checksAdmission() && Lifetimes.areStartedBy(command);
+    }
+
+    /**
+     * Tells whether this route refuses writes for a full store or a lagging time. A follower's blocking route leaves
+     * that to the leader. A non-blocking route always checks, since its refusals are retried.
+     */
+    private boolean checksAdmission() {
+        return isNonBlocking() || replica.leadership().leads();
+    }
+
+    /** Tells whether this route serves a socket loop, whose thread must not block. */
+    private boolean isNonBlocking() {
+        return shared != null;
     }
 
     @Override
@@ -122,7 +144,7 @@ public final class LocalRoute implements Route {
 
     @Override
     public void flush() {
-        // offered is sent
+        // Each call was offered to the replica when it was submitted.
     }
 
     @Override
@@ -130,14 +152,16 @@ public final class LocalRoute implements Route {
         barrier = null;
     }
 
+    /** Proposes the first {@code length} bytes of the encoder's buffer, for which {@code growth} bytes are reserved. */
     private Attempt offer(int length, long growth) {
         final Write write = new Write(gate, growth, caller.holdsKey());
         write.onOffered(replica.offer(encoder.buffer(), 0, length, write));
         return write;
     }
 
+    /** Starts a read that bypasses the log, behind the read barrier of this round or of the socket loop. */
     private Attempt look(Call.Look look) {
-        if (shared != null) {
+        if (isNonBlocking()) {
             barrier = shared.next(reads.needed());
         } else if (barrier == null) {
             barrier = new ReadBarrier(reads.needed());
@@ -146,7 +170,7 @@ public final class LocalRoute implements Route {
         return new Read(barrier, look, this);
     }
 
-    /** Reads only when awaited: by then this connection's earlier writes are applied here. */
+    /** Executes a read only when it is awaited, since by then the connection's earlier writes are applied here. */
     private record Read(ReadBarrier barrier, Call.Look look, LocalRoute route) implements Attempt {
         @Override
         public boolean isRefused() {
@@ -187,11 +211,14 @@ public final class LocalRoute implements Route {
         }
     }
 
-    /** Waits until a command is committed; the answer is its reply. */
+    /** Receives the outcome of a proposed command from the replica. */
     private static final class Write extends ReplicaCall implements Completion<KvReply> {
         private final GrowthGate gate;
         private final long growth;
-        /** A key holder was logged as anonymous before this member had applied the users, and is named next time. */
+        /**
+         * Whether an access error is retried. A key holder may have been logged as anonymous before this member had
+         * applied the users; the retry names the caller.
+         */
         private final boolean mayRetry;
 
         /** Holds the growth that {@code gate} admitted until the write is settled. */

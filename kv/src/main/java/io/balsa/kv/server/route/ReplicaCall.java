@@ -8,7 +8,7 @@ import io.balsa.kv.server.route.Route.Result;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftNode;
 
-/** Waits for the replica's answer, which its loop thread gives once. */
+/** Holds the result of an attempt, like a future: one thread completes it, and others await it. */
 public abstract class ReplicaCall implements Attempt {
     /** Links the callbacks that wait for the answer. */
     private record Waiter(Runnable wake, Waiter next) {
@@ -31,7 +31,7 @@ public abstract class ReplicaCall implements Attempt {
         while (!waiters.compareAndSet(next, new Waiter(wake, next))) {
             next = waiters.get();
         }
-        return result == null; // published before this check, so that either side sees the other
+        return result == null; // the waiter is published first, so complete() sees it or this sees the result
     }
 
     @Override
@@ -62,11 +62,11 @@ public abstract class ReplicaCall implements Attempt {
         return result instanceof Result.Answered answered ? answered.reply().keptBytes() : 0;
     }
 
-    /** Takes what the engine returned when the call was offered. */
+    /** Handles the return {@code code} of an offer to the engine: any refusal completes this call. */
     final void onOffered(int code) {
         switch (code) {
             case RaftNode.ACCEPTED -> {
-                // the completion tells the rest
+                // The completion callback delivers the result.
             }
             case RaftNode.OVERLOADED -> refuse(Outcome.Reason.OVERLOADED);
             case RaftNode.TOO_LARGE -> refuse(Outcome.Reason.TOO_LARGE);
@@ -79,6 +79,7 @@ public abstract class ReplicaCall implements Attempt {
         complete(Result.Refused.because(reason));
     }
 
+    /** Publishes {@code outcome}, and runs the registered callbacks on the calling thread. */
     public void complete(Result outcome) {
         result = outcome;
         for (Waiter waiter = waiters.getAndSet(null); waiter != null; waiter = waiter.next) {

@@ -10,17 +10,18 @@ import io.balsa.kv.server.net.ClientBudget;
 import io.balsa.kv.server.route.Route.Result;
 
 /**
- * Keeps the replies of one connection within the member's budget. A reply counts with all its bytes, also those that it
- * shares with the state: it keeps them alive when the state changes. For the thread that has the connection.
+ * Reserves memory for the replies of one connection in the member's budget. A reply counts with all its bytes, even
+ * those that it shares with the state, since it keeps them alive when the state changes. Only the thread that has the
+ * connection calls this class.
  *
- * <p>A read takes its memory while it builds its reply, logged commands before they are offered, and a reply from the
- * leader before it is received. Each waits where there is none. What comes beyond that overdraws the budget.
+ * <p>A read reserves while it builds its reply, a logged command before it is proposed, and a forwarded call before its
+ * reply is received. Each waits if the budget is used up. A reply that exceeds its reservation overdraws the budget.
  */
 public final class ReplyRoom {
     private static final long FIRST_RESERVED_BYTES = 256 << 10;
-    /** Each failed attempt asks for so many times what it had, which bounds the work that is done in vain. */
+    /** After a lack of memory, the next attempt reserves this many times as much, which bounds the wasted work. */
     private static final int GROWTH = 4;
-    /** A reply of up to this part of the budget need not wait behind longer ones. */
+    /** A reply of up to the budget divided by this number need not queue behind longer ones. */
     private static final int PASSING_PART = 16;
     public static final KvReply.Failure NO_ROOM = new KvReply.Failure(KvReply.Code.OVERLOADED,
         "too many large replies wait for their readers at this node; not executed");
@@ -30,10 +31,11 @@ public final class ReplyRoom {
     /** A longer reply counts as this long, so that any one fits and requests still have room. */
     private final long maxBytes;
     private final LongPredicate grant = this::grant;
-    /** For the reply whose turn it is. */
+    /** The bytes reserved for the reply that is written next. */
     private long held;
-    /** For the replies of logged commands behind it, and the bytes of those that have come. The monitor guards both. */
+    /** The bytes reserved for later replies of logged commands. The monitor guards it and {@code arrived}. */
     private long heldBehind;
+    /** The bytes of the watched replies that have arrived and are not yet handed out. */
     private long arrived;
     private boolean expects;
     private long asked;
@@ -47,21 +49,22 @@ public final class ReplyRoom {
     }
 
     /**
-     * Returns the result of a read, or refuses it for lack of memory.
+     * Runs {@code read} within the budget and returns its result, or a refusal for lack of memory.
      *
-     * @param read asks its argument for memory as it goes. It may be called again, and keeps no state alive meanwhile
+     * @param read asks its argument for memory as it goes. It may run again, and must hold no view between runs
      */
     Result build(Function<LongPredicate, Result> read) {
         endExpecting(); // logged commands precede the reads of their batch
         return take(read);
     }
 
-    /** Returns a reply that the member builds itself, as {@link #build} does, or the refusal. */
+    /** Runs {@code builder} within the budget, as {@link #build} does, and returns its reply or {@link #NO_ROOM}. */
     public KvReply reply(Function<LongPredicate, KvReply> builder) {
         return build(memory -> new Result.Answered(builder.apply(memory))) instanceof Result.Answered(KvReply reply)
             ? reply : NO_ROOM;
     }
 
+    /** Runs {@code read}. If memory is lacking and this thread may block, queues for memory and runs it again. */
     private Result take(Function<LongPredicate, Result> read) {
         Result result = attempt(read);
         if (result != null || !mayWait.getAsBoolean()) {
@@ -87,7 +90,9 @@ public final class ReplyRoom {
         return result != null ? result : new Result.Refused(NO_ROOM, false);
     }
 
-    /** Returns null where memory was lacking; {@link #asked} is then what the next attempt should have. */
+    /**
+     * Runs {@code read} once. Returns null if memory was lacking; {@link #asked} is then what the next attempt needs.
+     */
     private Result attempt(Function<LongPredicate, Result> read) {
         asked = 0;
         wasRefused = false;
@@ -100,12 +105,16 @@ public final class ReplyRoom {
         return null;
     }
 
+    /** Reserves {@code bytes} more for the read in progress, and tells whether it succeeded. */
     private boolean grant(long bytes) {
         asked += bytes;
         wasRefused = counted(asked) > held && !resize(asked);
         return !wasRefused;
     }
 
+    /**
+     * Grows or shrinks {@code held} to fit a reply of {@code bytes}, without blocking. Returns false if it cannot grow.
+     */
     private boolean resize(long bytes) {
         final long wanted = counted(bytes);
         if (wanted <= held) {
@@ -118,12 +127,15 @@ public final class ReplyRoom {
         return true;
     }
 
-    /** Many short values in nested arrays take up to half as much again as {@link KvReply#keptBytes} says. */
+    /**
+     * Returns the charge for a reply of {@code bytes}: 0 if it is small, or else half as much again, up to
+     * {@code maxBytes}. Short values in nested arrays take that much more than {@link KvReply#keptBytes} says.
+     */
     private long counted(long bytes) {
         return bytes <= ReadBudget.SMALL_BYTES ? 0 : Math.min(bytes + bytes / 2, maxBytes);
     }
 
-    /** Holds so many bytes for the next reply, and waits for them if it may. Tells whether it has them. */
+    /** Reserves memory for a next reply of {@code bytes}, blocking if this thread may. Tells whether it succeeded. */
     private boolean await(long bytes) {
         if (resize(bytes)) {
             return true;
@@ -140,19 +152,19 @@ public final class ReplyRoom {
         return held > 0;
     }
 
-    /** Takes the memory for a reply that the leader has begun to send, and tells whether it is there. */
+    /** Reserves memory for a reply that the leader has begun to send, and tells whether it succeeded. */
     public boolean receive(long bytes) {
         if (held == 0) {
             return await(bytes);
         }
-        cover(bytes); // two that have each received a part must not wait for each other
+        cover(bytes); // two connections with partial replies must not wait for each other
         return true;
     }
 
     /**
-     * Takes the memory for the replies of logged commands, and tells whether it is there.
+     * Reserves memory for {@code bytes} of replies to logged commands, and tells whether it succeeded.
      *
-     * @param dryRun builds one more of them aside, as a read does; or null
+     * @param dryRun builds one further reply without changing the state, to measure it; or null
      */
     public boolean expect(long bytes, Function<LongPredicate, KvReply> dryRun) {
         expects = true;
@@ -168,12 +180,15 @@ public final class ReplyRoom {
         return true;
     }
 
+    /** Moves the reservation in {@code held} to {@code heldBehind}. */
     private synchronized void moveBehind() {
         heldBehind += held;
         held = 0;
     }
 
-    /** Counts the reply of a slot from the moment that it comes, since that may be longer than expected. */
+    /**
+     * Charges the reply of {@code slot} as soon as {@code call} completes, since the reply may be longer than expected.
+     */
     public void watch(Slot slot, ReplicaCall call) {
         slot.isWatched = true;
         final Runnable count = () -> {
@@ -187,7 +202,7 @@ public final class ReplyRoom {
         }
     }
 
-    /** Returns by how much the replies that have come pass what is held for them. For any thread. */
+    /** Records the arrival of a reply once, and returns the bytes that exceed the reservation. For any thread. */
     private synchronized long arrive(Slot slot, long bytes) {
         if (slot.arrivedBytes != 0) {
             return 0;
@@ -199,7 +214,7 @@ public final class ReplyRoom {
         return more;
     }
 
-    /** Ends the {@link #watch} of a slot whose turn has come. */
+    /** Ends the {@link #watch} of {@code slot}, whose reply is about to be written. */
     public synchronized void unwatch(Slot slot) {
         arrived -= slot.arrivedBytes;
         slot.arrivedBytes = -1;
@@ -213,13 +228,16 @@ public final class ReplyRoom {
         }
     }
 
+    /**
+     * Takes up to {@code limit} bytes that no arrived reply needs out of {@code heldBehind}, and returns the amount.
+     */
     private synchronized long takeFromBehind(long limit) {
         final long taken = Math.clamp(heldBehind - arrived, 0, limit);
         heldBehind -= taken;
         return taken;
     }
 
-    /** Counts the reply that is written next, whatever is left of the budget. */
+    /** Charges the reply that is written next, and overdraws the budget if necessary. Does not block. */
     public void cover(long bytes) {
         final long wanted = counted(bytes);
         if (wanted > held) {
@@ -228,7 +246,7 @@ public final class ReplyRoom {
         }
     }
 
-    /** Lets clients give way if the budget is overdrawn, now that this one has stalled. */
+    /** Evicts stalled clients if the budget is overdrawn. The socket calls this while its own client is stalled. */
     public void stalled() {
         account.overdraw(0);
     }

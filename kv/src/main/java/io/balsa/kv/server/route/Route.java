@@ -11,18 +11,24 @@ import io.balsa.raft.Outcome;
  * the same order. Not for several threads.
  */
 public interface Route extends AutoCloseable {
-    /** Sets for whom the calls are executed, while none is under way. */
+    /** Sets the caller of later calls. No call may be in flight. */
     void actFor(Caller caller);
 
-    /** Hands over an operation; it will not overtake what was submitted before. */
+    /**
+     * Submits {@code command} as number {@code sequence} of session {@code client}, which has all replies up to
+     * {@code acknowledged}. The command does not overtake earlier calls.
+     */
     Attempt submit(long client, long sequence, long acknowledged, Command command);
 
-    /** Hands over an operation again, after so many runs of a script of its batch were outdated at their entries. */
+    /**
+     * Submits a command that may be a retry. {@code outdated} counts the script runs whose effects were rejected
+     * because they no longer held when their entry was applied; it is 0 if there were none.
+     */
     default Attempt resubmit(long client, long sequence, long acknowledged, Command command, int outdated) {
         return submit(client, sequence, acknowledged, command);
     }
 
-    /** Hands over a call that needs no session. */
+    /** Submits a call that needs no session. */
     Attempt submit(Call call);
 
     /** Sends what was submitted. */
@@ -32,15 +38,16 @@ public interface Route extends AutoCloseable {
     @Override
     void close();
 
-    /** A call handed to one member, once. */
+    /** Represents one submission of a call to one member. */
     interface Attempt {
-        /** Tells whether it was refused at once, in which case the calls that depend on it must wait. */
+        /** Tells whether the call is already known to be refused, in which case later calls must not follow it. */
         boolean isRefused();
 
         /**
-         * Runs {@code wake}, perhaps more than once, when the result is there.
+         * Registers {@code wake} to run, perhaps more than once, when the result arrives.
          *
-         * @return false when it is there already, or only {@link #await} can tell
+         * @return false if the caller must not count on {@code wake}: the result is there, or only {@link #await} can
+         *         get it
          */
         default boolean wakeWhenDone(Runnable wake) {
             return false;
@@ -54,7 +61,7 @@ public interface Route extends AutoCloseable {
         Result await(long deadlineNs);
     }
 
-    /** Stands for a call that was refused before it left. */
+    /** Represents a call that was refused before it was sent. */
     record Unsent(Result why) implements Attempt {
         public static final Attempt OVERLOADED = new Unsent(Result.Refused.because(Outcome.Reason.OVERLOADED));
 
@@ -69,9 +76,9 @@ public interface Route extends AutoCloseable {
         }
     }
 
-    /** What became of an attempt, as far as its member could tell. */
+    /** Describes the outcome of an attempt, as far as this member knows it. */
     sealed interface Result {
-        /** It was executed, now or before, or the state machine itself says why not. */
+        /** Holds the state machine's reply: the result of this or an earlier execution, or its own error. */
         record Answered(KvReply reply) implements Result {
             /** Tells whether the command was not executed because its session is gone or expects another number. */
             public boolean isSessionError() {
@@ -98,7 +105,7 @@ public interface Route extends AutoCloseable {
             }
         }
 
-        /** It may have been executed, or may yet be. */
+        /** Says that the outcome is unknown: the call may have been executed, or may yet be. */
         record Lost(String why) implements Result {
         }
     }

@@ -8,30 +8,31 @@ import io.balsa.kv.resp.Request;
 import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Needs;
 
-/** One request of a pipeline on its way to an answer. */
+/** Tracks one request of a pipeline until it has its reply. */
 public final class Slot {
-    /** What must be asked; null when {@link #reply} was known from the start. */
+    /** The call to execute, or null if {@link #reply} was known from the start. */
     public final Call call;
-    /** Whether the numbers below are this member's to choose. */
+    /** Whether this member assigns {@code client} and {@code sequence}, since the client has no session of its own. */
     public final boolean numberedHere;
     public long client;
-    /** 0 until one is assigned. */
+    /** The sequence number in session {@code client}, or 0 until one is assigned. */
     public long sequence;
     public long acknowledged;
-    /** Some attempt may have been, or may yet be, executed. */
+    /** Whether some attempt may have been executed, or may yet be. */
     public boolean unknown;
-    /** How many runs of its script were outdated at their entries. */
+    /** How often the effects of this slot's script were rejected as outdated when their entry was applied. */
     public int outdated;
-    /** Under way in this round. */
+    /** The attempt in flight, or null. */
     public Route.Attempt attempt;
-    /** The answer, once known. */
+    /** The reply, or null until it is known. */
     public KvReply reply;
-    /** Makes the client's reply of the answer, in the order of the connection; null where they are the same. */
+    /** Converts {@code reply} into what the client gets, in the connection's order; null if nothing is converted. */
     public UnaryOperator<KvReply> shown;
-    /** About how long its reply from the log will be; 0 where it shows no value. */
+    /** The estimated size of the reply from the log, or 0 if the reply holds no value. */
     public long expectedBytes;
-    /** Whether the {@link ReplyRoom} counts its reply when that comes, and with how many bytes it has. */
+    /** Whether the {@link ReplyRoom} counts the reply as soon as it arrives. */
     public boolean isWatched;
+    /** The bytes that were counted when the reply arrived: 0 before that, and -1 once the watch has ended. */
     long arrivedBytes;
     private boolean isShownSlowly;
     private boolean isShared;
@@ -41,6 +42,7 @@ public final class Slot {
         this.numberedHere = numberedHere;
     }
 
+    /** Returns a slot whose reply is known already. */
     public static Slot answered(KvReply reply) {
         final Slot slot = new Slot(null, false);
         slot.reply = reply;
@@ -59,7 +61,7 @@ public final class Slot {
         return slot;
     }
 
-    /** Returns a look as a command for the log. */
+    /** Returns a new slot that sends this {@link Call.Point} read through the log, or this slot for any other call. */
     public Slot logged() {
         if (!(call instanceof Call.Point(Command command))) {
             return this;
@@ -69,37 +71,38 @@ public final class Slot {
         return slot;
     }
 
-    /** Notes whether several clients share the connection, so that only the writes of one session have an order. */
+    /** Sets whether several clients share the connection, so that only the writes of one session are ordered. */
     public Slot setShared(boolean is) {
         isShared = is;
         return this;
     }
 
+    /** Sets the function that converts the reply for the client, and returns this slot. */
     public Slot shownAs(UnaryOperator<KvReply> how) {
         shown = how;
         return this;
     }
 
-    /** As {@link #shownAs}, with a function that {@link #takesTime}. */
+    /** Sets a conversion as {@link #shownAs} does, and makes {@link #takesTime} true. */
     public Slot shownSlowlyAs(UnaryOperator<KvReply> how) {
         isShownSlowly = true;
         return shownAs(how);
     }
 
-    /** Tells whether the leader runs it first, as it does a script. */
+    /** Tells whether the leader executes the command before logging its effects, as it does a script. */
     public boolean runsAtLeader() {
         return call instanceof Call.Update update && update.command().runsAtLeader();
     }
 
-    /** Tells whether it may keep a thread busy for long, which the loop of many connections must not be. */
+    /** Tells whether the request may keep a thread busy for so long that it must not run on a socket loop. */
     public boolean takesTime() {
         return isShownSlowly || call instanceof Call.Range
             || (call instanceof Call.Point(Command command) && command.needs(Needs.EFFORT));
     }
 
     /**
-     * Tells whether no request may follow it in its batch. Looks of the whole store must not show later writes; the
-     * long replies of logged commands must not pile up before the client has read any.
+     * Tells whether this must be the last request of its batch. A read of the whole store must not show later writes,
+     * and long replies of logged commands must not pile up before the client has read any.
      */
     public boolean endsBatch() {
         return call instanceof Call.Range || call instanceof Call.Size || call instanceof Call.Revision
@@ -111,10 +114,13 @@ public final class Slot {
         return call instanceof Call.Look || call instanceof Call.OpenSession;
     }
 
-    /** Tells whether the log keeps this behind the write submitted before it, whatever becomes of either. */
+    /**
+     * Tells whether this slot can be submitted while {@code write}, which may be null, is in flight, without breaking
+     * the order that the client relies on.
+     */
     public boolean mayFollow(Slot write) {
         if (write != null && isOfScriptCache() && !write.isOfScriptCache()) {
-            return false; // it takes effect before the log, where a script before it may yet have to run again
+            return false; // SCRIPT acts before the log, and an earlier script may yet have to run again
         }
         return write == null || isHarmless() || (isShared && write.isShared)
             || (call instanceof Call.Update && write.call instanceof Call.Update && client == write.client);
@@ -125,14 +131,17 @@ public final class Slot {
             && command.name().equals("SCRIPT");
     }
 
+    /** Tells whether the slot is unanswered and still needs a sequence number from this member. */
     public boolean needsNumber() {
         return reply == null && numberedHere && sequence == 0;
     }
 
+    /** Tells whether the slot is unanswered and already has a sequence number from this member. */
     public boolean isNumberedHere() {
         return reply == null && numberedHere && sequence != 0;
     }
 
+    /** Clears the session, the sequence number and {@code unknown}, so that the command is numbered anew. */
     public void forgetNumber() {
         client = 0;
         sequence = 0;

@@ -17,7 +17,7 @@ import io.balsa.kv.wire.OpCode;
  * One thread at a time calls {@link #speculate}; the rest is for any thread.
  */
 final class InFlight {
-    /** A log that is idle for longer leaves the state with an old time. */
+    /** The cluster time advances only by entries, so it counts as stale once the log has been idle for this long. */
     private static final long MAX_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** Holds one proposal. */
@@ -34,14 +34,16 @@ final class InFlight {
         }
     }
 
-    /** Holds the state that has the entries up to a serial number, and lacks the later ones. */
+    /** Holds the applied {@code view}, which includes the entries up to {@code serial} and no later ones. */
     private record Applied(long serial, KvView view) {
     }
 
     private final KvStateMachine machine;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private volatile long lastSerial;
-    /** Null while nothing is listed. */
+    /**
+     * The latest applied state on which speculation can build; null before the first entry and after {@link #clear}.
+     */
     private volatile Applied applied;
     private volatile long appliedNs;
     private volatile long commitNs;
@@ -70,12 +72,12 @@ final class InFlight {
         return entries.getLast();
     }
 
-    /** Takes back an entry that was refused on the spot. */
+    /** Excludes {@code entry} from speculation, since it was refused as soon as it was offered. */
     void refused(Entry entry) {
         entry.hasFailed = true;
     }
 
-    /** Notes the fate of an entry. Takes no lock, since the node's loop calls it right after applying the entry. */
+    /** Records the outcome of {@code entry}. Takes no lock, since the node's loop calls it right after applying. */
     void settled(Entry entry, Result result, long nowNs) {
         if (result instanceof Result.Answered answered && !answered.reply().equals(Effects.OUTDATED)
             && !answered.isSessionError()) {
@@ -96,7 +98,7 @@ final class InFlight {
         }
     }
 
-    /** Returns how long the entry that was applied last had been under way. */
+    /** Returns the latency, from offer to apply, of the entry that was applied last. */
     long commitNs() {
         return commitNs;
     }
@@ -115,18 +117,22 @@ final class InFlight {
         return !isEmpty() && entries.stream().anyMatch(entry -> entry.command.op() == OpCode.EFFECTS);
     }
 
+    /** Removes the leading entries that have failed or that {@code last} includes. */
     private void dropUpTo(Applied last) {
         while (!entries.isEmpty() && (entries.getFirst().hasFailed || entries.getFirst().serial <= last.serial)) {
             entries.removeFirst();
         }
     }
 
-    /** Tells whether the log has been busy since the last entry was applied, so that its time is one commit old. */
+    /**
+     * Tells whether the log was idle for at most {@link #MAX_IDLE_NS} after the last applied entry, so that the cluster
+     * time is only about one commit old.
+     */
     synchronized boolean isBusy(long nowNs) {
         return (isEmpty() ? nowNs : entries.getFirst().offeredNs) - appliedNs <= MAX_IDLE_NS;
     }
 
-    /** Tells whether an entry was listed after the last speculative state. */
+    /** Tells whether an entry was added that the last speculative state lacks. */
     boolean hasNewEntries() {
         return lastSerial != speculatedSerial;
     }
@@ -140,12 +146,12 @@ final class InFlight {
     }
 
     /**
-     * Returns the state behind all listed entries, at the time that was applied last. It is rebuilt once as
-     * many entries were applied as are under way, so each is executed here twice on average at most.
+     * Returns the state as it will be after all listed entries, at the last applied cluster time. The state is rebuilt
+     * once as many entries were applied as are in flight, so on average an entry is executed here at most twice.
      *
-     * @param isEager   whether to rebuild it after any entry that was applied
-     * @param allowance the memory that it may keep beside the state
-     * @return null where it needs more
+     * @param isEager   whether to rebuild the state after every applied entry
+     * @param allowance the bytes that the speculative state may keep in addition to the applied one
+     * @return the state, or null if it exceeds {@code allowance}
      */
     SpeculativeState speculate(boolean isEager, long allowance) {
         final ArrayDeque<Command> newer = new ArrayDeque<>();
@@ -190,6 +196,7 @@ final class InFlight {
         }
     }
 
+    /** Returns the next older entry that the speculative state lacks, or null. */
     private Entry next(Iterator<Entry> backwards) {
         final Entry entry = backwards.hasNext() ? backwards.next() : null;
         return entry != null && entry.serial > speculatedSerial ? entry : null;

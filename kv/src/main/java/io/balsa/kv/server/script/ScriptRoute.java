@@ -11,7 +11,7 @@ public final class ScriptRoute implements Route {
     private final LocalRoute local;
     private final ScriptRunner runner;
     private Caller caller = Caller.ANONYMOUS;
-    /** The write of this round that the runner got last, or null. */
+    /** The latest write of this round that went to {@code runner}, or null. */
     private QueuedWrite last;
 
     public ScriptRoute(LocalRoute local, ScriptRunner runner) {

@@ -11,8 +11,9 @@ import io.balsa.kv.server.route.Route.Result;
 import io.balsa.kv.store.Command;
 
 /**
- * Offers all writes of a member in one order while it runs scripts, and lists them as {@link InFlight}. A plain write
- * goes at once, unless it follows a script of its connection or a script holds writes back. For any thread.
+ * Proposes all writes of a member in one order while it runs scripts, and lists them in {@link InFlight}. A plain write
+ * is proposed at once, unless it follows a script of its connection or a script holds writes back. The class is
+ * thread-safe.
  */
 final class WriteOrder {
     private final LocalRoute local;
@@ -24,7 +25,7 @@ final class WriteOrder {
     private boolean holds;
     private volatile boolean isActive;
 
-    /** Makes the order; {@code onSettled} runs after each entry whose fate has become known. */
+    /** Creates an inactive order; {@code onSettled} runs whenever the outcome of a listed entry becomes known. */
     WriteOrder(LocalRoute local, InFlight inFlight, LongSupplier clockNs, Runnable onSettled) {
         this.local = local;
         this.inFlight = inFlight;
@@ -38,9 +39,9 @@ final class WriteOrder {
     }
 
     /**
-     * Takes a write, and tells whether it has made the order active.
+     * Queues or proposes {@code write}. Returns true if it is a script that has activated this order.
      *
-     * @param before the write before it in its round, or null
+     * @param before the preceding write of the same round, or null
      */
     synchronized boolean add(QueuedWrite write, QueuedWrite before) {
         final boolean activates = !isActive && write.command.runsAtLeader();
@@ -56,7 +57,7 @@ final class WriteOrder {
         return activates;
     }
 
-    /** Lets plain writes bypass this order again, unless a script has come. */
+    /** Lets plain writes bypass this order again, unless a script is queued. Returns true if it is now inactive. */
     synchronized boolean deactivate() {
         if (scripts.isEmpty()) {
             inFlight.clear();
@@ -65,16 +66,18 @@ final class WriteOrder {
         return !isActive;
     }
 
-    /** Hands out the scripts whose turn in their rounds has come. Each must be given to {@link #pass}. */
+    /** Moves the scripts that are ready to run into {@code taken}. The caller must end each with {@link #pass}. */
     synchronized void moveScriptsTo(Collection<QueuedWrite> taken) {
         taken.addAll(scripts);
         scripts.clear();
     }
 
+    /** Holds plain writes back until {@link #release}, so that they cannot overtake a running script. */
     synchronized void hold() {
         holds = true;
     }
 
+    /** Ends a {@link #hold}, and proposes the writes that were held back. */
     synchronized void release() {
         holds = false;
         while (!held.isEmpty()) {
@@ -99,12 +102,15 @@ final class WriteOrder {
         return watched(entry, local.submit(script.client, script.sequence, script.acknowledged, effects, growth));
     }
 
-    /** Ends the turn of a script: the attempt gives its result, and its round goes on. */
+    /**
+     * Makes the result of {@code attempt} the result of {@code script}, and lets the later writes of its round proceed.
+     */
     synchronized void pass(QueuedWrite script, Attempt attempt) {
         follow(script, attempt);
         advance(behind(script));
     }
 
+    /** Proposes the writes of a round from {@code first} on, until one has to be queued as a script or held back. */
     private void advance(QueuedWrite first) {
         for (QueuedWrite write = first; write != null; write = behind(write)) {
             if (write.roundBytes <= 0) {
@@ -121,6 +127,10 @@ final class WriteOrder {
         }
     }
 
+    /**
+     * Records that {@code passed} is dealt with, and returns its successor or null. The successor inherits the round's
+     * remaining byte budget.
+     */
     private static QueuedWrite behind(QueuedWrite passed) {
         final QueuedWrite next = passed.next;
         passed.hasPassed = true;
@@ -139,6 +149,7 @@ final class WriteOrder {
         return entry == null ? attempt : watched(entry, attempt);
     }
 
+    /** Arranges for {@code inFlight} to learn the outcome of {@code entry}, and returns {@code attempt}. */
     private Attempt watched(InFlight.Entry entry, Attempt attempt) {
         if (attempt.isRefused()) {
             inFlight.refused(entry);
@@ -151,6 +162,9 @@ final class WriteOrder {
         return attempt;
     }
 
+    /**
+     * Completes {@code write} when {@code attempt} is done. An immediate refusal also refuses the rest of the round.
+     */
     private static void follow(QueuedWrite write, Attempt attempt) {
         if (attempt.isRefused()) {
             write.roundBytes = 0;
@@ -158,7 +172,10 @@ final class WriteOrder {
         whenDone(attempt, () -> write.take(resultOf(attempt)));
     }
 
-    /** Runs an action that may be repeated. */
+    /**
+     * Runs {@code action} when {@code attempt} is done, at once if it is done already. The action may run more than
+     * once.
+     */
     private static void whenDone(Attempt attempt, Runnable action) {
         if (!attempt.wakeWhenDone(action)) {
             action.run();

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import io.balsa.mapreduce.JobSpec;
 
 /**
- * How a file's text is written.
+ * Describes the encoding and the line ends of an input file.
  *
  * @param charset its encoding: what its byte order mark says, else the job, else UTF-8
  * @param mark    the length of its byte order mark, 0 without one
@@ -15,7 +15,7 @@ import io.balsa.mapreduce.JobSpec;
  */
 record TextKind(Charset charset, int mark, boolean endsWithCr, String doubt) {
     private static final TextKind BYTES = new TextKind(StandardCharsets.UTF_8, 0, false, "");
-    /** Longest first: one begins as another does. */
+    /** The longest come first, since the byte order mark of UTF-32LE begins with that of UTF-16LE. */
     private static final ByteOrderMark[] MARKS = {
         new ByteOrderMark("UTF-32LE", 0xff, 0xfe, 0, 0), new ByteOrderMark("UTF-32BE", 0, 0, 0xfe, 0xff),
         new ByteOrderMark("UTF-8", 0xef, 0xbb, 0xbf), new ByteOrderMark("UTF-16LE", 0xff, 0xfe),
@@ -33,7 +33,7 @@ record TextKind(Charset charset, int mark, boolean endsWithCr, String doubt) {
         }
     }
 
-    /** Tells it by the first bytes of the unpacked file. */
+    /** Detects the kind of text from {@code head}, the first bytes of the decompressed file. */
     static TextKind of(byte[] head, JobSpec spec) {
         if (spec.encoding().equals(JobSpec.NO_ENCODING)) {
             return BYTES;
@@ -58,7 +58,7 @@ record TextKind(Charset charset, int mark, boolean endsWithCr, String doubt) {
             : "looks like binary data and not like text; give --encoding none if the job reads such data");
     }
 
-    /** Whether its bytes can be given to the job as they lie in the file, but for the byte order mark. */
+    /** Tells whether the job can take the bytes after the byte order mark without a conversion. */
     boolean isPlain() {
         return charset.equals(StandardCharsets.UTF_8) && !endsWithCr;
     }
@@ -68,7 +68,7 @@ record TextKind(Charset charset, int mark, boolean endsWithCr, String doubt) {
         return charset.canEncode() ? String.valueOf(character).getBytes(charset) : new byte[] {(byte) character};
     }
 
-    /** Those at even places, and those at odd ones. */
+    /** Counts the zero bytes at even offsets (element 0) and at odd offsets (element 1). */
     private static int[] countZeros(byte[] head) {
         final int[] zeros = new int[2];
         for (int i = 0; i < head.length; i++) {
@@ -77,7 +77,7 @@ record TextKind(Charset charset, int mark, boolean endsWithCr, String doubt) {
         return zeros;
     }
 
-    /** Without a mark, the encodings that leave the order of bytes open are settled by where the zeros are. */
+    /** Returns UTF-16 or UTF-32 with the given byte order, and any other {@code charset} unchanged. */
     private static Charset ordered(Charset charset, boolean littleEndian) {
         return switch (charset.name()) {
             case "UTF-16", "UTF-32" -> Charset.forName(charset.name() + (littleEndian ? "LE" : "BE"));
@@ -89,7 +89,7 @@ record TextKind(Charset charset, int mark, boolean endsWithCr, String doubt) {
         final byte[] lf = unit('\n', charset);
         final byte[] cr = unit('\r', charset);
         boolean found = false;
-        // The last one may be followed by a line feed that is not in the head.
+        // The last character is skipped, since a line feed may follow it beyond the head.
         for (int i = 0; i + 2 * cr.length <= head.length; i += cr.length) {
             if (isAt(head, i, lf) || isAt(head, i + cr.length, lf)) {
                 return false;
