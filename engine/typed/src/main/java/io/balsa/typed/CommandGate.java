@@ -24,7 +24,7 @@ final class CommandGate<C, R> {
     private final RaftNode<R> node;
     private final RecordCodec<C> codec;
     /** Null while a caller writes to it. Virtual threads are too many for a buffer each. */
-    private final AtomicReference<@Nullable CborOutput> spare = new AtomicReference<>();
+    private final AtomicReference<@Nullable CborOutput> spareBuffer = new AtomicReference<>();
 
     CommandGate(RaftNode<R> node, RecordCodec<C> codec) {
         this.node = node;
@@ -36,8 +36,8 @@ final class CommandGate<C, R> {
             return send(id, encode(command), timeout);
         } catch (RecordCodec.NeedsExactForm refusal) {
             final long startNs = System.nanoTime();
-            final Optional<Reason> obstacle = await(exactLevel(timeout));
-            return obstacle.isPresent() ? rejected(obstacle.get(), refusal)
+            final Optional<Reason> obstacle = await(awaitExactLevelAsync(timeout));
+            return obstacle.isPresent() ? rejectOrThrow(obstacle.get(), refusal)
                 : send(id, codec.encodeExact(command), timeout.minusNanos(System.nanoTime() - startNs));
         }
     }
@@ -48,8 +48,8 @@ final class CommandGate<C, R> {
         } catch (RecordCodec.NeedsExactForm refusal) {
             final long startNs = System.nanoTime();
             final byte[] bytes = codec.encodeExact(command); // the caller may change the command's lists afterwards
-            return exactLevel(timeout).thenCompose(obstacle -> obstacle.isPresent()
-                ? CompletableFuture.completedFuture(rejected(obstacle.get(), refusal))
+            return awaitExactLevelAsync(timeout).thenCompose(obstacle -> obstacle.isPresent()
+                ? CompletableFuture.completedFuture(rejectOrThrow(obstacle.get(), refusal))
                 : sendAsync(id, bytes, timeout.minusNanos(System.nanoTime() - startNs)));
         }
     }
@@ -67,11 +67,11 @@ final class CommandGate<C, R> {
     }
 
     private byte[] encodeExact(C command) {
-        final CborOutput kept = spare.getAndSet(null);
+        final CborOutput kept = spareBuffer.getAndSet(null);
         final CborOutput scratch = kept == null ? new CborOutput() : kept;
         final byte[] bytes = codec.encodeExact(command, scratch);
         scratch.reset(); // lets go of the array of a large command
-        spare.setRelease(scratch);
+        spareBuffer.setRelease(scratch);
         return bytes;
     }
 
@@ -84,7 +84,7 @@ final class CommandGate<C, R> {
     }
 
     /** The loop ends the wait at the timeout. If the loop hangs, the wait ends one election timeout later. */
-    private CompletableFuture<Optional<Reason>> exactLevel(Duration timeout) {
+    private CompletableFuture<Optional<Reason>> awaitExactLevelAsync(Duration timeout) {
         final long limitNs = Math.clamp(TimeUnit.NANOSECONDS.convert(timeout), 0, Long.MAX_VALUE / 2)
             + node.config().electionTimeout().toNanos();
         return node.awaitLevelAsync(Levels.EXACT_RECORDS, timeout, true)
@@ -92,7 +92,7 @@ final class CommandGate<C, R> {
     }
 
     /** Blames the command where the group would take others. At level 1 it takes no submission at all. */
-    private SubmitOutcome<R> rejected(Reason obstacle, RuntimeException refusal) {
+    private SubmitOutcome<R> rejectOrThrow(Reason obstacle, RuntimeException refusal) {
         final int level = node.leadership().level();
         if (obstacle == Reason.NOT_UPGRADED && level >= Levels.SESSIONS && level < Levels.EXACT_RECORDS) {
             throw refusal;

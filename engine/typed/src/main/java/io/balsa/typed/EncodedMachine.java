@@ -83,11 +83,11 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         level = newLevel;
         if (keepsToLevel && level >= Levels.SESSIONS && level < Levels.EXACT_RECORDS && !hasWarnedOfForm) {
             hasWarnedOfForm = true;
-            warnOfForm();
+            warnOfLossyForm();
         }
     }
 
-    private void warnOfForm() {
+    private void warnOfLossyForm() {
         final List<String> doubts = Stream.of(codecs.commands, codecs.replies, codecs.states)
             .flatMap(codec -> codec.doubts().stream()).distinct().toList();
         if (!doubts.isEmpty()) {

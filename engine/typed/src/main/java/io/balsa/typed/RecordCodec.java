@@ -64,7 +64,7 @@ public final class RecordCodec<T> implements Codec<T> {
     private final String name;
     private final StorableTypes types;
     private final Shape shape;
-    private final boolean isInDoubt;
+    private final boolean formerMayLoseValues;
     /** Made at its first use, which a new group never comes to. */
     private volatile @Nullable FormerCodec former;
     private volatile @Nullable FormerCodec formerWithGaps;
@@ -87,7 +87,7 @@ public final class RecordCodec<T> implements Codec<T> {
             Jackson.requireForAnnotations(name);
         }
         shape = types.shape();
-        isInDoubt = !types.doubts().isEmpty();
+        formerMayLoseValues = !types.doubts().isEmpty();
     }
 
     /**
@@ -221,12 +221,12 @@ public final class RecordCodec<T> implements Codec<T> {
         try {
             writeExact(value, scratch);
         } catch (IllegalArgumentException refusal) {
-            return formerInstead(value, refusal);
+            return fallBackToFormer(value, refusal);
         }
         return scratch.toByteArray();
     }
 
-    private byte[] formerInstead(T value, IllegalArgumentException refusal) {
+    private byte[] fallBackToFormer(T value, IllegalArgumentException refusal) {
         if (!types.isAnnotated()) {
             throw refusal;
         }
@@ -242,7 +242,7 @@ public final class RecordCodec<T> implements Codec<T> {
     byte[] encodeFormer(T value, boolean readsBack) {
         if (!types.isAnnotated()) {
             check(value, true);
-            return encodeBy(former(), value, readsBack || isInDoubt);
+            return encodeBy(former(), value, readsBack || formerMayLoseValues);
         }
         check(value, false); // a creator may undo what a constructor changes, which only reading shows
         try {
@@ -287,7 +287,7 @@ public final class RecordCodec<T> implements Codec<T> {
             try {
                 check(value, true); // a stream cannot take back its first bytes
             } catch (IllegalArgumentException refusal) {
-                stream.write(formerInstead(value, refusal));
+                stream.write(fallBackToFormer(value, refusal));
                 return;
             }
         }
@@ -300,7 +300,7 @@ public final class RecordCodec<T> implements Codec<T> {
 
     /** Writes the former form, or throws {@link NeedsExactForm} before the first byte. */
     void writeFormer(T value, OutputStream stream) throws IOException {
-        if (isInDoubt) {
+        if (formerMayLoseValues) {
             stream.write(encodeFormer(value, true));
         } else { // without reading back, a large state needs no heap for its bytes
             check(value, true);

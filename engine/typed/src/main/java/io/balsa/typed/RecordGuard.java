@@ -6,7 +6,7 @@ import io.balsa.raft.spi.Levels;
 /** Admits the bytes that a typed machine reads as a command, in a form that every member of the group can read. */
 final class RecordGuard<C> implements CommandGuard {
     /** Jackson needs much stack for each level, and may have less of it in the loop than in the caller's thread. */
-    private static final int DEEPEST_FORMER = 100;
+    private static final int MAX_FORMER_DEPTH = 100;
     /** The reason may quote the sender's bytes. */
     private static final int MAX_REASON_LENGTH = 200;
 
@@ -24,7 +24,7 @@ final class RecordGuard<C> implements CommandGuard {
         if (RecordCodec.isExact(bytes)) {
             return level >= Levels.EXACT_RECORDS ? bytes : codec.encodeFormer(command, true);
         }
-        return level >= Levels.EXACT_RECORDS && CborItems.depthOf(bytes) > DEEPEST_FORMER ? codec.encodeExact(command)
+        return level >= Levels.EXACT_RECORDS && CborItems.depthOf(bytes) > MAX_FORMER_DEPTH ? codec.encodeExact(command)
             : bytes;
     }
 

@@ -19,7 +19,7 @@ final class RecordShape implements Shape {
     /** Compiling defines dozens of classes, which would slow the first commands of a JVM. */
     static final int USES_BEFORE_COMPILING = 100_000;
     /** Interpreted method handles need more stack than reflection, for which {@link Cbor#DEEPEST} is chosen. */
-    private static final int DEEPEST_COMPILED = 12;
+    private static final int MAX_COMPILED_DEPTH = 12;
     private static final int ATTEMPTS = 20;
 
     private final Class<?> type;
@@ -82,7 +82,7 @@ final class RecordShape implements Shape {
 
     @Override
     public void writePresent(Object record, CborOutput out) {
-        final CompiledRecord code = out.depth() < DEEPEST_COMPILED && record.getClass() == type ? compiled : null;
+        final CompiledRecord code = out.depth() < MAX_COMPILED_DEPTH && record.getClass() == type ? compiled : null;
         out.begin(Cbor.OPEN_MAP);
         if (code == null) {
             writeByReflection(record, out);
@@ -140,7 +140,7 @@ final class RecordShape implements Shape {
 
     @Override
     public Object readPresent(CborInput in) {
-        final CompiledRecord code = in.depth() < DEEPEST_COMPILED ? compiled : null;
+        final CompiledRecord code = in.depth() < MAX_COMPILED_DEPTH ? compiled : null;
         in.begin(Cbor.OPEN_MAP);
         if (code != null) {
             return code.read(in);
