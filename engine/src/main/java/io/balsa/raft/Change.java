@@ -16,23 +16,23 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public sealed interface Change {
-    /** A server joins as a voter; where it is a member that does not vote, it votes from then on. */
+    /** Adds a server as a voter, or promotes a member that does not vote. */
     record Add(int id, String address) implements Change {
     }
 
-    /** A server joins that holds the log and does not count: a standby elsewhere, or a reader. */
+    /** Adds a learner, which replicates the log without voting, such as a remote standby or a read replica. */
     record AddLearner(int id, String address) implements Change {
     }
 
-    /** A server joins in the place of another one, which may be dead: the group keeps serving. */
+    /** Replaces the voter {@code leaving}, which may be dead, by the server {@code id}. The group keeps serving. */
     record Replace(int leaving, int id, String address) implements Change {
     }
 
-    /** A member leaves. */
+    /** Removes the member {@code id}. */
     record Remove(int id) implements Change {
     }
 
-    /** A member is found at another address. */
+    /** Changes the address of the member {@code id}. */
     record Move(int id, String address) implements Change {
     }
 
@@ -71,17 +71,17 @@ public sealed interface Change {
         return new Remove(id);
     }
 
-    /** Returns a change that says where this member is. */
+    /** Returns a change that gives this member a new address. */
     static Change move(int id, String address) {
         return new Move(id, address);
     }
 
-    /** Returns a change that ends the wait for newcomers. */
+    /** Returns a change that abandons the new members that are still catching up; see {@link Cancel}. */
     static Change cancel() {
         return new Cancel();
     }
 
-    /** Returns a change to the newest level. */
+    /** Returns a change that raises the group to the newest {@linkplain Levels feature level}. */
     static Change upgrade() {
         return new Upgrade();
     }
@@ -104,8 +104,8 @@ public sealed interface Change {
     /**
      * Returns the next membership on the way to this change.
      *
-     * @param now the present ones; a change under way is abandoned
-     * @throws IllegalArgumentException when that makes no sense; it says why
+     * @param now the current membership; a change under way is abandoned
+     * @throws IllegalArgumentException when this change is invalid for {@code now}; the message says why
      */
     default Membership from(Membership now) {
         return switch (this) {
@@ -171,7 +171,7 @@ public sealed interface Change {
         return now.withMembers(members);
     }
 
-    /** Gives those a vote that have one, and {@code joining}, but not {@code leaving}. */
+    /** Sets {@code willVote} for the target voters: the current voters, plus {@code joining}, minus {@code leaving}. */
     private static Membership voting(Membership now, Optional<Integer> joining, Optional<Integer> leaving) {
         return changed(now, member -> member.with(member.votes(), false, joining.filter(id -> id == member.id())
             .isPresent() || member.votes() && leaving.filter(id -> id == member.id()).isEmpty()));

@@ -3,13 +3,13 @@ package io.balsa.raft;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Names what the sender of a change saw at the leader, for changes that travel over a network and may come late or
- * twice. A fenced change writes an entry only while all of it still holds: a late {@code add} would undo a later
- * {@code remove}.
+ * Holds a fencing token: the leader's state as the sender of a change saw it. It protects changes that travel over a
+ * network and may come late or twice. A fenced change writes an entry only while all three components still match,
+ * since a late {@code add} would undo a later {@code remove}.
  *
  * @param membersIndex the committed entry that set the members
- * @param term         the leader's term
- * @param turn         rises whenever the leader begins or answers a change, also one that finds nothing to write
+ * @param term the leader's term
+ * @param turn rises whenever the leader begins or answers a change, also one that finds nothing to write
  * @hidden
  */
 @NullMarked

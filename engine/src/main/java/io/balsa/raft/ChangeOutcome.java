@@ -9,7 +9,7 @@ public sealed interface ChangeOutcome {
     /**
      * The change is committed.
      *
-     * @param index of the entry that says so; 0 where the group was founded so
+     * @param index the index of the entry that holds {@code members}; 0 for the founding membership
      */
     record Done(long index, Membership members) implements ChangeOutcome {
     }

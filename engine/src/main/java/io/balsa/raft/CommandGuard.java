@@ -3,7 +3,8 @@ package io.balsa.raft;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Keeps commands out of the log that the state machine cannot read; see {@link RaftNode#guardedBy}.
+ * Validates commands before they enter the log, and refuses those that the state machine cannot read. See
+ * {@link RaftNode#guardedBy}.
  *
  * @hidden
  */

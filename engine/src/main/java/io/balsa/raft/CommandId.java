@@ -3,13 +3,13 @@ package io.balsa.raft;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Names a command of a client, which may repeat it under that name at any member. The first command that is committed
- * under a name is applied; each later one receives its reply, whatever its bytes.
+ * Identifies a client's command, so that retries at any member are idempotent. The first command that is committed with
+ * an id is applied; each later one with that id receives the same reply, whatever its bytes.
  *
- * @param session         from {@link RaftNode#openSession}
- * @param sequence        rises with each new command of the session, from 1; gaps are allowed
+ * @param session from {@link RaftNode#openSession}
+ * @param sequence rises with each new command of the session, from 1; gaps are allowed
  * @param firstUnanswered the lowest sequence that the client may still repeat. The group discards older replies and
- *                        applies no older command from here on
+ *     applies no older command from here on
  */
 @NullMarked
 public record CommandId(long session, long sequence, long firstUnanswered) {
@@ -21,7 +21,7 @@ public record CommandId(long session, long sequence, long firstUnanswered) {
         }
     }
 
-    /** Names the command of a client that sends one at a time. */
+    /** Creates an id for a client that sends one command at a time: {@code firstUnanswered} equals {@code sequence}. */
     public CommandId(long session, long sequence) {
         this(session, sequence, sequence);
     }

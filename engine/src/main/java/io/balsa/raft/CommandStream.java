@@ -9,13 +9,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has commands applied in the order of the calls, each once, with many under way. The commands that the group applies
- * are always a prefix of those that the stream has taken, whatever messages are lost and whoever leads.
+ * Pipelines commands: many are in flight, and the group applies each once, in the order of the calls. The commands that
+ * the group applies are always a prefix of those that the stream has taken, whatever messages are lost and whoever
+ * leads.
  *
  * <p>Any thread may call it; calls that overlap are taken in either order. A stream has a session of its own, and ends
  * with its process. A caller that outlives its process names its commands with a {@link CommandId} instead.
  *
- * <p>A stream that has been idle for a second gives its session back. Its next command takes one more round trip.
+ * <p>A stream that has been idle for a second releases its session. Its next command takes one more round trip.
  *
  * @param <C> the commands
  * @param <R> the replies
@@ -23,15 +24,16 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public interface CommandStream<C, R extends @Nullable Object> extends AutoCloseable {
     /**
-     * Adds a command to the stream. The call waits for room, and that counts for {@code timeout}. A stream has room for
-     * as many commands as it has completed in the last tenths of a second: 8 at first, and 1,024 or 16 MiB at most. In
-     * the state machine or a completion the call never waits, and may use all 1,024. So may a timeout below 200 ms,
-     * unless an answer has been late in the last seconds.
+     * Adds a command to the stream. The call blocks while the stream's window is full, and that wait counts against
+     * {@code timeout}. The window holds as many commands as the stream has completed in the last tenths of a second: 8
+     * at first, and 1,024 or 16 MiB at most. A call from the state machine or a completion never blocks, and may use
+     * all 1,024 slots. A call with a timeout below 200 ms may use them too, unless an answer was late in the last
+     * seconds.
      *
      * <ul>
      * <li>{@code Applied}: the command and all before it are applied.
      * <li>{@code Rejected}: the command is no part of the stream. Either the future is complete when this returns, or
-     * the stream has ended; so a caller that looks at it can hold back the commands that depend on it.
+     * the stream has ended; so a caller that checks the future can hold back the commands that depend on it.
      * <li>{@code Unknown(TIMEOUT)}: the stream goes on sending the command, and applies it before any later one. To
      * submit it again would apply it twice.
      * <li>{@code Unknown(REPLY_GONE)}: the command is applied, and its reply was lost; or the program has named its

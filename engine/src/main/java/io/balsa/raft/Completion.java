@@ -4,20 +4,20 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the outcome of a command given to {@link RaftNode#offer}, once. Called on the node's loop thread: it must be
- * short and must not block, since heartbeats wait for it. What it throws is logged, and the node goes on; only an
- * {@link OutOfMemoryError} stops it.
+ * Receives the outcome of a command given to {@link RaftNode#offer}, once. The node calls it on the loop thread, so it
+ * must be short and must not block, since heartbeats wait for it. What it throws is logged, and the node goes on; only
+ * an {@link OutOfMemoryError} stops it.
  *
  * @param <R> the state machine's result
  */
 @NullMarked
 public interface Completion<R extends @Nullable Object> {
-    /** Hears that the command is durable on a majority and applied here, as in {@link Outcome.Committed}. */
+    /** Reports that the command is durable on a majority and applied here, as in {@link Outcome.Committed}. */
     void onCommitted(long index, R reply);
 
-    /** Hears that the command will never be in the log, as in {@link Outcome.Rejected}. */
+    /** Reports that the command will never be in the log, as in {@link Outcome.Rejected}. */
     void onRejected(Outcome.Reason reason, int leaderHint);
 
-    /** Hears that the command may have been committed, or may yet be, as in {@link Outcome.Indeterminate}. */
+    /** Reports that the command may have been committed, or may yet be, as in {@link Outcome.Indeterminate}. */
     void onIndeterminate(Outcome.Cause cause);
 }

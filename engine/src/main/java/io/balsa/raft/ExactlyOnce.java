@@ -10,11 +10,12 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Adds client sessions to a state machine (thesis §6.3), so that {@link RaftNode#submit} works at every member.
  *
- * <pre>{@code member.start(ExactlyOnce.of(new Tally(), Codec.LONG))}</pre>
+ * <pre>{@code member.start(ExactlyOnce.of(stateMachine, Codec.LONG))}</pre>
  *
  * <p>The sessions belong to the replicated state, its snapshots and its digest. Until the first session is opened,
- * snapshots and digests are those of the machine alone. So a group that runs adopts sessions by a rolling restart, and
- * submissions wait until that is complete. {@link RaftNode#propose} works as before and bypasses the sessions.
+ * snapshots and digests are those of the wrapped state machine. So a running group adopts sessions by a rolling
+ * restart, and submissions wait until that is complete. {@link RaftNode#propose} works as before and bypasses the
+ * sessions.
  */
 @NullMarked
 public final class ExactlyOnce {
@@ -24,13 +25,14 @@ public final class ExactlyOnce {
     private ExactlyOnce() {
     }
 
-    /** Returns the machine with sessions, under {@link SessionLimits#DEFAULT}. */
+    /** Wraps {@code machine} in a state machine with sessions, under {@link SessionLimits#DEFAULT}. */
     public static <R> StateMachine<R> of(StateMachine<R> machine, Codec<R> replies) {
         return of(machine, replies, SessionLimits.DEFAULT);
     }
 
     /**
-     * Returns the machine with sessions. Start the node with the result itself: another wrapper would hide them.
+     * Wraps {@code machine} in a state machine with sessions. Start the node with the result itself, since a further
+     * wrapper would hide the sessions from the node.
      *
      * @param machine may be {@link Timed}
      * @param replies stores replies for repeated commands; it is never given null

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Answers a consumer that asks what was applied after its {@link Position}: see {@link RaftNode#feed}. Successive
- * batches hold exactly the commands and times that the state machine was given, in order. Where a member cannot say
+ * batches hold exactly the commands and times that the state machine was given, in order. If a member cannot guarantee
  * that, the answer is {@link Gone}.
  *
  * @param <C> the commands
@@ -32,7 +32,7 @@ public sealed interface Feed<C> {
     /**
      * The entries that follow the position, perhaps none.
      *
-     * @param next where to go on; the consumer stores it in one step with what it makes of the entries
+     * @param next the position for the next call; the consumer stores it atomically with the effects of {@code entries}
      */
     record Batch<C>(List<Entry<C>> entries, Position next) implements Feed<C> {
         /** Copies the list of entries. */
@@ -52,14 +52,14 @@ public sealed interface Feed<C> {
     }
 
     /**
-     * Says how far a consumer has come. It is valid at all members, and over their restarts. Store its three
-     * numbers as a batch gave them.
+     * Says how far a consumer has come. It is valid at all members, and over their restarts. Store its three numbers as
+     * a batch gave them.
      *
      * @param clusterId names the history: the {@linkplain io.balsa.raft.spi.Membership#founding() id of the founding},
-     *                  or 0 for any. Until the group has that id, it is {@link RaftStatus#clusterId()}, which stays
-     *                  valid and matches every founding under that cluster id
-     * @param index     the last entry of the log that is dealt with
-     * @param term      that entry's term, or 0 for any
+     *     or 0 for any. Until the group has that id, it is {@link RaftStatus#clusterId()}, which stays valid and
+     *     matches every founding under that cluster id
+     * @param index the last entry of the log that the consumer has processed
+     * @param term that entry's term, or 0 for any
      */
     record Position(long clusterId, long index, long term) {
         /** The position before the first entry of any group. */
@@ -73,21 +73,22 @@ public sealed interface Feed<C> {
             }
         }
 
-        /** Returns the position behind an index, such as that of a {@link LookOutcome.Seen} or of a backup. */
+        /** Returns the position after an index, such as that of a {@link LookOutcome.Seen} or of a backup. */
         public static Position after(long index) {
             return new Position(0, index, 0);
         }
     }
 
-    /** One command or time of the state machine. Its calls of {@code onLevel} are not in the feed. */
+    /** Represents one command or time entry that the state machine was given. Level changes are not in the feed. */
     sealed interface Entry<C> {
         /**
-         * Returns the entry's index in the log. Indexes rise, and leave out the entries that the machine did not see.
+         * Returns the entry's index in the log. Indexes rise, and leave out the entries that the state machine did not
+         * see.
          */
         long index();
 
         /**
-         * Returns the entry's term. The position just behind this entry is made of the batch's
+         * Returns the entry's term. The position just after this entry is made of the batch's
          * {@code next().clusterId()}, the index and the term.
          */
         long term();
@@ -98,16 +99,19 @@ public sealed interface Feed<C> {
     }
 
     /**
-     * A time that a {@link Timed} machine was told. Where the group {@linkplain Timed#countsLifetimes counts
-     * lifetimes}, the time also depends on the machine's timers, and only {@link #tell} gives it exactly.
+     * A time that a {@link Timed} state machine was told. Where the group {@linkplain Timed#countsLifetimes counts
+     * lifetimes}, the time also depends on the state machine's timers, and only {@link #tell} gives it exactly.
      *
-     * @param millis    since 1970, what the wall clocks of a majority had reached. It is the time that was told, unless
-     *                  the group counts lifetimes; there it is {@link Long#MIN_VALUE} while the clocks are unknown
+     * @param millis since 1970, what the wall clocks of a majority had reached. It is the time that was told, unless
+     *     the group counts lifetimes; there it is {@link Long#MIN_VALUE} while the clocks are unknown
      * @param elapsedMs since the time before, by the leader's monotonic clock; -1 unless the group counts lifetimes
-     * @param latestMs  what the wall clocks of a majority had not passed, or {@link Long#MAX_VALUE}
+     * @param latestMs what the wall clocks of a majority had not passed, or {@link Long#MAX_VALUE}
      */
     record Time<C>(long index, long term, long millis, long elapsedMs, long latestMs) implements Entry<C> {
-        /** Makes the calls that the members made, of a copy of their machine that has seen all earlier entries. */
+        /**
+         * Replays this time entry on {@code machine}, with the same calls that the members made. {@code machine} must
+         * be a copy of their state machine that has seen all earlier entries.
+         */
         public void tell(Timed machine) {
             if (elapsedMs < 0) {
                 machine.onTime(index, millis);

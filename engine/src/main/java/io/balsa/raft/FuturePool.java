@@ -6,8 +6,8 @@ import io.balsa.raft.internal.thread.FutureThreads;
 import io.balsa.raft.internal.thread.PoolShare;
 
 /**
- * Gives a remote client the threads with which a host completes futures. The pool grows while tasks block, and idle
- * threads end. Tasks run after {@link #close} as well.
+ * Completes the futures of a remote client, on the same kind of thread pool that a host uses. The pool grows while
+ * tasks block, and idle threads end. Tasks run after {@link #close} as well.
  *
  * @hidden
  */
@@ -16,7 +16,7 @@ public final class FuturePool implements Executor {
 
     private final FutureThreads threads;
 
-    /** Starts up to {@code width} threads as tasks come, and more while its queue stands still. */
+    /** Creates a pool that starts up to {@code width} threads on demand, and more while its queue makes no progress. */
     public FuturePool(String threadName, int width) {
         threads = new FutureThreads(Thread.ofPlatform().daemon().name(threadName).factory(), width, STALL_NS);
     }
@@ -25,7 +25,7 @@ public final class FuturePool implements Executor {
     public static final class Share implements Executor {
         private final PoolShare tasks;
 
-        /** Takes one place in the queue of this pool. */
+        /** Creates a share whose waiting tasks together occupy one slot in the queue of {@code pool}. */
         public Share(FuturePool pool) {
             tasks = new PoolShare(pool);
         }
@@ -35,7 +35,7 @@ public final class FuturePool implements Executor {
             tasks.execute(task);
         }
 
-        /** Waits at most so long until all tasks but the calling one have run. */
+        /** Waits up to {@code timeoutNs} until all tasks of this share, except the calling task, have run. */
         public void await(long timeoutNs) {
             tasks.await(timeoutNs);
         }

@@ -5,8 +5,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member that checks commands itself and knows the codec of its replies, so a port serves it without codecs.
- * {@code TypedNode} is one.
+ * Represents a member that validates commands itself and knows the codec of its replies, so a client port needs no
+ * codecs to serve it. {@code TypedNode} implements it.
  *
  * @param <R> the replies
  */

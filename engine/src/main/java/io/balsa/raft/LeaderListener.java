@@ -3,10 +3,10 @@ package io.balsa.raft;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Hears when a member can begin the work of a leader, and when that is over; see {@link RaftNode#addLeaderListener}.
- * The two calls alternate, on a thread of the listener's own. {@link #onEnded} waits until {@link #onReady} has
- * returned, so work that lasts needs another thread. A listener that is slow skips the terms that began and ended
- * meanwhile.
+ * Receives a call when a member becomes a ready leader, and another when its leadership ends; see
+ * {@link RaftNode#addLeaderListener}. The two calls alternate, on a thread of the listener's own. {@link #onEnded}
+ * waits until {@link #onReady} has returned, so work that lasts needs another thread. A listener that is slow skips the
+ * terms that began and ended meanwhile.
  *
  * <p>This is no lease: a newer leader may exist before {@link #onEnded} is called. Read the state with
  * {@link RaftNode#read}, and fence what the leader does outside the group with the term.
@@ -14,10 +14,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 @FunctionalInterface
 public interface LeaderListener {
-    /** Hears that this member leads in this term, and has applied all commands of earlier terms. */
+    /** Reports that this member leads in this term, and has applied all commands of earlier terms. */
     void onReady(long term);
 
-    /** Hears that the leadership of this term is over, also because the member has stopped. */
+    /** Reports that the leadership of this term is over, also because the member has stopped. */
     default void onEnded(long term) {
     }
 }

@@ -16,13 +16,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record OpenSnapshot(long clusterId, Snapshot snapshot, Membership.Entry members, InputStream state)
     implements AutoCloseable {
-    /** Lets the member delete the snapshot. */
+    /** Closes {@code state}, so that the member may delete the snapshot. */
     @Override
     public void close() {
         try {
             state.close();
         } catch (IOException e) {
-            // it was only read
+            // The stream was only read, so a failed close loses nothing.
         }
     }
 }

@@ -4,9 +4,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what became of a command that was proposed at the leader. "Failed" is not among them: either it was not and
- * never will be applied ({@link Rejected}), or this node cannot tell ({@link Indeterminate}) and only a later read, or
- * a retry under the same session and sequence number, finds out.
+ * Says what became of a command that was proposed at the leader. There is no plain failure. Unless the command is
+ * {@link Committed}, either it was not and never will be applied ({@link Rejected}), or this node cannot tell
+ * ({@link Indeterminate}) and only a later read, or a retry under the same session and sequence number, finds out.
  *
  * @param <R> the state machine's result
  */
@@ -18,7 +18,7 @@ public sealed interface Outcome<R extends @Nullable Object> {
 
     /** The command is not in the log, and never will be. */
     record Rejected<R extends @Nullable Object>(Reason reason, int leaderHint) implements Outcome<R> {
-        /** The hint of a member that knows no leader. */
+        /** The value of {@code leaderHint} when the member knows no leader. */
         public static final int NO_LEADER = -1;
     }
 
@@ -26,7 +26,7 @@ public sealed interface Outcome<R extends @Nullable Object> {
     record Indeterminate<R extends @Nullable Object>(Cause cause) implements Outcome<R> {
     }
 
-    /** Why a command was refused. */
+    /** Says why a command or a read was refused. */
     enum Reason {
         /** This node is not the leader; the hint is the last known leader. */
         NOT_LEADER,
@@ -40,7 +40,7 @@ public sealed interface Outcome<R extends @Nullable Object> {
         STOPPED
     }
 
-    /** Why an outcome is unknown. */
+    /** Says why an outcome is unknown. */
     enum Cause {
         /** The caller's time ran out first, or the entry is {@linkplain RaftConfig#passedOver() passed over}. */
         TIMEOUT,

@@ -30,8 +30,8 @@ import org.agrona.DirectBuffer;
  * over, from one thread at a time. {@link RaftNode} does so on threads that it starts, a simulator in virtual time; an
  * embedder may do so in a duty cycle that it has already.
  *
- * <p>Only the methods that say "Any thread" may be called from other threads.
- * After each call of the state machine or of a completion the calling thread's interrupt mark is cleared.
+ * <p>Only the methods that say "Any thread" may be called from other threads. After each call of the state machine or
+ * of a completion the calling thread's interrupt flag is cleared.
  *
  * @param <R> the state machine's result
  */
@@ -42,13 +42,13 @@ public final class RaftAgent<R> {
 
     /**
      * Recovers a node from its storage. The agent owns {@code storage} and {@code transport} from here on. While its
-     * disk stalls it buffers up to 16 MiB, whatever the size of the heap, so that runs are alike on every machine.
+     * disk stalls it buffers up to 16 MiB, whatever the size of the heap, so that runs are alike on every computer.
      *
      * @param offLoop runs tasks that wait for the disk: one writes a snapshot, one reads one, one receives one, one
-     *                forces a state on disk. At most four run at once, best on threads of their own. Tasks may be
-     *                dropped once the agent is closed
-     * @param random  election timeouts are drawn from it
-     * @param nowNs   the time of the clock that {@link #doWork} will be given
+     *     forces a state on disk. At most four run at once, best on threads of their own. Tasks may be dropped once the
+     *     agent is closed
+     * @param random election timeouts are drawn from it
+     * @param nowNs the time of the clock that {@link #doWork} will be given
      */
     public RaftAgent(RaftConfig config, Storage storage, Transport transport, StateMachine<R> stateMachine,
                      Executor offLoop, RandomGenerator random, long nowNs) {
@@ -70,12 +70,12 @@ public final class RaftAgent<R> {
      * Runs one duty cycle.
      *
      * @param cycleNowNs the time in nanoseconds of one monotonic clock, never negative. In a group with a lease, read
-     *                   the clock anew for each call: a cached time can make {@link Reading#LEASE} stale. A time that
-     *                   is merely repeated is safe, but such reads then take a round
+     *     the clock anew for each call: a cached time can make {@link Reading#LEASE} stale. A time that is merely
+     *     repeated is safe, but such reads then need a round of heartbeats
      * @return how much was done; 0 means idle
-     * @throws RuntimeException when this node must stop: its disk or network failed, its state machine threw, its
-     *                          state differs from the majority's, or an invariant broke. Call {@link #fail} or
-     *                          {@link #close} and nothing else then.
+     * @throws RuntimeException when this node must stop: its disk or network failed, its state machine threw, its state
+     *     differs from the majority's, or an invariant broke. Call {@link #fail} or {@link #close} and nothing else
+     *     then.
      */
     public int doWork(long cycleNowNs) {
         return cycle.doWork(cycleNowNs);
@@ -111,8 +111,8 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * Makes one attempt at commands of a stream that runs elsewhere. See {@link RaftNode#submitInOrder}. Any thread;
-     * each completes as {@link #submit(byte[], Duration)} does.
+     * Submits consecutive commands of a remote stream once, and leaves retries to that stream. See
+     * {@link RaftNode#submitInOrder}. Any thread; each completes as {@link #submit(byte[], Duration)} does.
      *
      * @hidden
      */
@@ -132,7 +132,7 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * Makes one attempt at one command of a stream that runs elsewhere.
+     * Submits one command of a remote stream once, and leaves retries to that stream.
      *
      * @hidden
      */
@@ -141,7 +141,7 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * As {@link RaftNode#streamWindow}. Any thread.
+     * Returns how many commands a stream may have in flight. See {@link RaftNode#streamWindow}. Any thread.
      *
      * @hidden
      */
@@ -149,7 +149,7 @@ public final class RaftAgent<R> {
         return parts.streamWindow();
     }
 
-    /** Makes the group record what its feed needs. See {@link RaftNode#enableFeed}. Any thread. */
+    /** Enables the group's change feed permanently. See {@link RaftNode#enableFeed}. Any thread. */
     public CompletableFuture<SubmitOutcome<Long>> enableFeed(Duration timeout) {
         return parts.submissions().offer(Submission.ofFeed(timeout)).outcome;
     }
@@ -173,10 +173,10 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * Tells a completion when the leader's state shows every command committed before this call. Any thread.
+     * Calls {@code completion} when the leader's state shows every command committed before this call. Any thread.
      *
      * @deprecated It fails at a follower, which its name hides. Pass {@link Reading#LEADER} to
-     *             {@link #offerRead(Reading, ReadCompletion)} for the same behaviour.
+     *     {@link #offerRead(Reading, ReadCompletion)} for the same behaviour.
      */
     @Deprecated
     public int offerRead(ReadCompletion completion) {
@@ -184,7 +184,7 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * Tells a completion when this member's state is as new as {@code reading} says. See
+     * Requests a call of {@code completion} once this member's state is as fresh as {@code reading} requires. See
      * {@link RaftNode#offerRead(Reading, ReadCompletion)}. Any thread.
      */
     public int offerRead(Reading reading, ReadCompletion completion) {
@@ -212,17 +212,20 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * Runs a function of the state between two commands, once the state is as new as {@code reading} says. See
+     * Runs a function of the state between two commands, once the state is as fresh as {@code reading} requires. See
      * {@link RaftNode#look(Supplier, Reading, Duration)}. Any thread.
      *
      * @return completes within {@link #doWork} or {@link #close}, or at once when the agent is closed; exceptionally
-     *         with what the function threw. Once it is cancelled, the function is not begun
+     *     with what the function threw. Once it is cancelled, the function is not begun
      */
     public <T> CompletableFuture<LookOutcome<T>> look(Supplier<? extends T> function, Reading reading) {
         return parts.looks.ask(function, reading, proposals);
     }
 
-    /** As above, for a caller who cancels the future after {@code timeout}. */
+    /**
+     * Runs {@code function} as {@link #look(Supplier, Reading)} does, but refuses it as overloaded if it would queue
+     * for too much of {@code timeout}. The caller must cancel the future when {@code timeout} has passed.
+     */
     <T> CompletableFuture<LookOutcome<T>> look(Supplier<? extends T> function, Reading reading, Duration timeout) {
         return parts.looks.ask(function, reading, TimeUnit.NANOSECONDS.convert(timeout), proposals);
     }
@@ -243,7 +246,7 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * As {@link RaftNode#openSnapshot}. Any thread.
+     * Opens this member's newest snapshot, if it has one. See {@link RaftNode#openSnapshot}. Any thread.
      *
      * @hidden
      */
@@ -269,7 +272,8 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * As {@link RaftNode#setLeaseAsync}. Any thread.
+     * Sets the read lease for a remote sender, if {@code fence} still holds. See {@link RaftNode#setLeaseAsync}. Any
+     * thread.
      *
      * @hidden
      */
@@ -278,7 +282,8 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * As {@link RaftNode#setPrioritiesAsync}. Any thread.
+     * Sets the leader priorities for a remote sender, if {@code fence} still holds. See
+     * {@link RaftNode#setPrioritiesAsync}. Any thread.
      *
      * @hidden
      */
@@ -287,7 +292,7 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * As {@link RaftNode#changeFence}.
+     * Returns the fencing token for the next membership change, or empty unless this member leads.
      *
      * @hidden
      */
@@ -327,14 +332,16 @@ public final class RaftAgent<R> {
      * Transfers leadership without the pause of an election. See {@link RaftNode#handOver}. Any thread; the future
      * completes within {@link #doWork} or {@link #close}, or at once when the agent is closed.
      *
-     * @param to {@link Outcome.Rejected#NO_LEADER} for the best there is
+     * @param to the id of the next leader, or {@link Outcome.Rejected#NO_LEADER} for the member with the most complete
+     *     log
+     * @return a future that is empty once another member leads, or says why the transfer did not happen
      */
     public CompletableFuture<Optional<String>> handOver(int to) {
         return parts.handOvers.ask(to).outcome();
     }
 
     /**
-     * As {@link RaftNode#restartStages}. Any thread.
+     * Resets the latency statistics of the stages. See {@link RaftNode#restartStages}. Any thread.
      *
      * @hidden
      */
@@ -342,13 +349,16 @@ public final class RaftAgent<R> {
         parts.stages.restart();
     }
 
-    /** Returns who leads and at which level. See {@link RaftNode#leadership}. Any thread. */
+    /**
+     * Returns the current leader, the term and the group's feature level. See {@link RaftNode#leadership}. Any thread.
+     */
     public Leadership leadership() {
         return parts.leadership.get();
     }
 
     /**
-     * Returns what the members advertise, as far as this one has heard, without waiting for the loop. Any thread.
+     * Returns the {@link RaftConfig#advertise()} texts of the members, as far as this member knows them, without
+     * waiting for the loop. Any thread.
      *
      * @hidden
      */
@@ -366,13 +376,13 @@ public final class RaftAgent<R> {
         return cycle.status();
     }
 
-    /** Closes the agent, and keeps the reason for {@link #status}. */
+    /** Closes the agent after a failure, and keeps {@code reason} for {@link RaftStatus#failure()}. */
     public void fail(String reason) {
         cycle.keepReason(reason);
         close();
     }
 
-    /** Answers everything under way as stopped and closes transport and storage. Idempotent. */
+    /** Answers all pending requests as stopped, and closes transport and storage. The call is idempotent. */
     public void close() {
         cycle.close();
     }

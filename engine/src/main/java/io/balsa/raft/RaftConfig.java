@@ -56,11 +56,11 @@ import org.jspecify.annotations.NullMarked;
  * @param unsafeRecovery    all members were told to go on with the longest log that is left, though entries that were
  *                          acknowledged may be lost; only under {@link io.balsa.raft.spi.Durability#MEMORY_QUORUM},
  *                          where a majority ended without a clean stop
- * @param thrifty           where the transport or the log cannot wake the node, it looks for work less often: that
+ * @param thrifty           where the transport or the log cannot wake the node, it polls for work less often: that
  *                          leaves the processor to others, and a commit takes some milliseconds more
  * @param passedOver        the entries whose commands the state machine is never given; equal on all members, or their
  *                          states differ. A name has no effect where the entry has another term or holds no command
- * @param batchInterval     the least time between two batches that a leader writes and sends, for disks that ration
+ * @param batchInterval     the least time between two batches that a leader writes and sends, for disks that limit
  *                          their operations; a command waits up to that long. Zero, the default, turns it off. At most
  *                          the heartbeat interval and half of {@code diskStallTimeout}. It has no effect under
  *                          {@link io.balsa.raft.spi.Durability#MEMORY_QUORUM}
@@ -312,7 +312,9 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return this;
         }
 
-        /** Sets the least silence of a leader after which a follower campaigns; 300 ms by default. */
+        /**
+         * Sets the minimum time without a message from the leader after which a follower campaigns; 300 ms by default.
+         */
         public Builder electionTimeout(Duration electionTimeout) {
             this.electionTimeout = electionTimeout;
             return this;
@@ -327,25 +329,25 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return this;
         }
 
-        /** Says whether a member asks the others before it campaigns; true by default, and false only in tests. */
+        /** Sets whether a member runs PreVote before it campaigns; true by default, and false only in tests. */
         public Builder preVote(boolean preVote) {
             this.preVote = preVote;
             return this;
         }
 
-        /** Says whether a leader that hears no majority steps down; true by default, and false only in tests. */
+        /** Sets whether a leader that hears no majority steps down; true by default, and false only in tests. */
         public Builder checkQuorum(boolean checkQuorum) {
             this.checkQuorum = checkQuorum;
             return this;
         }
 
-        /** Says whether a new leader opens its term with a no-op; true by default, and false only in tests. */
+        /** Sets whether a new leader opens its term with a no-op; true by default, and false only in tests. */
         public Builder noOpPerTerm(boolean noOpPerTerm) {
             this.noOpPerTerm = noOpPerTerm;
             return this;
         }
 
-        /** Sets the length of the longest command; by default 2 MiB less 64 bytes, which is also the most. */
+        /** Sets the maximum length of a command; by default 2 MiB less 64 bytes, which is also the upper limit. */
         public Builder maxCommandBytes(int maxCommandBytes) {
             this.maxCommandBytes = maxCommandBytes;
             return this;
@@ -424,7 +426,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         }
 
         /**
-         * Says whether a node that cannot be woken polls less often, which frees the processor and slows commits; false
+         * Sets whether a node that cannot be woken polls less often, which frees the processor and slows commits; false
          * by default.
          */
         public Builder thrifty(boolean thrifty) {
@@ -433,15 +435,14 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         }
 
         /**
-         * Names the entries whose commands the state machine is never given; the same on all members, and none by
-         * default.
+         * Sets the entries whose commands are skipped instead of applied; the same on all members, and none by default.
          */
         public Builder passedOver(Set<EntryId> passedOver) {
             this.passedOver = passedOver;
             return this;
         }
 
-        /** Sets the least time between a leader's batches, for disks that ration operations; zero by default. */
+        /** Sets the minimum time between a leader's batches, for disks with an IOPS limit; zero by default. */
         public Builder batchInterval(Duration batchInterval) {
             this.batchInterval = batchInterval;
             return this;

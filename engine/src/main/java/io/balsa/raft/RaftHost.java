@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Runs the members of many groups over one transport and a few threads. It is the engine's part of {@code BalsaHost},
- * and no API. Any thread.
+ * and not for applications. Any thread may call it.
  *
  * @hidden
  */
@@ -33,9 +33,9 @@ public final class RaftHost {
     }
 
     /**
-     * Starts a host without members. It closes the transport with itself, also when this fails.
+     * Starts a host without members. The host closes {@code transport} when it stops or fails to start.
      *
-     * @param peers        the other hosts that the transport knows
+     * @param peers the other hosts that the transport knows
      * @param addressCheck returns an address as the transport spells it, or throws what its {@code locate} would
      */
     public static RaftHost open(int id, Collection<Integer> peers, Transport transport,
@@ -51,7 +51,7 @@ public final class RaftHost {
         }
     }
 
-    /** Names another host, so that it stays known without a group. */
+    /** Registers another host, so that it stays known even while no group has a member there. */
     public void addHost(int id, String address) {
         runner.hosts().add(id, address);
     }
@@ -61,27 +61,30 @@ public final class RaftHost {
         runner.hosts().move(id, address);
     }
 
-    /** Takes a host from the named ones. */
+    /** Unregisters a host. Groups that have a member there keep it. */
     public void retireHost(int id) {
         runner.hosts().retire(id);
     }
 
-    /** Returns the addresses of the other hosts that the program has named, in a new map. */
+    /** Returns the addresses of the other hosts that the program has registered, in a new map. */
     public SortedMap<Integer, String> namedHosts() {
         return runner.hosts().named();
     }
 
-    /** Returns the addresses of the named hosts and of those that groups have introduced, in a new map. */
+    /** Returns the addresses of the registered hosts and of those that groups have introduced, in a new map. */
     public SortedMap<Integer, String> knownHosts() {
         return runner.hosts().known();
     }
 
-    /** Returns the named hosts that are heard now. */
+    /** Returns the ids of the registered hosts from which messages currently arrive. */
     public Set<Integer> heardHosts() {
         return runner.hosts().heard();
     }
 
-    /** Makes a snapshot due after {@code minBytes} of log or the last one's length, whichever is larger. */
+    /**
+     * Configures {@code raft} to take a snapshot after {@code minBytes} of log, or after as many bytes as the last
+     * snapshot has, whichever is more.
+     */
     public static void setDefaultSnapshotDistance(RaftConfig.Builder raft, long minBytes) {
         raft.snapshotEveryBytes(minBytes);
         raft.followsSnapshotLength = true;
@@ -92,7 +95,7 @@ public final class RaftHost {
         return raft.followsSnapshotLength;
     }
 
-    /** Returns the pool on which the logs write and force. */
+    /** Returns the thread pool on which the members' logs write and fsync. */
     public Executor forces() {
         return runner.pools().forces;
     }
@@ -102,15 +105,18 @@ public final class RaftHost {
         return runner.pools().chores;
     }
 
-    /** Throws what {@link #start} would if this name or cluster id runs here already, or the host has ended. */
+    /**
+     * Checks that the group could start here. It throws as {@link #start} would if {@code group} or {@code clusterId}
+     * is in use on this host, or the host has stopped.
+     */
     public void requirePlaceFor(String group, long clusterId) {
         runner.requirePlaceFor(group, clusterId);
     }
 
     /**
-     * Starts a member. It closes the storage with itself, also when this fails.
+     * Starts a member. The member closes {@code storage} when it stops or fails to start.
      *
-     * @param storage   its log must report progress: see {@link io.balsa.raft.spi.RaftLog#onProgress}
+     * @param storage its log must report progress: see {@link io.balsa.raft.spi.RaftLog#onProgress}
      * @param addresses of the members, for those whose hosts are unknown here
      */
     public <R> RaftNode<R> start(RaftConfig config, Storage storage, Map<Integer, String> addresses,
@@ -131,17 +137,23 @@ public final class RaftHost {
         });
     }
 
-    /** Ends the member of this generation or an earlier one. Throws unless its files are closed afterwards. */
+    /**
+     * Stops the group's member if its generation is at most that of {@code id}. Throws if the member's files are still
+     * open afterwards.
+     */
     public void endForDeletion(GroupId id) {
         runner.endForDeletion(id);
     }
 
-    /** Notes that this generation and all earlier ones are deleted, for other hosts and for clients. */
+    /**
+     * Records that the generation of {@code id} and all earlier ones are deleted, so that other hosts and clients can
+     * be told.
+     */
     public void addDeleted(GroupId id) {
         runner.addDeleted(id);
     }
 
-    /** Stops all members as {@link RaftNode#stop} does, side by side, and then the host. Idempotent. */
+    /** Stops all members in parallel, as {@link RaftNode#stop} does, and then the host. The call is idempotent. */
     public void stop(Duration timeout) {
         runner.stop(timeout);
     }

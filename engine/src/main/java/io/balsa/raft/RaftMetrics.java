@@ -61,20 +61,20 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
     /**
      * Counts the reads with {@link Reading#LEASE} at the leader of a group that has a lease.
      *
-     * @param readsByLease those that needed no round
+     * @param readsByLease the reads that needed no round of heartbeats
      * @param readsByRound those that found no valid lease
-     * @param drops        how often the leader gave up a valid lease because its wall clock and its monotonic clock
-     *                     had parted
+     * @param drops how often the leader gave up a valid lease because its wall clock and its monotonic clock had
+     *     drifted apart
      */
     public record Leases(long readsByLease, long readsByRound, long drops) {
     }
 
     /**
-     * Weighs the replies of sessions.
+     * Measures the memory of the replies that sessions cache.
      *
-     * @param bytes     of those that this node holds, also for a snapshot that it has yet to write
+     * @param bytes the size of the replies that this node holds, also for a snapshot that it has yet to write
      * @param mostBytes its {@link SessionLimits#replyBytes}
-     * @param dropped   how many it has dropped while their commands could still be repeated
+     * @param dropped how many it has dropped while their commands could still be repeated
      */
     public record Replies(long bytes, long mostBytes, long dropped) {
         /** The counts of a node without sessions. */

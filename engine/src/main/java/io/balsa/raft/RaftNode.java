@@ -48,24 +48,27 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>write without allocation <td>{@link #offer offer} <td>the leader
  * </table>
  *
- * <p>{@code submit} and {@code stream} need a state machine of {@link ExactlyOnce}; without one, use
+ * <p>{@code submit} and {@code stream} need a state machine that {@link ExactlyOnce} has wrapped; without one, use
  * {@link #propose(byte[], Duration) propose} at the leader. A call that ends in {@code Async} returns a future.
  *
- * <p>Any thread may call a node; blocking calls are made for virtual threads. All consensus work happens on one
- * platform thread at a time, of two that the node starts and owns: while the state machine is slow in one of them, the
- * other goes on with everything else.
+ * <p>Any thread may call a node; blocking calls are made for virtual threads. All consensus work happens in the node's
+ * <em>loop</em>, which one platform thread runs at a time. A standalone node starts and owns two threads for it: while
+ * one is held in a slow call of the state machine, the other takes the loop over. A member on a {@code BalsaHost}
+ * shares the loop and the threads of that host.
  *
  * @param <R> the state machine's result
  */
 @NullMarked
 public final class RaftNode<R extends @Nullable Object> implements AutoCloseable {
-    /** Says that {@link #offer} or {@code offerRead} took the call, and will call its completion. */
+    /** Means that {@link #offer} or {@code offerRead} accepted the request, and will call its completion. */
     public static final int ACCEPTED = Proposals.ACCEPTED;
-    /** Says that {@link #offer} or {@code offerRead} took nothing, since too much is under way. */
+    /**
+     * Means that {@link #offer} or {@code offerRead} refused the request, since too many requests or bytes are pending.
+     */
     public static final int OVERLOADED = Proposals.OVERLOADED;
-    /** Says that {@link #offer} took nothing, since the command exceeds {@link RaftConfig#maxCommandBytes()}. */
+    /** Means that {@link #offer} refused the command, since it exceeds {@link RaftConfig#maxCommandBytes()}. */
     public static final int TOO_LARGE = Proposals.TOO_LARGE;
-    /** Says that {@link #offer} or {@code offerRead} took nothing, since the node is closed or has stopped. */
+    /** Means that {@link #offer} or {@code offerRead} refused the request, since the node is closed or has stopped. */
     public static final int STOPPED = Proposals.STOPPED;
 
     private final NodeRunner<R> runner;
@@ -83,8 +86,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Starts a node on this storage and transport. It owns {@code storage} and {@code transport} from here on and
-     * closes them with itself, also when starting fails.
+     * Starts a node on this storage and transport. The node owns {@code storage} and {@code transport} from here on,
+     * and closes them when it is closed or fails to start.
      *
      * @throws RaftException when storage, transport and configuration do not belong together
      */
@@ -94,8 +97,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Starts a node whose loop runs and waits as {@code loop} says. A factory is asked for two threads: one is the
-     * loop, and the other sleeps until it takes the loop over from a slow call of the state machine.
+     * Starts a node whose loop uses the thread factory and the idle strategy of {@code loop}. The factory is asked for
+     * two threads: one runs the loop, and the other sleeps until it takes over during a slow call of the state machine.
      *
      * @throws RaftException also when the factory or the supplier of the idle strategy fails
      */
@@ -110,9 +113,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Returns the same member behind a guard, for callers whose bytes may be wrong. There, each call that proposes,
-     * offers or submits throws the guard's {@link IllegalArgumentException} for a refused command, and has no effect.
-     * Calls of this object stay as they are, and a guard that it has checks last.
+     * Returns a view of this member that validates each command with the guard {@code first}. If the guard refuses a
+     * command, the view's call throws the guard's {@link IllegalArgumentException} and has no effect. This object is
+     * unchanged; if it has a guard already, the view runs that guard after {@code first}.
      *
      * @hidden
      */
@@ -123,7 +126,12 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
             last == null ? first : (command, level) -> last.admit(first.admit(command, level), level));
     }
 
-    /** Returns the bytes to log. A command that is too long for the log is left to be rejected as that. */
+    /**
+     * Passes a copy of {@code command} through the guard, if there is one, and returns the bytes to log. An oversized
+     * command skips the guard, so that it is rejected later as {@code TOO_LARGE}.
+     *
+     * @param leastLevel the level that the group is certain to have when the command is logged
+     */
     private byte[] admitted(byte[] command, int leastLevel) {
         return guard == null || command.length > config().maxCommandBytes() ? command
             : guard.admit(command.clone(), Math.max(leastLevel, leadership().level()));
@@ -131,7 +139,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Proposes a command at the leader, and waits until it is applied, refused, or {@code timeout} has passed. While
-     * the machine lags, a command that would wait for more than half of that time is refused at once, as
+     * the state machine lags, a command that would wait for more than half of {@code timeout} is refused at once, as
      * {@code OVERLOADED}.
      */
     public Outcome<R> propose(DirectBuffer buffer, int offset, int length, Duration timeout) {
@@ -150,11 +158,12 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Proposes a command at the leader without waiting. The command's bytes are copied before this returns. Never
-     * completes exceptionally; completes on a pooled platform thread, so the answer needs no free carrier of virtual
-     * threads. What is chained to it may block, which keeps that platform thread and delays other answers by
-     * milliseconds. To move it to a virtual thread, chain it with {@code thenAcceptAsync(action, executor)} or its
-     * like.
+     * Proposes a command at the leader without waiting. The command's bytes are copied before this returns.
+     *
+     * <p>The future never completes exceptionally. It completes on a pooled platform thread, so it needs no free
+     * carrier of virtual threads. A chained action may block, which occupies that thread and delays other futures by
+     * milliseconds. To run the action on a virtual thread, chain it with a method such as
+     * {@code thenAcceptAsync(action, executor)}.
      */
     public CompletableFuture<Outcome<R>> proposeAsync(byte[] command) {
         final Promise.OfCommit<R> promise = new Promise.OfCommit<>(runner.futures());
@@ -164,7 +173,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Proposes a command at the leader without waiting or allocating. The command's bytes are copied before this
      * returns. Commands offered by one thread enter the log in the order offered; after one was rejected a later one
-     * may still be accepted.
+     * may still be accepted. The outcome goes to {@code completion}, which is called only if the command is accepted.
      *
      * @return {@link #ACCEPTED}, {@link #OVERLOADED}, {@link #TOO_LARGE} or {@link #STOPPED}
      */
@@ -184,13 +193,13 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Applies a command exactly once, from any member, and waits for its outcome. The member passes it to the leader
-     * and repeats it over lost messages and new leaders, until it is applied here or {@code timeout} has passed. Each
-     * call is a new command; a caller that repeats commands itself names them with a {@link CommandId}. While the
-     * machine lags, a command that would wait for more than half of {@code timeout} is rejected at once, as
-     * {@code OVERLOADED}.
+     * Applies a command exactly once, from any member, and waits for its outcome. The member forwards the command to
+     * the leader and retries after lost messages and leader changes, until the command is applied on this member or
+     * {@code timeout} has passed. Each call is a new command; a caller that retries by itself passes a
+     * {@link CommandId}. While the state machine lags, a command that would wait for more than half of {@code timeout}
+     * is rejected at once, as {@code OVERLOADED}.
      *
-     * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
+     * @throws IllegalStateException unless the state machine is wrapped by {@link ExactlyOnce}
      */
     public SubmitOutcome<R> submit(byte[] command, Duration timeout) {
         runner.refuseToWaitForItself("submit", "submitAsync");
@@ -208,8 +217,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Applies a command exactly once, from any member, without waiting. The bytes are copied before this returns.
-     * Commands that are under way together may be applied in any order, unlike those of a {@link #stream()}. Completes
-     * as {@link #proposeAsync} does, and a heartbeat interval after {@code timeout} at the latest.
+     * Commands that are under way together may be applied in any order, unlike those of a {@link #stream()}. The future
+     * completes like that of {@link #proposeAsync}, and a heartbeat interval after {@code timeout} at the latest.
      */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(byte[] command, Duration timeout) {
         return runner.promise(agent.submit(admitted(command, Levels.SESSIONS), timeout));
@@ -224,8 +233,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Opens a session for a client; the reply is its {@link CommandId#session()}. It is valid at all members until it
-     * is closed, or expires by the {@link SessionLimits}. After any other outcome, call again.
+     * Opens a session for a client; the reply is its {@link CommandId#session()}. The session is valid at all members
+     * until it is closed, or expires by the {@link SessionLimits}. If the outcome is not {@code Applied}, call again.
      */
     public SubmitOutcome<Long> openSession(Duration timeout) {
         runner.refuseToWaitForItself("openSession", "another thread");
@@ -233,7 +242,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Opens a session without waiting; completes as {@link #submitAsync(byte[], Duration)} does.
+     * Opens a session without waiting. The future completes like that of {@link #submitAsync(byte[], Duration)}.
      *
      * @hidden
      */
@@ -242,10 +251,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Closes a session and frees its replies; the reply is its id, also when it was gone already. Its commands that
-     * come later in the log end as {@code SESSION_EXPIRED}. Until this member knows that its group is
-     * {@linkplain Change#upgrade upgraded}, the call is {@code NOT_UPGRADED} at once, and the session stays until it
-     * expires.
+     * Closes a session and frees its cached replies. The reply is {@code session}, even if the session no longer
+     * existed. Commands of the session that come later in the log end as {@code SESSION_EXPIRED}. Until this member
+     * knows that its group is {@linkplain Change#upgrade upgraded}, the call is {@code NOT_UPGRADED} at once, and the
+     * session stays until it expires.
      */
     public SubmitOutcome<Long> closeSession(long session, Duration timeout) {
         runner.refuseToWaitForItself("closeSession", "another thread");
@@ -253,7 +262,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Closes a session without waiting; completes as {@link #submitAsync(byte[], Duration)} does.
+     * Closes a session without waiting. The future completes like that of {@link #submitAsync(byte[], Duration)}.
      *
      * @hidden
      */
@@ -263,10 +272,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Opens a stream whose commands are applied in the order of the calls, each once. Close it after use. In a group
-     * that lacks the {@linkplain Change#upgrade upgrade} for streams, it ends and its commands are
+     * that lacks the {@linkplain Change#upgrade upgrade} for streams, the stream ends and its commands are
      * {@code NOT_UPGRADED}.
      *
-     * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
+     * @throws IllegalStateException unless the state machine is wrapped by {@link ExactlyOnce}
      */
     public CommandStream<byte[], R> stream() {
         return stream(Function.identity());
@@ -283,14 +292,14 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Makes one attempt at commands of a stream that runs elsewhere, in a {@link StreamAgent}. A command is applied
-     * only if its sequence is the session's first unanswered one, or the command before it is applied. Otherwise its
-     * outcome is {@code Unknown(TIMEOUT)} without waiting for {@code timeout}. A group of an older version needs an
-     * {@linkplain Change#upgrade upgrade} first.
+     * Submits consecutive commands of a remote {@link StreamAgent} once, and leaves retries to that agent. A command is
+     * applied only if its sequence is the session's first unanswered one, or the command before it is applied.
+     * Otherwise its outcome is {@code Unknown(TIMEOUT)} without waiting for {@code timeout}. A group of an older
+     * version needs an {@linkplain Change#upgrade upgrade} first.
      *
-     * @param first names the first command; the others have the sequences that follow
+     * @param first the id of the first command; the others have the sequences that follow
      * @return the outcomes, which end with the first command that is rejected at once. Each completes at once, or on
-     *         the loop as a {@link Completion} is called: what is chained to it must be short
+     *     the loop thread like a {@link Completion}, so a chained action must be short
      * @hidden
      */
     public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
@@ -303,8 +312,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Submits the command of a remote caller. The outcome completes as those of {@link #submitInOrder} do, so a port
-     * encodes the reply before later commands can change it.
+     * Submits a command that a client port has received. Unlike that of {@code submitAsync}, the future completes at
+     * once or on the loop thread, so the port can encode the reply before later commands change it.
      *
      * @hidden
      */
@@ -316,9 +325,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Returns the window for a {@link StreamAgent}: its share of this member's {@link SessionLimits#replies}.
+     * Returns the window of a {@link StreamAgent}: how many commands it may have in flight. The window is a share of
+     * this member's {@link SessionLimits#replies}.
      *
-     * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
+     * @throws IllegalStateException unless the state machine is wrapped by {@link ExactlyOnce}
      * @hidden
      */
     public int streamWindow() {
@@ -326,12 +336,12 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Makes the group record which commands of sessions have no effect, so that {@link #feed} can leave them out. It
-     * lasts for the group's life; further calls change nothing. A machine without sessions has a feed without this
-     * call. The reply is the index behind which the record reaches. A group of an older version needs an
-     * {@linkplain Change#upgrade upgrade} first.
+     * Enables the change feed of a group with sessions. The group then records which commands had no effect, such as
+     * duplicates, so that {@link #feed} can leave them out. The setting is permanent, and further calls change nothing.
+     * A state machine without sessions has a feed without this call. The reply is the log index after which the
+     * recording begins. A group of an older version needs an {@linkplain Change#upgrade upgrade} first.
      *
-     * @throws IllegalStateException unless the state machine is one of {@link ExactlyOnce}
+     * @throws IllegalStateException unless the state machine is wrapped by {@link ExactlyOnce}
      */
     public SubmitOutcome<Long> enableFeed(Duration timeout) {
         runner.refuseToWaitForItself("enableFeed", "another thread");
@@ -339,10 +349,11 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Returns the commands and times that this member has applied after a position. While there are none it waits, and
-     * after {@code timeout} or an interrupt the batch is empty. A batch that has passed only entries without effect is
-     * empty too, so that does not mean "caught up". The group keeps nothing for a consumer, so the feed reaches back as
-     * far as the log: see {@link RaftConfig#keepLogBytes()}. Sessions need {@link #enableFeed} first.
+     * Reads the change feed: returns the commands and time entries that this member has applied after {@code position}.
+     * The call waits while there are none, and returns an empty batch after {@code timeout} or an interrupt. A batch
+     * that covers only entries without effect is empty too, so an empty batch does not mean "caught up". The group
+     * keeps nothing for a consumer, so the feed reaches back as far as the log: see {@link RaftConfig#keepLogBytes()}.
+     * Sessions need {@link #enableFeed} first.
      *
      * @param maxBytes how much of the log one batch covers at most, unless its only entry is longer
      * @throws RaftException when the member is overloaded, removed or stopped; the position is valid at the others
@@ -356,13 +367,14 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Returns a future of what this member has applied after a position. It completes on a pooled thread, exceptionally
-     * where {@link #feed} throws.
+     * Reads the change feed after {@code position} without waiting. The future completes on a pooled thread, and fails
+     * in the cases in which {@link #feed} throws.
      */
     public CompletableFuture<Feed<byte[]>> feedAsync(Feed.Position position, int maxBytes, Duration timeout) {
         return runner.cancellable(agent.feed(position, maxBytes, timeout));
     }
 
+    /** Queues {@code submission} for the loop, wakes the loop, and blocks until there is an outcome. */
     private <T extends @Nullable Object> SubmitOutcome<T> awaitOutcome(Submission<T> submission) {
         final Submissions submissions = runner.parts().submissions();
         submissions.offer(submission);
@@ -382,14 +394,15 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Waits until this member's state is as new as {@code reading} says, so that the caller may read it on its own
-     * thread. With {@link Reading#LEADER} or {@link Reading#ANYWHERE}, what it reads after {@link ReadOutcome.Readable}
-     * is linearizable (ReadIndex, thesis §6.4).
+     * Waits until this member's state is as fresh as {@code reading} requires, so that the caller may read it on its
+     * own thread. With {@link Reading#LEADER} or {@link Reading#ANYWHERE}, what it reads after
+     * {@link ReadOutcome.Readable} is linearizable (ReadIndex, thesis §6.4).
      *
      * <p>Later commands go on being applied meanwhile, on another thread. So the caller must read what is safe to
      * share, and all that belongs together in one step, such as an immutable map in a volatile field. A member that
      * lags may be sent a snapshot at any time, so that value must come out of {@code restore} in one step as well. A
-     * {@code HashMap}, or two fields one after the other, show half of a command: read those with {@link #read}.
+     * {@code HashMap}, or two fields one after the other, can show a half-applied command: read those with
+     * {@link #read}.
      */
     public ReadOutcome awaitReadable(Reading reading, Duration timeout) {
         runner.refuseToWaitForItself("awaitReadable", "readableAsync");
@@ -409,7 +422,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Returns a future that completes when this member's state is as new as {@code reading} says. It completes as
+     * Returns a future that completes when this member's state is as fresh as {@code reading} requires. It completes as
      * {@link #proposeAsync} does; {@link #awaitReadable(Reading, Duration)} says what is safe to read.
      */
     public CompletableFuture<ReadOutcome> readableAsync(Reading reading) {
@@ -418,10 +431,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Tells a completion when the leader's state shows every command committed before this call.
+     * Calls {@code completion} when the leader's state shows every command committed before this call.
      *
      * @deprecated It fails at a follower, which its name hides. Pass {@link Reading#LEADER} to
-     *             {@link #offerRead(Reading, ReadCompletion)} for the same behaviour.
+     *     {@link #offerRead(Reading, ReadCompletion)} for the same behaviour.
      */
     @Deprecated
     public int offerRead(ReadCompletion completion) {
@@ -429,7 +442,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Tells a completion when this member's state is as new as {@code reading} says, without waiting or allocating.
+     * Requests a call of {@code completion} once this member's state is as fresh as {@code reading} requires. This
+     * method neither waits nor allocates.
      *
      * @return {@link #ACCEPTED}, {@link #OVERLOADED} or {@link #STOPPED}
      */
@@ -440,9 +454,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Returns an upper bound on the age of this member's state: every older commit is applied. Ask before you read: the
-     * state can only have become newer since. It is kept up to date while callers read by {@link Reading}; empty before
-     * that, and where no leader could be asked.
+     * Returns an upper bound on the age of this member's state: every older commit is applied. Call it before you read,
+     * since the state can only become newer. Reads with a {@link Reading} keep the bound up to date. The result is
+     * empty before the first such read, and if no leader could be asked.
      */
     public Optional<Duration> age() {
         final long asOfNs = agent.currentAsOfNs();
@@ -463,17 +477,19 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Runs a function of the state, once that is as new as {@code reading} says, and returns the outcome. The function
+     * Runs a read-only function of the state, once the state is as fresh as {@code reading} requires. The function
      * runs between two commands, so it may read a state that no lock protects, such as a {@code HashMap}. It must
      * change nothing, and return nothing that a later command changes. Commands wait while it runs, heartbeats do not.
      *
      * <pre>{@code node.look(() -> counts.get(name), Reading.LEASE, Duration.ofSeconds(5))}</pre>
      *
-     * <p>What the function throws is thrown here. A follower answers {@code LEADER} and {@code LEASE} with who leads.
+     * <p>What the function throws is thrown here. A follower answers {@code LEADER} and {@code LEASE} with
+     * {@code NotReadable} and a leader hint.
      *
-     * <p>Looks run in the order in which they become readable, and share the machine's time equally with commands while
-     * both wait. A look is refused at once as {@link Outcome.Reason#OVERLOADED} if those before it, going by the latest
-     * ones, would take more than half of {@code timeout}. After a timeout or an interrupt the function is not begun.
+     * <p>Functions run in the order in which they become readable, and share the state machine's time equally with
+     * commands while both wait. A call is refused at once as {@link Outcome.Reason#OVERLOADED} if the queued functions
+     * would take more than half of {@code timeout}, estimated from recent run times. After a timeout or an interrupt
+     * the function is not started.
      */
     public <T extends @Nullable Object> LookOutcome<T> look(Supplier<? extends T> function, Reading reading,
                                                             Duration timeout) {
@@ -494,10 +510,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Runs a function of the state, once that is as new as {@code reading} says, without waiting. The rules are those
-     * of {@link #look(Supplier, Reading, Duration)}. The future completes on a pooled thread, exceptionally with what
-     * the function threw. Once the caller has cancelled or completed it, as by {@code orTimeout}, the function is not
-     * begun.
+     * Runs a function of the state, once the state is as fresh as {@code reading} requires, without waiting. The rules
+     * are those of {@link #look(Supplier, Reading, Duration)}. The future completes on a pooled thread, exceptionally
+     * with what the function threw. Once the caller has cancelled or completed it, as by {@code orTimeout}, the
+     * function is not begun.
      */
     public <T extends @Nullable Object> CompletableFuture<LookOutcome<T>> lookAsync(Supplier<? extends T> function,
                                                                                     Reading reading) {
@@ -505,12 +521,12 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Runs a function of the state at any member, linearizably, and returns its result. It waits for an election, and
-     * otherwise follows {@link #look(Supplier, Reading, Duration) look} with {@link Reading#ANYWHERE}: the function
-     * runs between two commands, must change nothing, and must return nothing that a later command changes.
+     * Runs a function of the state at any member, linearizably, and returns its result. If there is no leader, it waits
+     * for one. It otherwise follows {@link #look(Supplier, Reading, Duration) look} with {@link Reading#ANYWHERE}: the
+     * function runs between two commands, must change nothing, and must return nothing that a later command changes.
      *
      * @throws RaftException when there is no answer within {@code timeout}, or the member is overloaded, removed or
-     *                       stopped; it names the cause
+     *     stopped; it names the cause
      */
     public <T extends @Nullable Object> T read(Supplier<? extends T> function, Duration timeout) {
         return RetriedRead.<T>of(left -> look(function, Reading.ANYWHERE, left), this::status, timeout);
@@ -519,16 +535,16 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Writes the present state to a snapshot in the background; the log that it covers may then be deleted.
      *
-     * @return completes with the index of the last entry that the newest snapshot covers, or exceptionally with a
-     *         {@link RaftException} that says why none was taken; on a pooled thread, so what is chained to it may
-     *         block
+     * @return a future of the last index that the newest snapshot covers. It fails with a {@link RaftException} that
+     *     says why no snapshot was taken. It completes on a pooled thread, so a chained action may block
      */
     public CompletableFuture<Long> takeSnapshot() {
         return runner.promise(agent.takeSnapshot());
     }
 
     /**
-     * Opens this member's newest snapshot, if it has one. Waits for the disk; the caller closes it.
+     * Opens this member's newest snapshot, or returns empty if it has none. The call blocks on disk I/O, and the caller
+     * must close the snapshot.
      *
      * @throws RaftException when it cannot be read
      * @hidden
@@ -538,10 +554,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Changes the members of the group, and waits until that is complete. Voters change by way of a joint phase, in
-     * which a majority of the old ones and one of the new must agree, so the group goes on serving; newcomers are sent
-     * the log before they vote. Any member may be asked: a follower passes the change to its leader, which carries it
-     * out once at most.
+     * Changes the members of the group, and waits until that is complete. Voters change by joint consensus, in which a
+     * majority of the old voters and one of the new must agree, so the group goes on serving; newcomers are sent the
+     * log before they vote. Any member may be asked: a follower forwards the change to its leader, which carries it out
+     * once at most.
      *
      * @return {@link ChangeOutcome.Unknown} after {@code timeout}: the change goes on, and may be asked for again
      */
@@ -560,8 +576,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Changes the members for a remote sender, whose request may come late or twice. The change begins only at the
-     * leader and while its fence holds; after that it ends as {@link ChangeFence#PASSED}. A repetition of a change that
-     * is under way or done gets its outcome.
+     * leader and while {@code fence} matches the leader's state; otherwise it ends as {@link ChangeFence#PASSED}. A
+     * repetition of a change that is under way or done gets its outcome.
      *
      * @hidden
      */
@@ -588,7 +604,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Returns the fence for the next change, if this node leads. Waits for the loop as {@link #status} does.
+     * Returns the fencing token for the next membership change, or empty unless this node leads. It waits for the loop
+     * as {@link #status} does.
      *
      * @hidden
      */
@@ -598,11 +615,11 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Gives the group a read lease, so that its leader answers {@link Reading#LEASE} without a round trip. The length
-     * is stored with the members; any member may be asked, as for {@link #change}. Other readings and commands never
-     * rely on it. A group of an older version needs an {@linkplain Change#upgrade upgrade} first.
+     * is stored with the members; any member may be asked, as for {@link #change}. Other kinds of reads, and commands,
+     * never rely on the lease. A group of an older version needs an {@linkplain Change#upgrade upgrade} first.
      *
      * @param length whole milliseconds, up to the election timeout; zero ends the lease. Nine tenths of it should
-     *               exceed a heartbeat interval and a round trip, or some reads take a round
+     *     exceed a heartbeat interval and a round trip, or some reads need a round of heartbeats
      * @throws IllegalArgumentException when {@code length} is negative or no whole number of milliseconds
      */
     public ChangeOutcome setLease(Duration length, Duration timeout) {
@@ -629,8 +646,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * Transfers leadership without the pause of an election; callers wait for about a heartbeat. Commands that reach
      * this node in the last moments are refused as by a follower.
      *
-     * @param to the next leader; empty for the one that has most of the log
-     * @return why it did not happen, as one line; empty when another one leads
+     * @param to the id of the next leader; empty for the member with the most complete log
+     * @return empty once another member leads; otherwise one line that says why the transfer did not happen
      */
     public Optional<String> handOver(OptionalInt to, Duration timeout) {
         runner.refuseToWaitForItself("handOver", "another thread");
@@ -638,9 +655,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Stops one member of a group that serves on. It rejects new commands as {@code STOPPED}, waits for the outcomes of
-     * those under way, hands leadership over if it leads, and then does as {@link #close}. Reads are answered until
-     * then. When the time is over, the thread is interrupted or no other member can lead, it stops all the same.
+     * Stops this member gracefully, while the rest of the group keeps serving. The member rejects new commands as
+     * {@code STOPPED}, waits for the outcomes of pending ones, transfers leadership if it leads, and then calls
+     * {@link #close}. Reads are answered until then. It also stops if {@code timeout} passes, the thread is
+     * interrupted, or no other member can lead.
      *
      * @param timeout how long the waiting and the hand-over may take together
      */
@@ -659,8 +677,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Restarts the figures of {@link RaftStatus#stages}, within a heartbeat interval: they then describe the load that
-     * begins now.
+     * Resets the latency statistics of {@link RaftStatus#stages} within a heartbeat interval, so that they describe the
+     * load that begins now.
      *
      * @hidden
      */
@@ -693,22 +711,22 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Returns who leads and at which level, at the cost of one volatile read. A change shows here before any outcome or
-     * event that follows from it. The level never falls while the node runs; after a start it is that of the newest
-     * snapshot, until the node learns what is committed.
+     * Returns the current leader, the term and the group's {@linkplain Levels feature level}, at the cost of one
+     * volatile read. A change shows here before any outcome or event that follows from it. The level never falls while
+     * the node runs; after a start it is that of the newest snapshot, until the node learns what is committed.
      */
     public Leadership leadership() {
         return agent.leadership();
     }
 
     /**
-     * Waits until this member knows that a level is committed, or that the group stays below it. Completes as
-     * {@link #proposeAsync} does.
+     * Returns a future that completes once this member knows that the group has committed {@code level}, or stays below
+     * it. The future completes like that of {@link #proposeAsync}.
      *
      * @param awaitsFounders whether a group at level 1 gets all of {@code timeout} to rise. Otherwise it gets ten
-     *                       election timeouts with a leader, counted once for all such calls
-     * @return empty at the level; {@code NOT_UPGRADED} below it; {@code NO_LEADER} if the answer is still open after
-     *         {@code timeout}, or the member is removed; or {@code STOPPED}
+     *     election timeouts with a leader, counted once for all such calls
+     * @return empty if the level is reached; {@code NOT_UPGRADED} if the group stays below it; {@code NO_LEADER} if the
+     *     answer is still open after {@code timeout}, or the member is removed; or {@code STOPPED}
      * @hidden
      */
     public CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevelAsync(int level, Duration timeout,
@@ -718,8 +736,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Returns false if the group is known to stay at level 1 until an upgrade. It serves a leader whose clients wait
-     * for the level themselves, so it waits only for the loop, and for one election timeout at most.
+     * Returns whether the group may leave feature level 1 by itself. The result is false only if the group is known to
+     * stay there until an explicit upgrade. The call waits for the loop's answer, not for the new level, and returns
+     * true after one election timeout without an answer.
      *
      * @hidden
      */
@@ -728,7 +747,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Names the founders that a new hosted group lacks, and the way out. It returns at once.
+     * Returns a message that names the founding members for which a new hosted group waits, and says what to do. The
+     * result is empty if the group waits for none. The call does not block.
      *
      * @hidden
      */
@@ -766,7 +786,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Returns the node's present status, or its last one if it has stopped or stays silent for a second. Under
-     * durability in memory the call ends a pause between forces, so that the durable index soon catches up.
+     * {@code MEMORY_QUORUM} durability the call also asks the log for an early fsync, so that the durable index soon
+     * catches up.
      */
     public RaftStatus status() {
         return runner.status();
@@ -783,7 +804,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Returns what the members advertise, as far as this one has heard, without waiting for the loop. Any thread.
+     * Returns the {@link RaftConfig#advertise()} texts of the members, as far as this member knows them. The call does
+     * not wait for the loop.
      *
      * @hidden
      */
@@ -791,27 +813,31 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return agent.advertised();
     }
 
-    /** Returns what the node has counted and timed since its start. Waits for the loop as {@link #status} does. */
+    /** Returns the node's counters and latencies since its start. It waits for the loop as {@link #status} does. */
     public RaftMetrics metrics() {
         return runner.metrics();
     }
 
     /**
      * Returns a future that completes when the node has ended: empty after {@link #close}, with the reason after it
-     * stopped by itself. A service that cannot go on without its node ends here as well, so that its supervisor
-     * restarts it. Completes as {@link #proposeAsync} does.
+     * stopped by itself. A service that cannot go on without its node should exit then, so that its supervisor restarts
+     * it. The future completes like that of {@link #proposeAsync}.
      */
     public CompletableFuture<Optional<String>> ended() {
         return runner.ended();
     }
 
     /**
-     * Stops the node, answers everything under way as {@code STOPPED}, and closes storage and transport, also while the
-     * state machine is in a slow call. That call is waited for last, so that nothing of the node runs once this has
-     * returned; a line in the log says so. A call, or a completion, that has not returned after ten seconds is
-     * interrupted, and after ten more this returns without it. Called from the state machine or from a completion, it
-     * returns at once; in a shutdown hook it does not wait for the thread that called {@link System#exit}. Another
-     * group of the same host waits up to ten seconds, until the files are closed and the name is free.
+     * Stops the node at once, answers all pending requests as {@code STOPPED}, and closes storage and transport. See
+     * {@link #stop} for a graceful stop.
+     *
+     * <p>If the state machine is in a slow call, this method logs that and waits for the call last, so that nothing of
+     * the node runs afterwards. A call of the state machine or of a completion is interrupted after ten seconds, and
+     * abandoned after ten more.
+     *
+     * <p>When the node's own state machine or completion calls this method, it returns at once. In a shutdown hook it
+     * does not wait for the thread that called {@link System#exit}. When another group of the same host calls it, it
+     * waits up to ten seconds, until the files are closed and the group's name is free.
      */
     @Override
     public void close() {

@@ -2,12 +2,12 @@ package io.balsa.raft;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Learns once whether a read may be served, on the loop thread as {@link Completion} describes. */
+/** Receives the outcome of a read request, once. It runs on the loop thread, under the rules of {@link Completion}. */
 @NullMarked
 public interface ReadCompletion {
-    /** Hears that the state may be read now, as in {@link ReadOutcome.Readable}. */
+    /** Reports that the state may be read now, as in {@link ReadOutcome.Readable}. */
     void onReadable(long readIndex);
 
-    /** Hears that this member refuses the read, as in {@link ReadOutcome.NotReadable}. */
+    /** Reports that this member refuses the read, as in {@link ReadOutcome.NotReadable}. */
     void onNotReadable(Outcome.Reason reason, int leaderHint);
 }

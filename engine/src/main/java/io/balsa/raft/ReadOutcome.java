@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public sealed interface ReadOutcome {
     /**
-     * The state machine here is now as new as the {@link Reading} says. Later commands go on being applied on another
-     * thread: read only what is safe to share, such as one volatile field with an immutable value, or let
+     * The state machine here is now as fresh as the {@link Reading} requires. Later commands go on being applied on
+     * another thread: read only what is safe to share, such as one volatile field with an immutable value, or let
      * {@link RaftNode#read} read it between two commands.
      */
     @SuppressWarnings("AvoidCommonTypeNames") // callers see it as ReadOutcome.Readable

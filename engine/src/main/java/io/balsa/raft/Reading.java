@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how new the state must be that a caller reads, and so where it can be read and what that costs.
+ * Selects the consistency of a read: how fresh the state must be, which members can serve it, and at what cost.
  *
  * <pre>
  *                 shows all that was committed    at             costs
@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Reading {
-    /** Shows all that was committed before the read, at the leader; any other member says who leads. */
+    /** Reads linearizably at the leader, by ReadIndex. Any other member refuses, with a leader hint. */
     public static final Reading LEADER = new Reading(-1, "LEADER");
     /**
-     * Shows all that was committed before the read, at the leader, and needs no round trip while that holds a
+     * Shows all that was committed before the read, at the leader, and needs no round trip while the leader holds a
      * {@linkplain RaftNode#setLease read lease}. This reading relies on the members' monotonic clocks: their rates must
      * agree within 10 %. After a virtual machine was suspended or migrated, it can miss commands for the rest of the
      * lease.
      */
     public static final Reading LEASE = new Reading(-2, "LEASE");
-    /** Shows all that was committed before the read, at any member of the group, learners too. */
+    /** Reads linearizably at any member, including learners, by asking the leader for its read index. */
     public static final Reading ANYWHERE = new Reading(0, "ANYWHERE");
     /**
      * Shows whatever this member has applied, also where it is cut off from the others. After a start it waits for the
@@ -52,7 +52,7 @@ public final class Reading {
      * Returns a reading at any member that shows every commit older than {@code age}. A member counts from when it
      * asked the leader, by its own clocks.
      *
-     * <p>The monotonic clock stands still in a suspended machine, so a {@link RaftNode} adds what its wall clock has
+     * <p>The monotonic clock stands still in a suspended computer, so a {@link RaftNode} adds what its wall clock has
      * gained. That helps only if the wall clock is corrected before the process runs again, and a {@link RaftAgent} has
      * none. Otherwise a read <b>can be older</b> by the length of the suspension, for up to {@code age} after it. Where
      * that does harm, read with {@link #ANYWHERE}.

@@ -3,9 +3,10 @@ package io.balsa.raft;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Bounds the memory of sessions. With too many sessions the one used longest ago expires, with too many replies the one
- * that has most. Once a group has had a {@link CommandStream}, abandoned sessions give way to busy ones there as well.
- * These two limits travel in the entry that opens a session: those of the last opener count on all members.
+ * Bounds the memory of sessions. With too many sessions, the least recently used one expires. With too many cached
+ * replies, the session that holds the most expires; once a group has had a {@link CommandStream}, idle sessions go
+ * before busy ones in that case too. These two limits travel in the entry that opens a session: those of the last
+ * opener count on all members.
  *
  * <p>Each member bounds the bytes of replies by its own limit, from its start on. Beyond it the member drops the bytes
  * of large and old replies, and their sessions stay open. A caller that waits for a command still gets its reply; a
@@ -14,10 +15,10 @@ import org.jspecify.annotations.NullMarked;
  * <p>The members of a host whose {@code replyBytes} equals the default share that amount. Any other value is the
  * member's own.
  *
- * @param sessions   how many stay open, 1 to 1,048,576: one for each member, and one for each client with its own
- * @param replies    how many are kept in all, 1 to 16,777,216: one for each command that may still be repeated
- * @param replyBytes how many bytes of encoded replies this member keeps, on its heap, in a snapshot, and in the mark of
- *                   a state on disk. Replies of up to 16 bytes are not weighed, and are always kept
+ * @param sessions how many stay open, 1 to 1,048,576: one for each member, and one for each client with its own
+ * @param replies how many are kept in all, 1 to 16,777,216: one for each command that may still be repeated
+ * @param replyBytes how many bytes of encoded replies this member keeps, on its heap, in a snapshot, and in the
+ *     checkpoint mark of a state on disk. Replies of up to 16 bytes are not counted, and are always kept
  */
 @NullMarked
 public record SessionLimits(int sessions, int replies, long replyBytes) {

@@ -27,18 +27,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the rules of one {@link CommandStream} without a thread or a clock of its own. It opens a session, numbers the
  * commands, and sends each over a {@link Route} until it is known to be applied. Programs use the stream; this class is
- * for code that brings commands to a member by a way of its own.
+ * for code that brings commands to a member over its own transport.
  *
  * <p>Its owner calls {@link #doWork} from one thread at a time: after each new command or answer, and at
  * {@link #dueNs}. After a failed attempt the agent pauses and sends the first unanswered command alone. Each answer
- * then lets one more be under way. A stream that is idle or has ended gives its session back.
+ * then lets one more be under way. A stream that is idle or has ended releases its session.
  *
  * @param <R> the replies
  * @hidden
  */
 @NullMarked
 public final class StreamAgent<R extends @Nullable Object> {
-    /** The most commands that a stream has under way. */
+    /** The maximum number of commands that a stream has in flight. */
     public static final int WINDOW = 1024;
 
     private static final long LEAST_PAUSE_NS = 1_000_000;
@@ -51,7 +51,9 @@ public final class StreamAgent<R extends @Nullable Object> {
     private final StreamWindow limits;
     private final StreamSession session;
     private final Queue<Command> arrivals = new ConcurrentLinkedQueue<>();
-    /** The commands from {@link #firstUnanswered} to before {@link #next}, each at its sequence modulo the length. */
+    /**
+     * A ring buffer of the commands with sequences from {@link #firstUnanswered} up to, but excluding, {@link #next}.
+     */
     private final @Nullable Command[] numbered;
     private volatile boolean closed;
     private volatile boolean ended;
@@ -63,7 +65,7 @@ public final class StreamAgent<R extends @Nullable Object> {
     private long cycleNs;
     private long pauseNs;
     private long resumeNs;
-    /** No caller's time ends before this. */
+    /** A lower bound on the deadlines of all waiting callers. */
     private long timeoutDueNs = NEVER;
 
     /**
@@ -83,7 +85,7 @@ public final class StreamAgent<R extends @Nullable Object> {
             return Optional.empty();
         }
 
-        /** Makes one attempt, as {@link RaftNode#submitInOrder} does. The array must stay unchanged. */
+        /** Sends {@code command} once, as {@link RaftNode#submitInOrder} does. The route must not change the array. */
         CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command);
 
         /**
@@ -117,10 +119,11 @@ public final class StreamAgent<R extends @Nullable Object> {
         }
 
         /**
-         * Makes one attempt. Unless it is cancelled, the receiver gets one answer, at once or on the owner's thread.
+         * Sends a command once. Unless the attempt is cancelled, the receiver gets one answer, at once or on the
+         * owner's thread.
          *
-         * @param bytes the command behind {@link #headerBytes}, which the route may write. All attempts at a command
-         *              get the same array
+         * @param bytes the command after a prefix of {@link #headerBytes} bytes, which the route may write. All
+         *     attempts at a command get the same array
          */
         Attempt send(CommandId id, byte[] bytes, Receiver<R> receiver);
     }
@@ -131,7 +134,7 @@ public final class StreamAgent<R extends @Nullable Object> {
      * @hidden
      */
     public interface Attempt {
-        /** Gives the attempt up. On the owner's thread. */
+        /** Cancels the attempt. Only the owner's thread calls it. */
         void cancel();
     }
 
@@ -146,16 +149,16 @@ public final class StreamAgent<R extends @Nullable Object> {
         void receive(SubmitOutcome<R> outcome, int replyBytes);
     }
 
-    /** The record of one command. It takes the route's answer, and is the task that completes the caller's future. */
+    /** Tracks one command. It takes the route's answer, and is the task that completes the caller's future. */
     private final class Command implements Receiver<R>, Runnable {
-        /** The command behind {@link #headerBytes}. */
+        /** The command's bytes, after a prefix of {@link #headerBytes} bytes for the route. */
         final byte[] bytes;
         final int places;
         final long timeoutNs;
         /** The timeout less the wait for room. */
         final long leftNs;
         final CompletableFuture<SubmitOutcome<R>> future = new CompletableFuture<>();
-        /** Completes the future; null where the thread that has the outcome does. */
+        /** The executor that completes {@code future}, or null to complete it on the thread that has the outcome. */
         final @Nullable Executor futures;
         long takenNs;
         boolean lacksAnswer;
@@ -176,7 +179,10 @@ public final class StreamAgent<R extends @Nullable Object> {
             return takenNs + Math.min(leftNs, NEVER - takenNs);
         }
 
-        /** A program that cancels its future leaves the command waited for, so a closed stream still sends it. */
+        /**
+         * Returns whether the caller still awaits an outcome. Cancelling a future of a {@link CommandStream} does not
+         * change that, so a closed stream still sends the command.
+         */
         boolean isWaitedFor() {
             return told == null && (futures != null || !future.isDone());
         }
@@ -337,14 +343,18 @@ public final class StreamAgent<R extends @Nullable Object> {
         closed = true;
     }
 
-    /** Closes the stream for a reason that its callers do not know, and makes that its failure. Owner's thread. */
+    /**
+     * Closes the stream, if it is open, and records {@code reason} as its failure. Only the owner's thread calls it.
+     */
     public void close(String reason) {
         if (!closed) {
             close(new RaftException(reason));
         }
     }
 
-    /** As {@link #close(String)}, with the {@link CommandStream#failureCause}. */
+    /**
+     * Closes the stream as {@link #close(String)} does, with {@code reason} as its {@link CommandStream#failureCause}.
+     */
     public void close(RaftException reason) {
         if (!closed) {
             failure = Optional.of(reason);
@@ -358,14 +368,14 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /**
-     * Returns whether the stream has ended and has given its session back, or has tried that for ten seconds. An owner
-     * that drops it earlier may leave the session to expire. Owner's thread.
+     * Returns whether the stream has ended and has released its session, or has tried that for ten seconds. An owner
+     * that drops it earlier may leave the session to expire. Only the owner's thread calls it.
      */
     public boolean hasLeft() {
         return ended && !session.isBusy();
     }
 
-    /** As {@link CommandStream#failure}. Any thread. */
+    /** Returns why the stream has failed, or empty; see {@link CommandStream#failure}. Any thread may call it. */
     public Optional<String> failure() {
         return failure.map(RaftException::getMessage);
     }
@@ -406,19 +416,22 @@ public final class StreamAgent<R extends @Nullable Object> {
         return resumeNs > cycleNs ? Math.min(resumeNs, dueNs) : dueNs;
     }
 
-    /** Ends the stream at once: its unanswered commands are {@code Unknown}. On the owner's thread; idempotent. */
+    /**
+     * Ends the stream at once: its unanswered commands are {@code Unknown}. Only the owner's thread calls it, and a
+     * second call has no effect.
+     */
     public void stop(String reason) {
         stop(new RaftException(reason));
     }
 
-    /** As {@link #stop(String)}, with the {@link CommandStream#failureCause}. */
+    /** Ends the stream as {@link #stop(String)} does, with {@code reason} as its {@link CommandStream#failureCause}. */
     public void stop(RaftException reason) {
         end(Optional.of(reason), new SubmitOutcome.Unknown<>(Cause.STOPPED));
     }
 
     /**
-     * Gives up the attempts from this sequence on, and repeats them without a pause. A route calls it when a member has
-     * answered the commands before it, and has taken no more for now. On the owner's thread.
+     * Cancels the attempts from {@code sequence} on, and repeats them without a pause. A route calls it when a member
+     * has answered the commands before it, and has taken no more for now. Only the owner's thread calls it.
      */
     public void repeatFrom(long sequence) {
         final long first = Math.max(sequence, firstUnanswered);
@@ -426,6 +439,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         firstUnsent = Math.min(firstUnsent, first);
     }
 
+    /** Moves {@code arrivals} into the ring buffer under the next sequences, and returns how many it moved. */
     private int number() {
         int taken = 0;
         for (Command command = arrivals.poll(); command != null; command = arrivals.poll()) {
@@ -562,7 +576,10 @@ public final class StreamAgent<R extends @Nullable Object> {
         command.tell(outcome);
     }
 
-    /** Gives up the attempts under way: the group passes over all that follow a missing command. */
+    /**
+     * Cancels all attempts in flight, and retries from {@code firstUnanswered} after a backoff. The group skips every
+     * command that follows a missing one.
+     */
     private void goBack() {
         repeatFrom(firstUnanswered);
         limits.onFailure();
@@ -579,6 +596,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         }
     }
 
+    /** Doubles the backoff, within its bounds, and delays sending until {@code resumeNs}. It does not block. */
     private void pause() {
         pauseNs = Math.clamp(2 * pauseNs, LEAST_PAUSE_NS, MAX_PAUSE_NS);
         resumeNs = cycleNs + pauseNs;

@@ -13,11 +13,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the session of a stream, and gives it back when the stream is idle or has ended. Belongs to the stream's owner.
+ * Holds the session of a stream, and releases it when the stream is idle or has ended. Only the stream's owner calls
+ * it.
  *
  * <p>A stream changes its session only while every command that it has ever sent is known to be applied. Each command
- * is therefore sent in one session only, and whatever copies of it exist have no further effect. {@code
- * SESSION_EXPIRED} in answer to a command proves nothing, since an earlier copy may have been applied unseen.
+ * is therefore sent in one session only, and whatever copies of it exist have no further effect.
+ * {@code SESSION_EXPIRED} in answer to a command proves nothing, since an earlier copy may have been applied unseen.
  *
  * <p>So an idle stream closes its session, and opens another for the next command. Where the group cannot close
  * sessions, the stream first repeats its last applied command, which has no effect and shows whether the session lives.
@@ -68,7 +69,7 @@ final class StreamSession {
         return request != null;
     }
 
-    /** Names an attempt. */
+    /** Returns the id for an attempt in this session, and records {@code firstUnanswered} as {@code keptFrom}. */
     CommandId name(long sequence, long firstUnanswered) {
         keptFrom = firstUnanswered;
         return new CommandId(id, sequence, firstUnanswered);
@@ -91,7 +92,7 @@ final class StreamSession {
         return submitter.apply(name(lastSequence, lastSequence), command);
     }
 
-    /** Returns false where the request has failed, and is to be repeated after a pause. */
+    /** Handles the outcome of {@link #prepare}. Returns false if the request must be retried after a pause. */
     boolean onPrepared(SubmitOutcome<?> outcome) {
         request = null;
         if (id == NONE) {
@@ -143,7 +144,7 @@ final class StreamSession {
         return request == null ? idleDueNs : giveUpNs;
     }
 
-    /** Gives the session back for good, also one that is still being opened. */
+    /** Releases the session permanently, even one that is still being opened. */
     void end(long nowNs) {
         hasEnded = true;
         idleDueNs = NEVER;
@@ -183,7 +184,10 @@ final class StreamSession {
         });
     }
 
-    /** Makes this the request under way. One that fails or is given up counts as unknown. */
+    /**
+     * Makes {@code next} the pending request, and passes its outcome to {@code action} later, without blocking. A
+     * failed or cancelled request counts as unknown.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the action takes both kinds of result
     private void await(CompletableFuture<? extends SubmitOutcome<?>> next, Consumer<SubmitOutcome<?>> action) {
         request = next;

@@ -5,7 +5,8 @@ import java.util.concurrent.locks.AbstractQueuedSynchronizer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Decides how many commands a stream takes, and how many of them it sends.
+ * Controls the flow of a stream: how many commands it accepts, and how many of them it sends. A <em>place</em> is a
+ * permit of the window, and {@code room} is the adaptive limit on places for callers that may block.
  *
  * <ul>
  * <li>It takes commands while it has places. A caller that may wait gets only as many places as the stream has lately
@@ -15,15 +16,15 @@ import org.jspecify.annotations.NullMarked;
  * session. After a failed attempt it sends one, and one more for each answer.
  * </ul>
  *
- * <p>Belongs to the stream's owner, except where it says otherwise.
+ * <p>Only the stream's owner calls a method, unless its comment says "Any thread".
  */
 @NullMarked
 final class StreamWindow {
-    /** A command takes one place, and one more for each so many bytes. */
+    /** A command takes one place, plus one for each {@code PLACE_BYTES} of its length. */
     private static final int PLACE_BYTES = 16 << 10;
     private static final int REPLY_BYTES = 4 << 20;
     private static final int SENT_BEFORE_A_REPLY = 4;
-    /** The latest reply counts for one part in so many of the expected length. */
+    /** The latest reply has a weight of {@code 1 / REPLIES_WEIGHED} in the moving average {@code replyBytes}. */
     private static final int REPLIES_WEIGHED = 8;
     private static final int UNKNOWN = -1;
     /** The least room of a stream that has had no late answer for {@link #CALM_NS}. */
@@ -31,7 +32,10 @@ final class StreamWindow {
     private static final long CALM_NS = 5_000_000_000L;
     private static final long LEAST_HORIZON_NS = 200_000_000;
     private static final long MAX_HORIZON_NS = 750_000_000;
-    /** A delay that lasts so many times its length, while the room shrinks, is a longer round trip. */
+    /**
+     * A delay that stays steady for this many times its length, while {@code room} shrinks, becomes the round-trip
+     * time.
+     */
     private static final int STEADY_TRIPS = 4;
     private static final int MAX_GAIN = 8;
 
@@ -46,12 +50,12 @@ final class StreamWindow {
     private long replyBytes = UNKNOWN;
     /** The places that the next {@link #adjust} gives to the callers who wait for room. */
     private int freed;
-    /** Of the commands that were answered since the last {@link #adjust}. */
+    /** This field and the next three describe the commands that were answered since the last {@link #adjust}. */
     private int answeredPlaces;
     private long firstTakenNs;
     private long lastTakenNs;
     private long timeoutNs;
-    /** The places that were answered, each fading over the horizon. */
+    /** The count of answered places, which decays exponentially over the horizon. */
     private double completed;
     private long firstAnswerNs = Long.MAX_VALUE;
     private long adjustedNs;
@@ -65,7 +69,10 @@ final class StreamWindow {
     /** Counts the places that are taken. Only callers that may wait use the queue. */
     @SuppressWarnings("serial") // never serialized
     private final class Places extends AbstractQueuedSynchronizer {
-        /** A long command may reach beyond {@code most}, or short ones would keep it out. */
+        /**
+         * Takes {@code needed} places if fewer than {@code most} are taken and the window has enough, and returns
+         * whether it did. The total may exceed {@code most}, since short commands would otherwise starve a long one.
+         */
         boolean take(int needed, int most) {
             for (int taken = getState(); taken < most && taken + needed <= size; taken = getState()) {
                 if (compareAndSetState(taken, taken + needed)) {
@@ -149,7 +156,7 @@ final class StreamWindow {
         mostSent = 1;
     }
 
-    /** Forgets the replies: a port knows nothing of a new session, and takes few of its commands at first. */
+    /** Resets the estimate of reply sizes, since a port accepts only a few commands of a new session at first. */
     void onNewSession() {
         replyBytes = UNKNOWN;
     }
@@ -218,7 +225,10 @@ final class StreamWindow {
         return Math.min(MAX_GAIN, 1 / Math.max(seenShare, (double) delayNs / horizonNs));
     }
 
-    /** A backlog shrinks with the room, and a round trip stays as it is. */
+    /**
+     * Records a late answer. A delay that stays steady while {@code room} shrinks is not a backlog, so it becomes the
+     * new {@code roundTripNs}.
+     */
     private void noteLate(long delayNs, long nowNs) {
         if (Math.abs(delayNs - steadyDelayNs) > steadyDelayNs / 8) {
             steadyDelayNs = delayNs;
@@ -229,7 +239,7 @@ final class StreamWindow {
         }
     }
 
-    /** Also wakes the callers for whom the room has grown. */
+    /** Releases the {@code freed} places, and wakes the waiting callers that now fit. */
     void releaseFreed() {
         places.releaseShared(freed);
         freed = 0;

@@ -16,7 +16,7 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
     /**
      * Returns the reply.
      *
-     * @throws NoReplyException when there is none
+     * @throws NoReplyException when the outcome is {@link Rejected} or {@link Unknown}
      */
     default R orElseThrow() {
         return switch (this) {
@@ -55,11 +55,14 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
     record Unknown<R extends @Nullable Object>(Cause cause) implements SubmitOutcome<R> {
     }
 
-    /** Why a command was never sent. */
+    /** Says why a command was rejected without being sent. */
     enum Reason {
         /** The time ran out before a leader could be given the command, or this member was removed. */
         NO_LEADER("this member reached no leader in time, still catches up, or was removed; its status() says which"),
-        /** The time ran out while the group lacked a founder or an upgrade, or a member lacked sessions. */
+        /**
+         * The time ran out while the group waited for a founding member or an upgrade, or a member ran without
+         * {@link ExactlyOnce}.
+         */
         NOT_UPGRADED("a new group waits for all its founders: start those that its leader's log names as missing (on a"
             + " host also status().quorumTrouble()), or found another group on those that are up. If all have started,"
             + " a member lacks ExactlyOnce or the group's level is too low: see Troubleshooting in docs/embedding.md"),
@@ -81,7 +84,10 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         }
     }
 
-    /** Why an outcome is unknown. After the first three, a repetition under the same {@link CommandId} finds it out. */
+    /**
+     * Says why an outcome is unknown. After {@link #TIMEOUT}, {@link #STOPPED} or {@link #INTERRUPTED}, a retry with
+     * the same {@link CommandId} reveals the outcome.
+     */
     enum Cause {
         /** The caller's time ran out. */
         TIMEOUT("the time ran out"),
@@ -92,9 +98,9 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         /** The group has no such session. An earlier attempt may have been applied; no later one will be. */
         SESSION_EXPIRED("its session has expired or was closed; read the state, and open another session"),
         /**
-         * The session has moved past this sequence, the member has dropped the reply to keep within
-         * {@link SessionLimits#replyBytes}, or the codec failed to write or read it. A command that is
-         * {@linkplain RaftConfig#passedOver() passed over} ends so too.
+         * The reply is unavailable: the session has moved past this sequence, the member has dropped the reply to keep
+         * within {@link SessionLimits#replyBytes}, or the codec failed to write or read it. A command that is
+         * {@linkplain RaftConfig#passedOver() passed over} also ends with this cause.
          */
         REPLY_GONE("its reply is discarded or unreadable here; read the state");
 

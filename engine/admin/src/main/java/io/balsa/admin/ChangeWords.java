@@ -99,7 +99,9 @@ public final class ChangeWords {
         return Integer.parseInt(word);
     }
 
-    /** Each node takes the next port as well. */
+    /**
+     * Returns {@code word} if it is a valid address. The highest port is refused, since a node also binds the next one.
+     */
     private String address(String word) {
         final int port = portOf.applyAsInt(word);
         if (port < 1 || port > LAST_PORT) {

@@ -12,6 +12,6 @@ public interface Group {
     /** Changes the members, and waits until that is complete. */
     GroupMembers apply(Change change);
 
-    /** Transfers leadership to this member, or else to the one that has most of the log. */
+    /** Transfers leadership to {@code to}, or if that is empty, to the member with the most complete log. */
     GroupMembers handOver(OptionalInt to);
 }

@@ -23,7 +23,7 @@ public final class Json {
     private Json() {
     }
 
-    /** Returns one line. */
+    /** Returns {@code value} as one line of JSON. */
     public static String write(Object value) {
         return GSON.toJson(value);
     }

@@ -27,11 +27,11 @@ public final class LeaderHandler {
 
     /** Says how a request ended. */
     public sealed interface Verdict {
-        /** It is complete. */
+        /** The request is complete. */
         record Done(GroupMembers members) implements Verdict {
         }
 
-        /** It belongs to another node. */
+        /** This node does not lead, so the request must go to another. */
         record NotLeader() implements Verdict {
         }
 

@@ -16,9 +16,9 @@ import io.balsa.raft.spi.Levels;
  */
 public record Newcomer(int id, SortedMap<Integer, String> places, OptionalInt replaced) {
     /**
-     * Returns why the group cannot take it, as one line.
+     * Returns why the group cannot accept this node, as one line, or empty if it can.
      *
-     * @param where   the address at which the group was asked
+     * @param where the address at which the group was asked
      * @param program whose commands the line may name
      */
     public Optional<String> refusal(GroupMembers group, String where, String program) {
@@ -37,12 +37,15 @@ public record Newcomer(int id, SortedMap<Integer, String> places, OptionalInt re
         return Optional.empty();
     }
 
-    /** Returns whether its id is a voter's already, as after it has joined and lost its directory. */
+    /**
+     * Returns whether {@code group} has a voter with this node's id already, as after it has joined and lost its
+     * directory.
+     */
     public boolean votesIn(GroupMembers group) {
         return group.find(id).filter(member -> member.role().votes()).isPresent();
     }
 
-    /** Returns its places with those of the members, except for a member whose address it takes over. */
+    /** Returns {@code places} plus the addresses of the members, except a member whose address this node takes over. */
     public SortedMap<Integer, String> placesIn(GroupMembers group) {
         final SortedMap<Integer, String> all = new TreeMap<>(places);
         group.members().stream()

@@ -51,7 +51,7 @@ public record NodeStatus(int id, Role role, long term, int leader, long firstInd
     /**
      * Describes a running node.
      *
-     * @param opened what its directory remembered at the start
+     * @param opened the voting status that the node's directory stored at the start
      */
     public static NodeStatus of(RaftStatus status, Storage.Standing opened, SealStatus seal, Store store,
                                 List<Hindrance> hindrances) {
@@ -77,12 +77,15 @@ public record NodeStatus(int id, Role role, long term, int leader, long firstInd
         return Json.read(json, NodeStatus.class);
     }
 
-    /** Whether the node takes itself for the leader. */
+    /** Returns whether the node believes that it is the leader. */
     public boolean leads() {
         return role == Role.LEADER;
     }
 
-    /** A node that the group removed, or made a learner, does not vote whatever its directory says. */
+    /**
+     * Returns the node's voting status as a word. A node that the group removed, or made a learner, is reported as
+     * such, whatever {@code opened} says.
+     */
     private static String standing(RaftStatus status, Storage.Standing opened) {
         if (status.removed()) {
             return "removed";
@@ -92,6 +95,7 @@ public record NodeStatus(int id, Role role, long term, int leader, long firstInd
         return learns ? "learner" : Json.name(status.voter() ? Storage.Standing.VOTER : opened);
     }
 
+    /** Returns {@code message} with command-line options in place of API names, or null if it is empty. */
     private static String trouble(Optional<String> message) {
         return message.map(OptionNames::translate).orElse(null);
     }

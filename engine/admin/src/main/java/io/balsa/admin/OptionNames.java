@@ -8,7 +8,7 @@ import java.util.logging.Logger;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Rewrites messages of the engine, which name its API, for operators, who use options. */
+/** Rewrites the engine's messages for operators, by replacing names of the Java API with command-line options. */
 @NullMarked
 public final class OptionNames {
     private OptionNames() {
@@ -30,7 +30,7 @@ public final class OptionNames {
         translateOutputOf(logger, OptionNames::translate);
     }
 
-    /** As {@link #translateOutputOf(Logger)}, with a program's own translation. */
+    /** Applies {@code translation} to all that the present handlers of {@code logger} write. */
     public static void translateOutputOf(Logger logger, UnaryOperator<String> translation) {
         for (final Handler handler : logger.getHandlers()) {
             final Formatter original = handler.getFormatter();

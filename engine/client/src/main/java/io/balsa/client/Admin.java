@@ -48,7 +48,7 @@ public final class Admin {
         }, new SecureRandom());
     }
 
-    /** Returns one member as it sees itself, also in a group without a leader. */
+    /** Returns the status of the member at {@code address}, even if the group has no leader. */
     public RaftStatus status(String address, Duration timeout) {
         return calls.status(Endpoint.parse(address), timeout);
     }
@@ -84,8 +84,8 @@ public final class Admin {
     /**
      * Transfers leadership as {@link RaftNode#handOver} does, and waits until the next leader is confirmed.
      *
-     * @param to the next leader; empty for the one that has most of the log
-     * @return why it did not happen, as one line; empty when that member leads
+     * @param to the id of the next leader; empty for the member with the most complete log
+     * @return empty once that member leads; otherwise one line that says why the transfer did not happen
      */
     public Optional<String> handOver(OptionalInt to, Duration timeout) {
         return calls.handOver(to, timeout);
@@ -107,7 +107,8 @@ public final class Admin {
      * <pre>{@code BackupFile.save(() -> client.admin().backup(timeout), file)}</pre>
      *
      * @param timeout how long the member may take to catch up and to write the snapshot
-     * @return is fetched while it is read, which throws as these calls do. Close it before the client
+     * @return a snapshot that is downloaded as it is read; reading throws as the calls of this class do. Close it
+     *     before the client
      * @throws ClientException when the member cannot write or read its snapshot, or sends four backups already
      */
     public OpenSnapshot backup(Duration timeout) {

@@ -9,12 +9,12 @@ public final class AdminException extends ClientException {
 
     private final boolean refusal;
 
-    /** Takes one line that says what happened, and what to do. */
+    /** Creates an exception of kind {@code FAILED} if {@code refusal} is set, and otherwise of kind {@code TIMEOUT}. */
     public AdminException(String message, boolean refusal) {
         this(refusal ? Kind.FAILED : Kind.TIMEOUT, message, refusal);
     }
 
-    /** Takes the kind of the failure as well. */
+    /** Creates an exception whose {@code message} says in one line what happened, and what to do. */
     public AdminException(Kind kind, String message, boolean refusal) {
         super(kind, message);
         this.refusal = refusal;

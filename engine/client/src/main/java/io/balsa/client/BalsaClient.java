@@ -36,8 +36,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uses a Raft group through its members' {@link ClientPort}s. It finds a member that answers, prefers the leader, and
- * goes on over elections and restarts for as long as it is open. Any thread may call it; one for a process is enough.
+ * Sends commands and queries to a Raft group through its members' {@link ClientPort}s. It finds a member that answers,
+ * prefers the leader, and keeps working across elections and restarts for as long as it is open. Any thread may call
+ * it; one for a process is enough.
  *
  * <p>The client keeps the cluster id of the first member that knows a leader or shows state. It refuses a group with
  * another id, such as a restored one or a later generation.
@@ -65,16 +66,16 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
-     * Describes a client.
+     * Returns a builder for a client.
      *
      * @param addresses {@code host:port} of the members' client ports; one is enough where the members advertise them
-     * @throws IllegalArgumentException when there is none, or one is no address
+     * @throws IllegalArgumentException when {@code addresses} is empty, or an address is malformed
      */
     public static Builder of(List<String> addresses) {
         return new Builder(addresses);
     }
 
-    /** Describes a client before it is opened. */
+    /** Configures a client before it is opened. */
     public static final class Builder {
         private final List<Endpoint> addresses;
         private String group = Storage.DEFAULT_GROUP_NAME;
@@ -88,22 +89,24 @@ public final class BalsaClient implements AutoCloseable {
             }
         }
 
-        /** Names the group as its members do; {@code "balsa"} by default. */
+        /** Sets the name of the group, as its members have it; {@code "balsa"} by default. */
         public Builder cluster(String name) {
             group = checked("cluster", name);
             return this;
         }
 
-        /** Proves this key to the ports. A port that lacks it gives no answer, so calls run out of time. */
+        /**
+         * Sets the key with which the client authenticates. A port that lacks the key stays silent, so calls time out.
+         */
         public Builder key(ClientKey own) {
             key = Optional.of(own);
             return this;
         }
 
         /**
-         * Says where the client makes the folder for its buffers; by default in {@code /dev/shm}, and in
-         * {@code java.io.tmpdir} when that is full. Any other directory is their only place. They take about 3 MiB, and
-         * 12 MiB while it opens. A directory on disk is slower.
+         * Sets where the client makes the folder for its buffers; by default in {@code /dev/shm}, and in
+         * {@code java.io.tmpdir} when that is full. Any other directory has no fallback. The buffers take about 3 MiB,
+         * and 12 MiB while it opens. A directory on disk is slower.
          */
         public Builder bufferDirectory(Path directory) {
             bufferDirectory = Objects.requireNonNull(directory, "directory");
@@ -136,9 +139,9 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
-     * Returns a client of this group at the same ports, which shares this client's key, socket, buffers and threads.
-     * Calls with one name return the same client until that is closed. Closing it leaves the other groups' clients
-     * open; closing the client that {@link Builder#open} returned closes them all.
+     * Returns a client of the group {@code name} at the same ports, which shares this client's key, socket, buffers and
+     * threads. Calls with one name return the same client until that is closed. Closing it leaves the other groups'
+     * clients open; closing the client that {@link Builder#open} returned closes them all.
      *
      * @throws ClientException when they are all closed
      */
@@ -162,15 +165,15 @@ public final class BalsaClient implements AutoCloseable {
         return stream.forCallers(commands::encode, runner::wake, runner.futures(), () -> true);
     }
 
-    /** Opens a stream with a pair of codecs, such as {@code RecordCodec.ofMachine} gives for a typed machine. */
+    /** Opens a stream with a pair of codecs, such as {@code RecordCodec.ofMachine} gives for a typed state machine. */
     public <C, R extends @Nullable Object> CommandStream<C, R> stream(MachineCodecs<C, R> codecs, Duration timeout) {
         return stream(codecs.commands(), codecs.replies(), timeout);
     }
 
     /**
      * Opens a session; the reply is its {@link CommandId#session()}. It outlives this client, and is valid at all
-     * clients and members until it is closed, or expires by the {@link io.balsa.raft.SessionLimits}. After any other
-     * outcome, call again.
+     * clients and members until it is closed, or expires by the {@link io.balsa.raft.SessionLimits}. If the outcome is
+     * not {@code Applied}, call again.
      *
      * @throws ClientException when the key lacks the right {@code submit}, or the ports offer no sessions
      */
@@ -240,8 +243,8 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
-     * Returns the answer to a query, from a state as new as {@code reading} says. With every reading, that state holds
-     * all that this client has been answered before.
+     * Runs a query on a state as fresh as {@code reading} requires, and returns the answer. With every {@link Reading},
+     * that state includes everything that earlier answers to this client reflected.
      *
      * @return null where the member's function returned null
      * @throws ClientException when the time runs out, the ports refuse, or the function throws
@@ -250,7 +253,7 @@ public final class BalsaClient implements AutoCloseable {
         return look(query, question, reading, timeout).value();
     }
 
-    /** Returns the answer to a query with the index of the state, from which the {@link #feed} goes on. */
+    /** Runs a query, and returns its answer with the applied index, after which a {@link #feed} can continue. */
     public <Q, A> LookOutcome.Seen<@Nullable A> look(Query<Q, A> query, Q question, Reading reading, Duration timeout) {
         return decode(query, ClientRunner.await(ask(query, question, reading, timeout)));
     }
@@ -284,7 +287,7 @@ public final class BalsaClient implements AutoCloseable {
     /**
      * Returns what the group has applied after a position, as {@link io.balsa.raft.RaftNode#feed} does;
      * {@link Feed#map} decodes the commands. While there is nothing new it waits, and after {@code timeout} the batch
-     * is empty. One member's {@link Feed.Gone} counts once all have said so, or the others stay silent.
+     * is empty. The result is {@link Feed.Gone} only if every member that answers reports it.
      *
      * @param maxBytes how much of the log one batch covers, up to 1 MiB; a longer command comes alone
      * @throws ClientException when the ports refuse, or none has answered two seconds after {@code timeout}
@@ -307,7 +310,7 @@ public final class BalsaClient implements AutoCloseable {
      * Closes the streams and refuses new queries. Waits up to five seconds for the commands and queries under way, and
      * one more for the sessions to close. Then unanswered commands are {@code Unknown}, and the other calls under way
      * fail, among them those of the feed and of {@link #admin}. Last it waits up to a second for the futures to
-     * complete. On an interrupted thread, or in a codec of replies, it skips the waits. Idempotent.
+     * complete. On an interrupted thread, or in a codec of replies, it skips the waits. The call is idempotent.
      *
      * @see #group
      */

@@ -13,7 +13,7 @@ public class ClientException extends RaftException {
 
     private final Kind kind;
 
-    /** Tells the failures apart that call for different measures. */
+    /** Classifies failures by what the caller should do about them. */
     public enum Kind {
         /** A port or the client itself has too much work. Pause, and ask less often. */
         OVERLOADED,
@@ -23,7 +23,7 @@ public class ClientException extends RaftException {
         FORBIDDEN,
         /** The client is closed, or has stopped by itself. Open another. */
         CLOSED,
-        /** The calling thread was interrupted, and still has its mark. */
+        /** The calling thread was interrupted, and its interrupt flag is still set. */
         INTERRUPTED,
         /** The ports lack the group, the query or the call; or the group was restored or deleted. */
         NOT_SERVED,
@@ -31,13 +31,13 @@ public class ClientException extends RaftException {
         FAILED
     }
 
-    /** Takes one line that says what happened, and what to do. */
+    /** Creates an exception whose {@code message} says in one line what happened, and what to do. */
     public ClientException(Kind kind, String message) {
         super(message);
         this.kind = Objects.requireNonNull(kind, "kind");
     }
 
-    /** Takes the cause, and one line that says what happened and what to do. */
+    /** Creates an exception with a cause. {@code message} says in one line what happened, and what to do. */
     public ClientException(Kind kind, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.kind = Objects.requireNonNull(kind, "kind");

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientPort implements AutoCloseable {
     private final RequestLink link;
     private final Dispatcher dispatcher;
-    /** By the group's name. Its lock also guards {@link #closed}. */
+    /** Holds the served groups by name. Its lock also guards {@link #closed}. */
     private final Map<String, Served> served = new HashMap<>();
     private boolean closed;
 
@@ -54,16 +54,16 @@ public final class ClientPort implements AutoCloseable {
     }
 
     /**
-     * Describes a port.
+     * Returns a builder for a port.
      *
      * @param address {@code host:port} to listen on
-     * @throws IllegalArgumentException when it is no address
+     * @throws IllegalArgumentException when {@code address} is malformed
      */
     public static Builder on(String address) {
         return new Builder(Endpoint.parse(address));
     }
 
-    /** Describes a port before it starts. */
+    /** Configures a port before it starts. */
     public static final class Builder {
         private final Endpoint address;
         private final Map<RaftNode<?>, Offers> nodes = new LinkedHashMap<>();
@@ -71,7 +71,7 @@ public final class ClientPort implements AutoCloseable {
         private Path bufferDirectory = AeronConfig.defaultDirectoryBase();
         private long maxBufferBytes = RequestLink.DEFAULT_BUFFER_BYTES;
 
-        /** What a node offers beside the feed. */
+        /** Collects the queries and the command handler to register for one node. */
         private static final class Offers {
             final List<Consumer<QueryHandler>> queries = new ArrayList<>();
             Consumer<ServedGroup> streams = CommandHandler::decline;
@@ -91,8 +91,8 @@ public final class ClientPort implements AutoCloseable {
         }
 
         /**
-         * Says where the port makes the folder for its buffers; by default in {@code /dev/shm}, and in
-         * {@code java.io.tmpdir} when that is full. Any other directory is their only place. They take 12 MiB, and
+         * Sets where the port makes the folder for its buffers; by default in {@code /dev/shm}, and in
+         * {@code java.io.tmpdir} when that is full. Any other directory has no fallback. The buffers take 12 MiB, and
          * 0.4 MiB for each client. A directory on disk is slower.
          */
         public Builder bufferDirectory(Path directory) {
@@ -126,12 +126,12 @@ public final class ClientPort implements AutoCloseable {
         }
 
         /**
-         * Serves a node's group with streams. Its state machine must be one of {@link io.balsa.raft.ExactlyOnce}.
+         * Serves a node's group with streams. Its state machine must be wrapped by {@link io.balsa.raft.ExactlyOnce}.
          *
          * @param commands guards the log: the port {@linkplain Codec#decodeStrictly decodes} each command, and refuses
-         *                 it if that throws or gives null. It must refuse all bytes that make {@code apply} throw,
-         *                 since those stop every member. A typed node checks with its own codec as well
-         * @param replies  is called on the node's loop, and is never given null
+         *     it if that throws or gives null. It must refuse all bytes that make {@code apply} throw, since those stop
+         *     every member. A typed node checks with its own codec as well
+         * @param replies is called on the node's loop, and is never given null
          */
         public <R extends @Nullable Object> Builder serve(RaftNode<R> node, Codec<?> commands, Codec<R> replies) {
             Objects.requireNonNull(commands, "commands");
@@ -141,8 +141,9 @@ public final class ClientPort implements AutoCloseable {
         }
 
         /**
-         * Serves a node's group, and answers a query there. The function runs between two commands, as in
-         * {@link RaftNode#read}, and must change nothing. What it throws reaches the client as one line.
+         * Serves a node's group, and registers {@code function} as the handler of {@code query}. The function runs
+         * between two commands, as in {@link RaftNode#read}, and must change nothing. What it throws reaches the client
+         * as one line.
          */
         public <Q, A> Builder answer(RaftNode<?> node, Query<Q, A> query,
                                      Function<? super Q, ? extends @Nullable A> function) {
@@ -153,7 +154,7 @@ public final class ClientPort implements AutoCloseable {
             return this;
         }
 
-        /** Answers a query at a typed node, as {@link #answer(RaftNode, Query, Function)} does. */
+        /** Registers the handler of a query at a typed node, as {@link #answer(RaftNode, Query, Function)} does. */
         public <Q, A> Builder answer(GuardedNode<?> node, Query<Q, A> query,
                                      Function<? super Q, ? extends @Nullable A> function) {
             return answer(node.raft(), query, function);
@@ -170,9 +171,9 @@ public final class ClientPort implements AutoCloseable {
         /**
          * Starts to serve. The nodes stay the caller's to close, and {@link ClientPort#add} takes later ones.
          *
-         * @throws IllegalArgumentException when the description cannot work
-         * @throws IllegalStateException    when a node is served with streams, and its machine has no sessions
-         * @throws TransportException       when the address is in use, or the buffers find no room
+         * @throws IllegalArgumentException when the configuration cannot work
+         * @throws IllegalStateException when a node is served with streams, and its state machine has no sessions
+         * @throws TransportException when the address is in use, or the buffers find no room
          */
         public ClientPort start() {
             final List<Served> groups = groups();
@@ -219,8 +220,9 @@ public final class ClientPort implements AutoCloseable {
      * <pre>{@code port.add(more -> more.serve(node).answer(node, SUM, tally::sum));}</pre>
      *
      * @param nodes calls only {@code serve} and {@code answer}
-     * @throws IllegalArgumentException when the description cannot work
-     * @throws IllegalStateException    when the port is closed, or a machine that is served with streams lacks sessions
+     * @throws IllegalArgumentException when the configuration cannot work
+     * @throws IllegalStateException    when the port is closed, or a state machine that is served with streams lacks
+     *     sessions
      */
     public void add(Consumer<Builder> nodes) {
         final Builder more = new Builder(link.address());
@@ -273,7 +275,7 @@ public final class ClientPort implements AutoCloseable {
         return link.failure();
     }
 
-    /** Sends the clients on to other members, which takes up to 200 ms, and stops serving. Idempotent. */
+    /** Redirects the clients to other members, which takes up to 200 ms, and stops serving. The call is idempotent. */
     @Override
     public void close() {
         link.close();

@@ -11,12 +11,12 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Says where a node serves HTTP.
  *
- * @param bind  a name or an address of this machine
- * @param port  0 for any free port
+ * @param bind a name or an address of this computer
+ * @param port 0 for any free port
  * @param hosts names by which clients may address the node. IP addresses, {@code localhost}, {@code bind} and the
- *              members' hosts are always accepted
+ *     members' hosts are always accepted
  * @param peers where a browser reaches the members' HTTP ports, {@code host:port} by id. Unless {@code bind} is
- *              loopback, a member that is left out is expected at its Raft host and this node's port
+ *     loopback, a member that is left out is expected at its Raft host and this node's port
  */
 @NullMarked
 public record HttpSettings(String bind, int port, Set<String> hosts, Map<Integer, String> peers) {

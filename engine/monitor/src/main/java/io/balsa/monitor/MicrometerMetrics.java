@@ -25,8 +25,8 @@ public final class MicrometerMetrics implements MeterBinder, AutoCloseable {
     private final Lock lock = new ReentrantLock();
 
     /**
-     * Takes tags for all meters, as names and values in turn. Several nodes in one registry need different ones; a
-     * hosted member has the tag {@code group} by itself.
+     * Creates a binder that adds {@code tags}, alternating names and values, to all meters. Several nodes in one
+     * registry need different ones; a hosted member has the tag {@code group} by itself.
      */
     public MicrometerMetrics(Monitor monitor, String... tags) {
         this.monitor = monitor;

@@ -28,8 +28,8 @@ import io.balsa.raft.spi.GuardedLogger;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads a node once a second, for {@link MonitorServer}, {@link MicrometerMetrics} and health checks. They are served
- * from the last reading, so their requests never reach the node's loop. Any thread may call it.
+ * Samples a node's metrics once a second, for {@link MonitorServer}, {@link MicrometerMetrics} and health checks. They
+ * are served from the last sample, so their requests never reach the node's loop. Any thread may call it.
  *
  * <pre>{@code
  * Monitor monitor = Monitor.of(node).directory(dir).start();
@@ -65,7 +65,10 @@ public final class Monitor implements AutoCloseable {
     private final HealthCheck check = new HealthCheck();
     private final List<Runnable> subscribers = new CopyOnWriteArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
-    /** Under {@code synchronized}, a virtual thread of JDK 21 would keep its carrier while a node hangs. */
+    /**
+     * Serializes sampling. Under {@code synchronized}, a virtual thread of JDK 21 would pin its carrier while a node
+     * hangs.
+     */
     private final Lock reading = new ReentrantLock();
     private volatile Sample sample;
     private volatile long sampledNs = System.nanoTime();
@@ -146,8 +149,9 @@ public final class Monitor implements AutoCloseable {
         }
 
         /**
-         * Lets the service say why it cannot serve although its node could. The source is called once a second and
-         * must not wait. Any client may see its words. The last call counts, and warns when it replaces another.
+         * Sets a readiness check: {@code source} returns why the service cannot serve, or empty if it can. The source
+         * is called once a second and must not wait. Any client may see the reason. The last call counts, and warns
+         * when it replaces another.
          */
         public Builder unreadyWhen(Supplier<Optional<String>> source) {
             if (!unreadiness.equals(ALWAYS_READY)) {
@@ -159,14 +163,14 @@ public final class Monitor implements AutoCloseable {
         }
 
         /**
-         * Starts reading, on daemon threads that end with the node or with {@link Monitor#close}. Those of a hosted
+         * Starts sampling, on daemon threads that end with the node or with {@link Monitor#close}. Those of a hosted
          * member are virtual.
          */
         public Monitor start() {
             final Monitor monitor = new Monitor(this);
             node.addListener(monitor.listener);
             monitor.repeat("monitor", PERIOD_MS, monitor::refresh);
-            // On a thread of its own: a disk that hangs is when the other figures matter most.
+            // The disk is measured on its own thread, since the other metrics matter most when the disk hangs.
             directory.ifPresent(dir -> monitor.repeat("disk", DISK_PERIOD_MS, () -> monitor.measure(dir)));
             return monitor;
         }
@@ -185,7 +189,7 @@ public final class Monitor implements AutoCloseable {
         sample = new Sample(Instant.now(), first, first, Health.STARTING);
     }
 
-    /** Begins to describe the monitor of a running node. */
+    /** Returns a builder for the monitor of a running node. */
     public static Builder of(RaftNode<?> node) {
         return new Builder(node);
     }
@@ -263,7 +267,10 @@ public final class Monitor implements AutoCloseable {
         return ended.isDone() ? Health.STOPPED : isClosed() ? Health.notReady("stopping") : sample.health();
     }
 
-    /** Gives the metrics of the node and of the service to a sink; those of a hosted member with the label group. */
+    /**
+     * Writes the metrics of the node and of the service to {@code sink}. A hosted member's metrics get the label
+     * {@code group}.
+     */
     public void collect(MetricSink sink) {
         final MetricSink labelled = group().<MetricSink>map(name -> new GroupSink(name, sink)).orElse(sink);
         new RaftSeries(sample.now(), labelled).write(health(), history.sawDivergence(sample.at()), disk);
@@ -315,7 +322,7 @@ public final class Monitor implements AutoCloseable {
         return workers.get();
     }
 
-    /** Stops reading. The node goes on, and counts as not ready from now on. */
+    /** Stops sampling. The node goes on, and counts as not ready from now on. */
     @Override
     public void close() {
         closed.countDown();

@@ -40,19 +40,19 @@ public final class MonitorServer implements AutoCloseable {
     }
 
     /**
-     * Takes the port and speaks plain HTTP.
+     * Binds the port and serves plain HTTP.
      *
-     * @throws RaftException when the port cannot be had
+     * @throws RaftException when the port cannot be bound
      */
     public static MonitorServer open(HttpSettings settings) {
         return listen(settings, Optional.empty());
     }
 
     /**
-     * Takes the port and speaks HTTPS.
+     * Binds the port and serves HTTPS.
      *
      * @param tls makes the engine of each connection, such as {@code sslContext::createSSLEngine}; tried once here
-     * @throws RaftException when the port cannot be had
+     * @throws RaftException when the port cannot be bound
      */
     public static MonitorServer open(HttpSettings settings, Supplier<SSLEngine> tls) {
         Objects.requireNonNull(tls.get(), "the engine of tls"); // a supplier that cannot work fails the start

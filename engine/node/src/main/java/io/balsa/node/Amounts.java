@@ -43,7 +43,7 @@ public final class Amounts {
     }
 
     /**
-     * As {@link #time(String)}.
+     * Reads a time as {@link #time(String)} does, with an upper limit.
      *
      * @throws IllegalArgumentException also when it is longer than {@code longest}
      */
@@ -66,7 +66,7 @@ public final class Amounts {
         return number * unit;
     }
 
-    /** In the largest unit that leaves no rest, as {@link #time} reads it. */
+    /** Formats {@code time} in the largest unit that divides it evenly. */
     private static String written(Duration time) {
         final Map.Entry<String, Long> unit = MILLIS.entrySet().stream()
             .filter(larger -> time.toMillis() % larger.getValue() == 0).max(Map.Entry.comparingByValue()).orElseThrow();

@@ -41,7 +41,7 @@ import io.balsa.raft.spi.StateMachine;
  */
 public record BackupFile(Path file, long bytes, long clusterId, long index, long term) {
     /**
-     * Writes a backup under a name of its own; see {@link #create}.
+     * Writes a backup to a temporary file; see {@link #create}.
      *
      * @hidden
      */
@@ -55,8 +55,8 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
      * Takes a backup at any member, which serves meanwhile. It holds all that the group acknowledged before this call.
      * The state machine must implement {@link StateMachine#freeze}.
      *
-     * @param member  the description that {@code node} was started from
-     * @param file    must not exist; after a failure it still does not, unless the message says so
+     * @param member the builder that {@code node} was started from
+     * @param file must not exist; after a failure it still does not, unless the message says so
      * @param timeout how long the member may take to catch up and to write its snapshot
      * @throws RaftException when the group has no leader, the time runs out, or the file cannot be written
      */
@@ -190,7 +190,7 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            // it is named as what it is, and no other backup writes to it
+            // A leftover file is harmless: its name ends in .unfinished, and no other backup writes to it.
         }
     }
 

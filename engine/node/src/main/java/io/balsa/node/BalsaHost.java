@@ -31,7 +31,8 @@ import io.balsa.raft.spi.Threads;
  *
  * <pre>{@code
  * BalsaHost host = BalsaHost.of(id, hosts, dir).clusterKey(key).open();
- * RaftNode<Long> node = host.group("orders-17").bootstrap(firstStart).start(new Tally());
+ * BalsaNode member = host.group("orders-17").bootstrap(firstStart);
+ * TypedNode<Add, Long> node = TypedNode.start(member, new Tally());
  * }</pre>
  *
  * <p>The program starts each group on each of its hosts, at any time and after every restart. A member has the id and
@@ -39,10 +40,10 @@ import io.balsa.raft.spi.Threads;
  * call a host.
  */
 public final class BalsaHost implements AutoCloseable {
-    /** Stands in the handshake of sealed datagrams: it must stay as it is. */
+    /** Identifies hosts in the handshake of encrypted datagrams, so the value must never change. */
     private static final long NETWORK_ID = BalsaNode.idOf("/hosts");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
-    /** Takes the network's buffers when memory is short. No group can have this name. */
+    /** Names the folder that holds the network's buffers when shared memory is short. No group can have this name. */
     private static final String OWN_FOLDER = ".host";
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -59,19 +60,18 @@ public final class BalsaHost implements AutoCloseable {
     }
 
     /**
-     * Describes a host with the defaults.
+     * Returns a builder for a host, with the default settings.
      *
-     * @param id    this host, one of {@code hosts}
-     * @param hosts the hosts and where their peers reach them, {@code host:port} of UDP; each takes the next port as
-     *              well
-     * @param dir   holds one directory for each group, under the group's name
+     * @param id this host, one of {@code hosts}
+     * @param hosts the UDP address, {@code host:port}, of each host by id; a host also binds {@code port + 1}
+     * @param dir holds one directory for each group, under the group's name
      * @throws IllegalArgumentException when an address cannot be read, or {@code hosts} lacks {@code id}
      */
     public static Builder of(int id, Map<Integer, String> hosts, Path dir) {
         return new Builder(id, hosts, dir);
     }
 
-    /** Describes a host before it opens. */
+    /** Configures a host before it opens. */
     public static final class Builder {
         private final int id;
         private final SortedMap<Integer, Endpoint> hosts = new TreeMap<>();
@@ -97,7 +97,7 @@ public final class BalsaHost implements AutoCloseable {
 
         /**
          * Encrypts and authenticates all messages between the hosts, which need the same key. By default there is no
-         * key, and every machine that reaches the ports is trusted.
+         * key, and every computer that reaches the ports is trusted.
          */
         public Builder clusterKey(ClusterKey key) {
             clusterKey = Optional.of(key);
@@ -111,10 +111,10 @@ public final class BalsaHost implements AutoCloseable {
         }
 
         /**
-         * Binds the ports and starts the threads of a host without groups. The other hosts need not be there.
+         * Binds the ports and starts the threads of a host without groups. The other hosts need not be running.
          *
-         * @throws IllegalArgumentException when the description cannot work
-         * @throws RaftException            when the host cannot start: one line that says what to do
+         * @throws IllegalArgumentException when the configuration cannot work
+         * @throws RaftException when the host cannot start: one line that says what to do
          */
         public BalsaHost open() {
             final AeronConfig.Builder network = AeronConfig.builder(NETWORK_ID, id, hosts, dir.resolve(OWN_FOLDER));
@@ -142,6 +142,7 @@ public final class BalsaHost implements AutoCloseable {
         }
     }
 
+    /** Returns {@code address} in canonical form. Throws if it is malformed, or leaves no next port for snapshots. */
     private static String checked(String address) {
         final Endpoint endpoint = Endpoint.parse(address);
         if (endpoint.port() == Character.MAX_VALUE) {
@@ -150,15 +151,15 @@ public final class BalsaHost implements AutoCloseable {
         return endpoint.toString();
     }
 
-    /** Returns the present addresses of the hosts that were given or added and are not retired, with this one. */
+    /** Returns the present addresses of the hosts that were given or added and are not retired, including this host. */
     public SortedMap<Integer, String> hosts() {
         return Collections.unmodifiableSortedMap(hosts.named());
     }
 
     /**
-     * Returns the ids of this host and of those among {@link #hosts} that it hears. A host appears about a second after
-     * it opens, and disappears about a second after it falls silent. Two hosts may get different answers, so let one
-     * place choose the founders of a group.
+     * Returns the ids of this host and of those among {@link #hosts} from which it currently receives messages. A host
+     * appears about a second after it opens, and disappears about a second after it falls silent. Two hosts may get
+     * different answers, so let one place choose the founders of a group.
      */
     public SortedSet<Integer> heardHosts() {
         return Collections.unmodifiableSortedSet(hosts.heard());
@@ -186,8 +187,8 @@ public final class BalsaHost implements AutoCloseable {
     }
 
     /**
-     * Takes a host from {@link #hosts}, so that new groups leave it out. Groups keep their members there until they
-     * remove them. Once none is left and the host is silent, its address is no longer called. An unknown id has no
+     * Removes a host from {@link #hosts}, so that new groups leave it out. Groups keep their members there until they
+     * remove them. Once none is left and the host is silent, this host stops contacting it. An unknown id has no
      * effect.
      *
      * @throws IllegalArgumentException when it is this host
@@ -197,29 +198,32 @@ public final class BalsaHost implements AutoCloseable {
     }
 
     /**
-     * Describes this host's member of a group. A new group is founded on all of {@link #hosts}, and one that exists
-     * starts with its stored members. Start it as any other member. Closing its node frees the name for another start.
+     * Returns a builder for this host's member of a group. A new group is founded on all of {@link #hosts}, and one
+     * that exists starts with its stored members. Start it as any other member. Closing its node frees the name for
+     * another start.
      *
      * <p>The member has an election timeout of 1 s, heartbeats every 250 ms, and smaller sizes than a single member:
      * segments of 2 MiB, commands of up to 256 KiB, a snapshot every 8 MiB, and 2 MiB of kept log. All sizes follow the
      * log's, so {@code log(MmapConfig.defaults())} gives it those of a single member. Key, network and threads are the
-     * host's, and the description refuses to set them. Unless the program sets {@code snapshotEveryBytes}, the log
-     * between two snapshots is also at least as long as the earlier of them.
+     * host's, and the builder refuses to set them. Unless the program sets {@code snapshotEveryBytes}, the log between
+     * two snapshots is also at least as long as the earlier of them.
      *
      * @param name 1 to 64 letters and digits of ASCII, and {@code . _ -} after the first. The cluster id follows from
-     *             it, as with {@link BalsaNode#cluster}
-     * @throws IllegalArgumentException when it is no such name
+     *     it, as with {@link BalsaNode#cluster}
+     * @throws IllegalArgumentException when {@code name} is invalid
      */
     public BalsaNode group(String name) {
         return group(name, hosts().keySet());
     }
 
     /**
-     * Describes this host's member of a group that was founded on some of the hosts, as {@link #group(String)} does.
+     * Returns a builder for this host's member of a group that was founded on some of the hosts, as
+     * {@link #group(String)} does.
      *
      * @param members the ids of those hosts, this one among them, and the same on each. A host that a running group has
-     *                introduced may be named too. Once the member's directory stores the members, they are hints
-     * @throws IllegalArgumentException when it is no name of a group, or the member is new and an id is no host's
+     *     introduced may be named too. Once the member's directory stores the members, they are hints
+     * @throws IllegalArgumentException when {@code name} is invalid, or the member is new and an id belongs to no known
+     *     host
      */
     public BalsaNode group(String name, Set<Integer> members) {
         requireName(name);
@@ -241,18 +245,18 @@ public final class BalsaHost implements AutoCloseable {
     }
 
     /**
-     * Deletes a group on this host, for good. It ends the member if one runs, waits for that, forces a tombstone, and
-     * removes the files. A crash leaves the member whole or gone. Call it on each host of the group; the state machine
-     * of another group may do so. A state on disk is the program's to remove afterwards.
+     * Deletes a group on this host, permanently. It stops the member if one runs, waits for that, writes a durable
+     * tombstone, and removes the files. A crash leaves the member whole or gone. Call it on each host of the group; the
+     * state machine of another group may do so. A state on disk is the program's to remove afterwards.
      *
-     * <p>From then on the host refuses to start this generation and all earlier ones. A later one is left alone, so
-     * the call may be repeated at any time.
+     * <p>From then on the host refuses to start this generation and all earlier ones. A later one is left alone, so the
+     * call may be repeated at any time.
      *
      * @param generation as given to {@link BalsaNode#generation}; 0 for the first use of a name
-     * @throws IllegalArgumentException when it is no name of a group, or the generation is negative
-     * @throws IllegalStateException    when the host is closed, or the group's own state machine or completion calls
-     * @throws RaftException            when the member does not end, another thread is starting it, or the disk fails:
-     *                                  one line that says what to do before the call is repeated
+     * @throws IllegalArgumentException when {@code name} is invalid, or the generation is negative
+     * @throws IllegalStateException when the host is closed, or the group's own state machine or completion calls
+     * @throws RaftException when the member does not end, another thread is starting it, or the disk fails: one line
+     *     that says what to do before the call is repeated
      */
     public void delete(String name, long generation) {
         requireName(name);
@@ -260,8 +264,8 @@ public final class BalsaHost implements AutoCloseable {
     }
 
     /**
-     * Hands over all leaderships, closes all members and frees the ports. The members stop side by side, and give
-     * their commands and hand-overs five seconds. Idempotent.
+     * Transfers all leaderships, closes all members and frees the ports. The members stop in parallel, and wait up to
+     * five seconds for pending commands and transfers. The call is idempotent.
      */
     @Override
     public void close() {

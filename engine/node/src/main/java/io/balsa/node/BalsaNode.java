@@ -40,14 +40,16 @@ import io.balsa.raft.spi.ThreadOptions;
 import io.balsa.raft.spi.Threads;
 
 /**
- * Describes one member of a Raft group, with its log in a directory and its peers over UDP, and starts it.
+ * Configures and starts one member of a Raft group, with its log in a directory and its peers over UDP.
  *
  * <pre>{@code
- * RaftNode<Long> node = BalsaNode.of(0, members, dir).cluster("orders").bootstrap(firstStart).start(new Tally());
+ * BalsaNode member = BalsaNode.of(0, members, dir).cluster("orders").bootstrap(firstStart);
+ * TypedNode<Add, Long> node = TypedNode.start(member, new Tally());
  * }</pre>
  *
- * <p>A start opens everything or nothing. When it fails, the caller gets one exception that says what to do, and may
- * call again. A description that cannot work is refused before the directory is touched.
+ * <p>{@code Tally} is a {@code TypedMachine}; for a {@link StateMachine} of raw bytes, call {@link #start}. A start
+ * opens everything or nothing. When it fails, the caller gets one exception that says what to do, and may call again. A
+ * configuration that cannot work is refused before the directory is touched.
  */
 public final class BalsaNode {
     static final long DEFAULT_CLUSTER = idOf("balsa");
@@ -79,12 +81,12 @@ public final class BalsaNode {
     }
 
     /**
-     * Describes a member with the defaults.
+     * Returns a builder for one member, with the default settings.
      *
-     * @param id      this member, one of {@code members}
-     * @param members all members and where their peers reach them, {@code host:port} of UDP; each takes the next port
-     *                as well. Once the member's log names them itself, these are optional hints
-     * @param dir     the member's own directory
+     * @param id this member, one of {@code members}
+     * @param members the UDP address, {@code host:port}, of each member by id; a member also binds {@code port + 1}.
+     *     Once the log stores the membership, these addresses are optional hints
+     * @param dir the member's own directory
      * @throws IllegalArgumentException when an address cannot be read
      */
     public static BalsaNode of(int id, Map<Integer, String> members, Path dir) {
@@ -94,9 +96,9 @@ public final class BalsaNode {
     }
 
     /**
-     * Describes a group of one for development, on free ports of loopback. Its state survives restarts in {@code dir},
-     * and it leads when {@link #start} returns. Its cluster is {@code "development"}, so the directory of another group
-     * is refused.
+     * Returns a builder for a group of one member for development, on free ports of loopback. Its state survives
+     * restarts in {@code dir}, and it leads when {@link #start} returns. Its cluster is {@code "development"}, so the
+     * directory of another group is refused.
      */
     public static BalsaNode development(Path dir) {
         return of(0, LoopbackPorts.addresses(1), dir).cluster("development").bootstrap(true)
@@ -109,12 +111,13 @@ public final class BalsaNode {
         return log(Hosting.LOG);
     }
 
-    /** Names a check of the given members, which runs only if the directory stores none. */
+    /** Sets a callback that validates the configured members. It runs only if the directory stores no members. */
     BalsaNode withoutStoredMembers(Runnable check) {
         checkGivenMembers = check;
         return this;
     }
 
+    /** Throws {@link IllegalArgumentException} if the member runs on a host, where {@code setter} does not apply. */
     private void refuseOnHost(String setter, String remedy) {
         if (hosting.isPresent()) {
             throw new IllegalArgumentException(setter + ": group " + groupName + " runs on a host; " + remedy);
@@ -130,10 +133,10 @@ public final class BalsaNode {
     }
 
     /**
-     * Names the group, equally on all members: members of two groups refuse each other's messages and directories.
-     * Without this call a directory keeps its cluster id, and the name is {@code "balsa"}. Remote clients ask for the
-     * name, so give it at each start. The member's threads and log lines begin with it, as in {@code orders-0-loop}.
-     * The cluster id follows from the name, unless {@link #clusterId(long)} gives another.
+     * Sets the group's name, which must be the same on all members. Members of two groups refuse each other's messages
+     * and directories. Without this call a directory keeps its cluster id, and the name is {@code "balsa"}. Remote
+     * clients ask for the name, so give it at each start. The member's threads and log lines begin with it, as in
+     * {@code orders-0-loop}. The cluster id follows from the name, unless {@link #clusterId(long)} gives another.
      */
     public BalsaNode cluster(String name) {
         refuseOnHost("cluster", "BalsaHost.group has named it, and clusterId gives it another id");
@@ -143,10 +146,11 @@ public final class BalsaNode {
     }
 
     /**
-     * Gives the cluster id, such as that of a restored group, and leaves the name as it is.
+     * Sets the cluster id, such as that of a restored group, and leaves the name as it is.
      *
-     * <p>Call it after {@link #cluster}. In the other order it counts only for a directory that has this id already;
-     * any other directory, an empty one too, goes by the name's id, and the start warns of that.
+     * <p>Call it after {@link #cluster}. In the reverse order, {@code clusterId} applies only to a directory that has
+     * this id already; any other directory, even an empty one, uses the id derived from the name, and the start logs a
+     * warning.
      */
     public BalsaNode clusterId(long clusterId) {
         clusterIds = clusterIds.withId(clusterId);
@@ -154,18 +158,18 @@ public final class BalsaNode {
     }
 
     /**
-     * Gives the cluster id as a restore prints it, in hexadecimal. The rules are those of {@link #clusterId(long)}.
+     * Sets the cluster id as a restore prints it, in hexadecimal. The rules are those of {@link #clusterId(long)}.
      *
-     * @throws IllegalArgumentException when it is no such number
+     * @throws IllegalArgumentException when {@code printed} is not such a number
      */
     public BalsaNode clusterId(String printed) {
         return clusterId(ClusterIds.parse(printed));
     }
 
     /**
-     * Says which use of its name a hosted group is, equally on all hosts and at every start; 0 by default. After
-     * {@link BalsaHost#delete}, the name needs a higher number. The number enters the cluster id, unless
-     * {@link #clusterId(long)} gives that.
+     * Sets the generation of a hosted group, which tells it from deleted groups of the same name. It is 0 by default,
+     * and must be the same on all hosts and at every start. After {@link BalsaHost#delete}, the name needs a higher
+     * number. The number enters the cluster id, unless {@link #clusterId(long)} gives that.
      *
      * @throws IllegalArgumentException when it is negative, or the member runs on no host
      */
@@ -180,7 +184,7 @@ public final class BalsaNode {
     }
 
     /**
-     * Says whether the whole group starts for the first time, so that an empty directory is a founding member's and may
+     * Sets whether the whole group starts for the first time, so that an empty directory is a founding member's and may
      * vote. Otherwise an empty directory may have forgotten votes: its member follows and never votes. A directory that
      * was formatted before is opened as it is.
      */
@@ -190,9 +194,9 @@ public final class BalsaNode {
     }
 
     /**
-     * Says whether an empty directory belongs to a server that joins a running group under a new id. It is sent the log
-     * and votes once the group has made it a voter: see {@link io.balsa.raft.RaftNode#change}. Name the group and
-     * its durability as well, and as {@code members} some of the present ones and this server.
+     * Sets whether an empty directory belongs to a server that joins a running group under a new id. It is sent the log
+     * and votes once the group has made it a voter: see {@link io.balsa.raft.RaftNode#change}. Set {@link #cluster} and
+     * {@link #durability} as well, and give {@link #of} this server and some current members.
      */
     public BalsaNode joining(boolean joining) {
         this.joining = joining;
@@ -200,12 +204,14 @@ public final class BalsaNode {
     }
 
     /**
-     * Says whether a damaged or wiped directory is to be emptied, and filled again by the peers; see
-     * {@link MmapStorage#rebuildIfDamaged(Path, long, int, Durability)}. A sound one is left as it is. Name the group
-     * and its durability as well, where they are not the defaults: a wiped directory no longer tells them.
+     * Sets whether a damaged or wiped directory is to be emptied, and filled again by the peers; see
+     * {@link MmapStorage#rebuildIfDamaged(Path, long, int, Durability)}. An intact directory is left as it is. Set
+     * {@link #cluster} and {@link #durability} as well, where they are not the defaults: a wiped directory no longer
+     * tells them.
      *
-     * <p>A state {@link OnDisk} is kept, and the member goes on from its mark. It is <b>deleted</b>, not moved aside,
-     * if it has no mark, or if the directory has lost its identity or is an older copy. A damaged mark is refused.
+     * <p>A state {@link OnDisk} is kept, and the member resumes from its {@linkplain StateMark checkpoint mark}. That
+     * state is <b>deleted</b>, not moved aside, if it has no mark, or if the directory has lost its identity or is an
+     * older copy. A damaged mark is refused.
      */
     public BalsaNode rebuild(boolean rebuild) {
         this.rebuild = rebuild;
@@ -213,9 +219,9 @@ public final class BalsaNode {
     }
 
     /**
-     * Keeps the command of one entry from the state machine, for a group whose members all stop there. Name it on every
-     * member, and only if none has applied it. Each call adds an entry. The call may be removed once every member's log
-     * begins after the entry.
+     * Skips the command in one log entry, so that a group can recover from a command that crashes every state machine.
+     * Set it on every member, and only if no member has applied the entry. Each call adds an entry. The call may be
+     * removed once every member's log begins after the entry.
      *
      * @throws IllegalArgumentException when the index or the term is below 1
      * @see RaftConfig#passedOver()
@@ -226,8 +232,8 @@ public final class BalsaNode {
     }
 
     /**
-     * Says when an entry is acknowledged, equally on all members. By default it is as the directory was formatted, and
-     * {@link Durability#FORCED} for a new directory.
+     * Sets whether an entry is acknowledged before or after its fsync, which must be the same on all members. By
+     * default it is as the directory was formatted, and {@link Durability#FORCED} for a new directory.
      */
     public BalsaNode durability(Durability durability) {
         this.durability = Optional.of(durability);
@@ -254,9 +260,9 @@ public final class BalsaNode {
     }
 
     /**
-     * Says who makes the loop's threads and how the loop waits, to pin it and to spin; by default it sleeps. A factory
-     * is asked for two threads: one is the loop, and the other sleeps until it takes the loop over from a slow call of
-     * the state machine.
+     * Sets the thread factory and the idle strategy of the loop, for example to pin it to a core and busy-spin. By
+     * default an idle loop sleeps. The factory is asked for two threads: one runs the loop, and the other sleeps until
+     * it takes over during a slow call of the state machine.
      */
     public BalsaNode loopThread(ThreadOptions options) {
         refuseOnHost("loopThread", "it shares the host's threads, so leave the call out");
@@ -264,7 +270,10 @@ public final class BalsaNode {
         return this;
     }
 
-    /** Says who makes the thread that writes and forces the log, and how it waits; by default it sleeps. */
+    /**
+     * Sets the thread factory and the idle strategy of the thread that writes and fsyncs the log. By default that
+     * thread sleeps when idle.
+     */
     public BalsaNode logThread(ThreadOptions options) {
         refuseOnHost("logThread", "it shares the host's threads, so leave the call out");
         logThread = Objects.requireNonNull(options, "options");
@@ -305,10 +314,10 @@ public final class BalsaNode {
     }
 
     /**
-     * Starts the member. It takes part when this returns, and closes everything with itself.
+     * Opens the directory and the ports, and starts the member. Closing the returned node releases them.
      *
-     * @throws IllegalArgumentException when the description cannot work: nothing was changed
-     * @throws RaftException            when the member cannot start: one line that says what to do
+     * @throws IllegalArgumentException when the configuration cannot work: nothing was changed
+     * @throws RaftException when the member cannot start: one line that says what to do
      */
     public <R> RaftNode<R> start(StateMachine<R> machine) {
         Objects.requireNonNull(machine, "machine");
@@ -324,6 +333,7 @@ public final class BalsaNode {
         }
     }
 
+    /** Runs the {@code afterStart} action and returns {@code node}. Closes the node if the action throws. */
     private <R> RaftNode<R> started(RaftNode<R> node) {
         try {
             afterStart.accept(node);
@@ -338,18 +348,18 @@ public final class BalsaNode {
         return dir;
     }
 
-    /** Names what {@link #start} does last. If it throws, the member is closed. */
+    /** Sets an action that {@link #start} runs last. If the action throws, the member is closed. */
     BalsaNode afterStart(Consumer<RaftNode<?>> action) {
         afterStart = action;
         return this;
     }
 
     /**
-     * Opens the directory and the ports without taking part yet, for callers who look at the storage first or keep it.
-     * For a state on disk, call {@link #open(OnDisk)}: this method refuses to empty such a member's directory.
+     * Opens the directory and the ports without starting the member, for callers that inspect the storage first or keep
+     * it. For a state on disk, call {@link #open(OnDisk)}: this method refuses to empty such a member's directory.
      *
-     * @throws IllegalArgumentException when the description cannot work: nothing was changed
-     * @throws RaftException            when a part cannot be opened: one line that says what to do
+     * @throws IllegalArgumentException when the configuration cannot work: nothing was changed
+     * @throws RaftException when a part cannot be opened: one line that says what to do
      * @hidden
      */
     public OpenNode open() {
@@ -357,8 +367,8 @@ public final class BalsaNode {
     }
 
     /**
-     * Opens the directory and the ports of a member whose state is on disk: its mark names the members and stands for
-     * the front of the log.
+     * Opens the directory and the ports of a member whose state is on disk. The checkpoint mark of {@code state}
+     * supplies the membership, and covers the compacted prefix of the log as a snapshot would.
      *
      * @hidden
      */
@@ -378,6 +388,7 @@ public final class BalsaNode {
         }
     }
 
+    /** Validates the configuration, chooses the cluster id, and then calls {@link #openParts}. */
     private OpenNode openAll(Optional<OnDisk> state) {
         final SortedSet<Integer> ids = new TreeSet<>(members.keySet());
         if (!members.containsKey(id) && !MmapStorage.isEmpty(dir)) {
@@ -410,6 +421,11 @@ public final class BalsaNode {
             () -> openParts(state, clusterId, recovers));
     }
 
+    /**
+     * Formats or rebuilds the directory if necessary, and opens the storage and the transport.
+     *
+     * @param recovers whether {@link RaftConfig#unsafeRecovery()} is set
+     */
     private OpenNode openParts(Optional<OnDisk> state, OptionalLong clusterId, boolean recovers) {
         final NodeDirectory directory = NodeDirectory.look(dir, id, clusterId, durability);
         if (recovers) {
@@ -455,7 +471,10 @@ public final class BalsaNode {
         }
     }
 
-    /** Returns the members while the log names none. Hosts come and go, so a hosted member takes the stored ids. */
+    /**
+     * Returns the ids of the founding members, for a log that holds no membership yet. The list of hosts can change, so
+     * a hosted member prefers the ids that its directory stores to {@code given}.
+     */
     private Set<Integer> founders(MmapStorage storage, Set<Integer> given) {
         final Set<Integer> stored = hosting.isPresent() ? storage.requiredIds() : Set.of();
         if (stored.contains(id)) {
@@ -475,6 +494,7 @@ public final class BalsaNode {
         }
     }
 
+    /** Returns whether a newly formatted directory belongs to a voter, a joining server or a non-voting follower. */
     private Storage.Standing standingOfNew() {
         return bootstrap ? Storage.Standing.VOTER : joining ? Storage.Standing.JOINING : Storage.Standing.FOLLOWER;
     }
@@ -488,6 +508,7 @@ public final class BalsaNode {
         return builder;
     }
 
+    /** Builds the configuration with the entries to skip, and checks that it fits this member and its log. */
     private RaftConfig raftConfig(RaftConfig.Builder builder, Set<Integer> ids) {
         final Set<EntryId> named = new HashSet<>(builder.build().passedOver());
         named.addAll(passedOver);
@@ -511,7 +532,7 @@ public final class BalsaNode {
         return builder.build();
     }
 
-    /** Stands in every directory that was formatted for the name: it must stay as it is. */
+    /** Derives the cluster id from a group's name. Directories store the result, so the function must never change. */
     static long idOf(String name) {
         return GroupId.of(name, 0).clusterId();
     }

@@ -20,7 +20,9 @@ public final class ExitStatus {
      * ends with this has run out of memory, as a JVM does with {@code -XX:+ExitOnOutOfMemoryError}.
      */
     public static final int UNAVAILABLE = 3;
-    /** This machine cannot do it: a port is in use, the disk is full, a node does not start on a damaged log. */
+    /**
+     * The command failed on this computer: a port is in use, the disk is full, a node does not start on a damaged log.
+     */
     public static final int FAILED = 4;
 
     private ExitStatus() {

@@ -59,7 +59,7 @@ public record GroupMembers(int leader, long term, String clusterId, Durability d
     public record Member(int id, Role role, String address, String store) {
     }
 
-    /** Returns the members of this node's log. */
+    /** Returns the membership that {@code status} reports from its node's log. */
     public static GroupMembers of(RaftStatus status) {
         final Membership membership = status.members().membership();
         final boolean learning = membership.members().stream().anyMatch(Membership.Member::willVote);
@@ -72,7 +72,7 @@ public record GroupMembers(int leader, long term, String clusterId, Durability d
             status.members().index() > status.commitIndex());
     }
 
-    /** Returns this member, if it is one. */
+    /** Returns the member {@code id}, or empty if there is none. */
     public Optional<Member> find(int id) {
         return members.stream().filter(member -> member.id == id).findFirst();
     }

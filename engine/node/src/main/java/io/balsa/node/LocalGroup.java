@@ -13,10 +13,10 @@ import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 
 /**
- * Runs a whole group in this JVM for a test, with real logs and UDP on loopback. For one thread at a time; the members
- * themselves take calls from any.
+ * Runs a whole group in this JVM for a test, with real logs and UDP on loopback. One thread at a time may call it; the
+ * members themselves take calls from any.
  *
- * <pre>{@code LocalGroup.start(3, dir, member -> member.start(new Tally()))}</pre>
+ * <pre>{@code LocalGroup.start(3, dir, member -> TypedNode.start(member, new Tally()))}</pre>
  *
  * @param <M> what runs on each member: a {@link RaftNode}, or a service around one
  */
@@ -30,7 +30,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
     /** Starts one member with a new, empty state machine. */
     @FunctionalInterface
     public interface Starter<M> {
-        /** Calls {@link BalsaNode#start} on the description, whose options it may change first. */
+        /** Calls {@link BalsaNode#start} on {@code member}, whose options it may change first. */
         M start(BalsaNode member) throws IOException;
     }
 
@@ -61,7 +61,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
         }
     }
 
-    /** Returns a member that runs. */
+    /** Returns the running member {@code id}, or throws {@link IllegalStateException} if it is stopped. */
     public M member(int id) {
         final M member = members.get(known(id));
         if (member == null) {

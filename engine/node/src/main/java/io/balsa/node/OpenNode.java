@@ -21,19 +21,19 @@ import io.balsa.raft.spi.ThreadOptions;
 import io.balsa.raft.spi.Threads;
 
 /**
- * Holds the open directory and ports of a member that does not take part yet. {@link #start} hands them to the member;
- * {@link #close} closes them otherwise, so that one {@code try} statement around both is enough. For one thread.
+ * Holds the open directory and ports of a member that has not started yet. {@link #start} hands them to the member;
+ * {@link #close} closes them otherwise, so that one {@code try} statement around both is enough. It is not thread-safe.
  *
  * @hidden
  */
 public final class OpenNode implements AutoCloseable {
-    /** What was done to the directory before it was opened. */
+    /** Says what was done to the directory before it was opened. */
     public enum Preparation {
-        /** Nothing: it was a member's and is as it was. */
+        /** The directory belonged to the member already, and is unchanged. */
         NONE,
-        /** It was empty, and was formatted for the member. */
+        /** The directory was empty, and was formatted for the member. */
         FORMATTED,
-        /** It was damaged or wiped, and was emptied for the peers to fill it again. */
+        /** The directory was damaged or wiped, and was emptied for the peers to fill it again. */
         EMPTIED
     }
 
@@ -45,7 +45,7 @@ public final class OpenNode implements AutoCloseable {
     private final AeronTransport transport;
     private final Preparation preparation;
     private final ThreadOptions loopThread;
-    /** Present where the transport is a host's. */
+    /** The host that owns {@code transport}, or empty for a standalone member. */
     private final Optional<RaftHost> host;
     private final boolean followsSnapshotLength;
     private RaftConfig config;
@@ -65,12 +65,12 @@ public final class OpenNode implements AutoCloseable {
         this.followsSnapshotLength = followsSnapshotLength;
     }
 
-    /** What is in the directory, and whose it is. Belongs to the member once that is started. */
+    /** Returns the open storage. The member owns it after {@link #start}. */
     public MmapStorage storage() {
         return storage;
     }
 
-    /** The open ports. They belong to the member once that is started. */
+    /** Returns the open transport. The member, or its host, owns it after {@link #start}. */
     public AeronTransport transport() {
         return transport;
     }
@@ -79,10 +79,7 @@ public final class OpenNode implements AutoCloseable {
         return preparation;
     }
 
-    /**
-     * Where the members are looked for at this start, this one among them: as the description says, else as the
-     * directory does.
-     */
+    /** Returns the addresses of all members for this start: the configured ones, and otherwise the stored ones. */
     public SortedMap<Integer, String> members() {
         final SortedMap<Integer, String> members = new TreeMap<>();
         places.forEach((id, place) -> members.put(id, place.toString()));
@@ -95,9 +92,9 @@ public final class OpenNode implements AutoCloseable {
     }
 
     /**
-     * Starts the member, which closes everything with itself, also when this fails.
+     * Starts the member, which closes the open parts when it stops or fails to start.
      *
-     * @throws RaftException         when the state machine or what is in the directory does not let it start
+     * @throws RaftException when the state machine or what is in the directory does not let it start
      * @throws IllegalStateException when it was started or closed before
      */
     public <R> RaftNode<R> start(StateMachine<R> machine) {

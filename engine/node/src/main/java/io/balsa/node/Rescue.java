@@ -33,7 +33,8 @@ import org.agrona.DirectBuffer;
  *
  * <p><b>Acknowledged commands may be missing</b>, since the lost members may have committed them without the survivor.
  * The survivor cannot know which of its last entries were committed, so all are applied: a command whose outcome was
- * unknown may be in the state. Of several survivors, the one with the highest term and then the highest index has most.
+ * unknown may be in the state. Of several survivors, the one with the highest term and then the highest index has the
+ * most complete log.
  */
 public final class Rescue {
     private static final System.Logger LOGGER = GuardedLogger.of(Rescue.class);
@@ -46,7 +47,7 @@ public final class Rescue {
         this.survivor = Objects.requireNonNull(survivor, "survivor");
     }
 
-    /** Describes a rescue from the directory of a stopped member, which stays as it is. */
+    /** Returns a builder for a rescue from the directory of a stopped member, which stays as it is. */
     public static Rescue of(Path survivor) {
         return new Rescue(survivor);
     }
@@ -61,8 +62,8 @@ public final class Rescue {
     }
 
     /**
-     * Keeps the command of one entry from the state machine, as {@link BalsaNode#passOver} does. Name all entries that
-     * the members passed over. The restored group needs none of them.
+     * Skips the command in one log entry, as {@link BalsaNode#passOver} does. Name all entries that the members passed
+     * over. The restored group needs none of them.
      */
     public Rescue passOver(long index, long term) {
         passedOver.add(new EntryId(index, term));
@@ -73,12 +74,12 @@ public final class Rescue {
      * Applies the survivor's snapshot and whole log to a state machine, and saves the result. It works on a copy of the
      * directory beside {@code file}, and uses no network.
      *
-     * @param file    must not exist, and lies outside the survivor's directory
-     * @param machine a new one, as the members were started with; it must implement {@link StateMachine#freeze}. One
-     *                that is {@link io.balsa.raft.spi.OnDisk} gets a copy of the survivor's state, and changes it
+     * @param file must not exist, and lies outside the survivor's directory
+     * @param machine a new instance of the members' state machine; it must implement {@link StateMachine#freeze}. One
+     *     that is {@link io.balsa.raft.spi.OnDisk} gets a copy of the survivor's state, and changes it
      * @throws IllegalStateException without {@link #oldMembersAreStopped}
-     * @throws LogCorruptException   when the directory is damaged
-     * @throws RaftException         when the survivor runs or holds nothing, the machine throws, or the disk fails
+     * @throws LogCorruptException when the directory is damaged
+     * @throws RaftException when the survivor runs or holds nothing, the state machine throws, or the disk fails
      */
     public BackupFile saveTo(Path file, StateMachine<?> machine) {
         Objects.requireNonNull(machine, "machine");
@@ -173,7 +174,7 @@ public final class Rescue {
 
         @Override
         public void close() {
-            // nothing was opened
+            // This transport opens nothing.
         }
     }
 }

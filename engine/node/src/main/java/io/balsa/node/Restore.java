@@ -32,7 +32,7 @@ import io.balsa.raft.spi.VoteStore;
  *
  * <pre>{@code
  * Restore.Group group = Restore.of(file, members).into(Map.of(0, dir));
- * BalsaNode.of(0, members, dir).cluster("orders").clusterId(group.clusterId()).start(new Tally());
+ * BalsaNode.of(0, members, dir).cluster("orders").clusterId(group.clusterId()).start(stateMachine);
  * }</pre>
  *
  * <p>The cluster id follows from the backup, the members and a random number, so members of the old group, of another
@@ -52,9 +52,10 @@ public final class Restore {
      * Describes what a restored group begins with.
      *
      * @param clusterId of the new group, for {@link BalsaNode#clusterId}
-     * @param index     the last entry that the state covers; the new log begins after it
-     * @param term      that entry's term
-     * @param founding  drawn when its first members were made; see {@link Restore#founding}
+     * @param index the last entry that the state covers; the new log begins after it
+     * @param term that entry's term
+     * @param founding the random number that was drawn when the first members were restored; see
+     *     {@link Restore#founding}
      */
     public record Group(long clusterId, long index, long term, long founding) {
     }
@@ -68,7 +69,7 @@ public final class Restore {
     }
 
     /**
-     * Describes a restore with the defaults.
+     * Returns a builder for a restore from {@code file}, with the default settings.
      *
      * @param members all members of the new group, as for {@link BalsaNode#of}; they may differ from the old ones
      * @throws IllegalArgumentException when an address cannot be read
@@ -78,9 +79,10 @@ public final class Restore {
     }
 
     /**
-     * Makes further members of a group whose first ones were restored elsewhere, from the same file and with the same
-     * description. <b>Never restore a member of a group that has started</b>: it would vote as one that has promised
-     * nothing, and the group could lose what it acknowledged. Use {@link BalsaNode#rebuild} for it.
+     * Sets the founding number, to restore further members of a group whose first ones were restored elsewhere, from
+     * the same file and with the same settings. <b>Never restore a member of a group that has started</b>: it would
+     * vote as one that has promised nothing, and the group could lose what it acknowledged. Use
+     * {@link BalsaNode#rebuild} for it.
      *
      * @param number {@link Group#founding()} of the first ones
      */
@@ -105,7 +107,9 @@ public final class Restore {
         return this;
     }
 
-    /** Names who is told, often and on the calling thread, which member is being made and how many bytes it has. */
+    /**
+     * Sets a listener that receives a member's id and the bytes copied for it so far, often and on the calling thread.
+     */
     public Restore onProgress(ObjLongConsumer<Integer> listener) {
         progress = Objects.requireNonNull(listener, "listener");
         return this;
@@ -149,7 +153,10 @@ public final class Restore {
         }
     }
 
-    /** Must stay as it is: different versions may restore the members of one group. */
+    /**
+     * Derives the new group's cluster id and starting index. The formula must never change, since different versions
+     * may restore the members of one group.
+     */
     private Group groupOf(SnapshotCopy backup, long number) {
         final long clusterId = BalsaNode.idOf(Long.toHexString(namedId) + " from "
             + Long.toHexString(backup.snapshot().contentHash()) + " by " + Long.toHexString(number));
@@ -183,8 +190,8 @@ public final class Restore {
     }
 
     /**
-     * Names the new members alone. The level is the backup's, so that members which different versions restore begin
-     * with the same configuration.
+     * Returns the membership of the new group. The level is the backup's, so that members which different versions
+     * restore begin with the same configuration.
      */
     private Membership.Entry configuration(Group group, SnapshotCopy backup) {
         final int level = backup.membership().map(entry -> entry.membership().level()).orElse(Levels.MEMBERS);

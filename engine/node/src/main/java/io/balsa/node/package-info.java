@@ -11,15 +11,15 @@
  * </pre>
  *
  * <p>docs/embedding.md describes starts, backups and restores, and docs/state-on-disk.md what a start does with the
- * mark of an {@code OnDisk} machine. Before it creates a directory, a start refuses contradictory options, missing
- * flags and unsupported libraries. The file {@code .state-on-disk} makes a rebuild without the machine refuse to empty
- * the directory; {@code MmapStorage.prepareRebuild} empties any directory.
+ * mark of an {@code OnDisk} state machine. Before it creates a directory, a start refuses contradictory options,
+ * missing flags and unsupported libraries. The file {@code .state-on-disk} makes a rebuild without the state machine
+ * refuse to empty the directory; {@code MmapStorage.prepareRebuild} empties any directory.
  *
  * <h2>How buffers grow</h2>
  * The ring of proposals and the tail of the log grow when they are full, a command is too long for them, or a follower
  * lags behind their reach. A thread of its own allocates, so the loop never waits for that. Other threads that offer
- * wait for the larger ring, as does the thread that drives a {@code RaftAgent}, so that its runs repeat. A completion
- * runs on the loop, and is answered {@code OVERLOADED} meanwhile.
+ * wait for the larger ring, as does the thread that drives a {@code RaftAgent}, so that its runs are deterministic. A
+ * completion runs on the loop, and is answered {@code OVERLOADED} meanwhile.
  *
  * <p>The JVM takes half a second and a full garbage collection to refuse the memory. So the member tries again only
  * after a minute, or after 5 s where a leader lacks the room for a long command. docs/api.md lists the symptoms.

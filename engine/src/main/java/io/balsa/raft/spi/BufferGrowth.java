@@ -12,9 +12,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the memory for a buffer that starts small and grows under load. It allocates on another thread, since the
- * JDK sleeps for half a second before it refuses direct memory. After a refusal it rests, since each one also costs a
- * garbage collection. Any thread.
+ * Allocates the memory for a buffer that starts small and grows under load. It allocates on another thread, since the
+ * JDK sleeps for half a second before it refuses direct memory. After a refusal it backs off, since each refusal also
+ * costs a garbage collection. Any thread may call it.
  *
  * @hidden
  */
@@ -36,17 +36,17 @@ public final class BufferGrowth {
     private volatile boolean isOverBudget;
 
     /**
-     * Creates the growth of one buffer.
+     * Creates the allocator for one buffer.
      *
-     * @param node   begins the thread's name and the warning
+     * @param node begins the thread's name and the warning
      * @param buffer names the buffer in the warning
-     * @param clock  in nanoseconds; read only after a refusal
+     * @param clock in nanoseconds; read only after a refusal
      */
     public BufferGrowth(String node, String buffer, LongSupplier clock) {
         this(node, buffer, clock, task -> Thread.ofPlatform().daemon().name(node + "-growth").start(task));
     }
 
-    /** Creates the growth of one buffer, which allocates on {@code executor}. */
+    /** Creates the allocator for one buffer, which allocates on {@code executor}. */
     public BufferGrowth(String node, String buffer, LongSupplier clock, Executor executor) {
         this.executor = executor;
         this.node = node;
@@ -54,7 +54,7 @@ public final class BufferGrowth {
         this.clock = clock;
     }
 
-    /** Has the buffer grow only as far as {@code hostShare} allows. */
+    /** Limits the buffer's growth to what {@code hostShare} allows. */
     public synchronized void borrowFrom(MemoryBudget.Share hostShare) {
         share = hostShare;
     }
@@ -65,8 +65,8 @@ public final class BufferGrowth {
     }
 
     /**
-     * Repays all buffers that were made, which the caller is then to drop. Returns false, and does nothing, while an
-     * allocation is under way.
+     * Returns the bytes of all allocated buffers to the budget; the caller must then drop those buffers. Returns false,
+     * and does nothing, while an allocation is under way.
      *
      * @param keepsTurn whether the caller will repeat a {@link #demand} that waits for the budget
      */
@@ -102,7 +102,8 @@ public final class BufferGrowth {
     }
 
     /**
-     * Polls for a buffer that the caller cannot do without. On a host it waits for its turn at the budget.
+     * Polls for a buffer that the caller cannot do without. Returns null until the buffer is ready. On a host the
+     * request queues for the budget, but the call does not block.
      *
      * @throws OutOfMemoryError where it was refused within five seconds
      */
@@ -114,7 +115,10 @@ public final class BufferGrowth {
         return poll(bytes, allocator, true);
     }
 
-    /** Waits for the allocation under way, if any, and says whether it was not refused. Not for a loop. */
+    /**
+     * Blocks until the pending allocation, if any, has ended. Returns false if the last allocation failed. The loop
+     * thread must not call it.
+     */
     public boolean await() {
         final CompletableFuture<Void> current = attempt;
         if (current != null) {

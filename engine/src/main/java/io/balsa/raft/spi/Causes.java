@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 public final class Causes {
-    /** Causes may form a ring. */
+    /** Bounds the walk along a chain of causes, which may be cyclic. */
     private static final int DEEPEST = 16;
 
     private Causes() {

@@ -15,10 +15,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface Codec<T> {
-    /** Numbers, as 8 bytes with the highest first. {@link #decode} ignores further bytes. */
+    /** Encodes a number as 8 big-endian bytes. {@link #decode} ignores further bytes. */
     Codec<Long> LONG = of(value -> ByteBuffer.allocate(Long.BYTES).putLong(value).array(),
         bytes -> ByteBuffer.wrap(bytes).getLong(), Codec::strictLong);
-    /** Texts, as UTF-8. {@link #decode} replaces malformed bytes. */
+    /** Encodes a string as UTF-8. {@link #decode} replaces malformed bytes. */
     Codec<String> STRING = of(text -> text.getBytes(UTF_8), bytes -> new String(bytes, UTF_8), Codec::strictText);
 
     /** Returns the bytes of a value, in an array that the caller may keep. */
@@ -35,12 +35,12 @@ public interface Codec<T> {
         return decode(bytes);
     }
 
-    /** Returns the codec of two functions. */
+    /** Returns a codec that calls {@code encoder} and {@code decoder}. */
     static <T> Codec<T> of(Function<? super T, byte[]> encoder, Function<byte[], ? extends T> decoder) {
         return of(encoder, decoder, decoder);
     }
 
-    /** Returns the codec of three functions, of which the last is {@link #decodeStrictly}. */
+    /** Returns a codec that calls these functions, with {@code strictDecoder} for {@link #decodeStrictly}. */
     static <T> Codec<T> of(Function<? super T, byte[]> encoder, Function<byte[], ? extends T> decoder,
                            Function<byte[], ? extends T> strictDecoder) {
         return new Codec<>() {

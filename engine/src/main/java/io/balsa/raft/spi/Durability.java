@@ -1,8 +1,8 @@
 package io.balsa.raft.spi;
 
 /**
- * Says when a member acknowledges an entry, and when the leader counts its own copy. Chosen once for
- * a whole group, when its directories are formatted. Term and vote are forced in both.
+ * Says when a member acknowledges an entry, and when the leader counts its own copy. Chosen once for a whole group,
+ * when its directories are formatted. Term and vote are forced to disk (fsynced) in both modes.
  */
 public enum Durability {
     /**

@@ -6,7 +6,9 @@ import java.util.stream.LongStream;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Counts and sums durations in buckets that end at 1, 2, 3, 5 and 7 of each decade, from 10 us to 70 s. Immutable. */
+/**
+ * Holds an immutable histogram of durations. Its buckets end at 1, 2, 3, 5 and 7 of each decade, from 10 us to 70 s.
+ */
 @NullMarked
 public final class Durations {
     private static final long[] BOUNDS_NS = LongStream.iterate(10_000, decade -> 10 * decade).limit(7)
@@ -14,7 +16,7 @@ public final class Durations {
 
     /** The number of buckets. The last one has no upper bound. */
     public static final int BUCKETS = BOUNDS_NS.length + 1;
-    /** The reading without any duration. */
+    /** The empty histogram. */
     public static final Durations NONE = new Durations(new long[BUCKETS], new long[BUCKETS]);
 
     private final long[] counts;
@@ -68,7 +70,10 @@ public final class Durations {
         return added;
     }
 
-    /** Estimates a quantile (0 to 1) by interpolation within its bucket, as Prometheus does. Empty without data. */
+    /**
+     * Estimates a quantile (0 to 1) by interpolation within its bucket, as Prometheus does. The result is empty if
+     * nothing was recorded.
+     */
     public OptionalLong quantileNs(double quantile) {
         double rank = quantile * count();
         for (int i = 0; i < BUCKETS; i++) {

@@ -31,7 +31,8 @@ public final class Foundings {
      *
      * <p>A session's id is the index of the entry that opened it. The group that was backed up may have gone on and
      * opened sessions since, and so may others restored from the same file: their clients must not meet a session of
-     * other clients under their own number. So each restored group counts on far above what the others will come to.
+     * other clients under their own number. So each restored group continues at an index far above those that the
+     * others will reach.
      *
      * @param clusterId of the restored group
      */

@@ -3,13 +3,13 @@ package io.balsa.raft.spi;
 import java.util.Optional;
 
 /**
- * Tells a client port whether a member still speaks for its group's name. It outlives the member without keeping it in
- * memory. Any thread.
+ * Tells a client port whether a member belongs to a group that was deleted, or whose name another group uses. It
+ * outlives the member without keeping it in memory. Any thread.
  *
  * @hidden
  */
 public interface GroupFate {
-    /** Is the fate of a member that runs on no host. */
+    /** The instance for a member that runs on no host, which reports neither a deletion nor a rival. */
     GroupFate UNKNOWN = new GroupFate() {
     };
 

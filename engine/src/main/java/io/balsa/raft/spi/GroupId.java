@@ -21,7 +21,10 @@ public record GroupId(String name, long generation, long clusterId) {
         }
     }
 
-    /** Derives the cluster id. It stands in every directory of the group, so the formula must stay as it is. */
+    /**
+     * Returns the id whose cluster id is derived from {@code name} and {@code generation}. Every directory of the group
+     * stores that id, so the formula must never change.
+     */
     public static GroupId of(String name, long generation) {
         final String text = generation == 0 ? name : name + "/" + generation;
         try {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Logs for threads that must go on whatever the program's log handlers do. All these loggers share one queue, whose
  * thread calls the handlers. Behind a handler that blocks, 1,000 lines wait; further ones are dropped and counted. What
- * a handler throws goes to standard error, with the message, and an interrupt mark that it leaves is cleared.
+ * a handler throws goes to standard error, with the message, and an interrupt flag that it leaves is cleared.
  *
  * @hidden
  */
@@ -72,7 +72,7 @@ public final class GuardedLogger implements System.Logger {
                 + "this process's log";
             guard(message, null, () -> backend(GuardedLogger.class.getName()).log(Level.WARNING, message));
         } catch (OutOfMemoryError e) {
-            // the lines that follow matter more
+            // The notice is dropped, since the lines that follow matter more.
         }
     }
 
@@ -95,7 +95,7 @@ public final class GuardedLogger implements System.Logger {
                 trace.printStackTrace();
             }
         } catch (Throwable e) {
-            // there is no memory to say it, or the exception cannot be printed
+            // Nothing more can be done: memory is exhausted, or the exception cannot be printed.
         }
     }
 }

@@ -1,9 +1,10 @@
 package io.balsa.raft.spi;
 
 /**
- * Numbers the stored formats and the meanings of entries, and names the first level of each feature. A group's level
- * stands in its {@link Membership} and never falls. A member writes what a level adds only once that level is
- * committed, and a level that has been released never changes.
+ * Lists the feature levels. A level is a group-wide version of the stored formats and of the meaning of entries; each
+ * constant is the first level that has its feature. A group's level is stored in its {@link Membership} and never
+ * falls. A member writes what a level adds only once that level is committed, and a level that has been released never
+ * changes.
  */
 public final class Levels {
     /** Fixed members, commands and snapshots. Every group is founded at this level. */

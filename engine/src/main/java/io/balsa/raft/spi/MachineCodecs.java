@@ -6,8 +6,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pairs the codecs that a state machine and its remote clients share. {@code RecordCodec.ofMachine} derives them from
- * a typed machine.
+ * Pairs the codecs that a state machine and its remote clients share. {@code RecordCodec.ofMachine} derives them from a
+ * typed state machine.
  *
  * @param <C> the commands
  * @param <R> the replies

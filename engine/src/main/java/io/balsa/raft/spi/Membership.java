@@ -118,12 +118,12 @@ public record Membership(int level, List<Member> members, Duration lease, long f
             this(id, votes, voted, willVote, store, address, 0);
         }
 
-        /** Returns the same member with other roles. */
+        /** Returns a copy with new values of {@code votes}, {@code voted} and {@code willVote}, in that order. */
         public Member with(boolean nowVotes, boolean thenVoted, boolean thenVotes) {
             return new Member(id, nowVotes, thenVoted, thenVotes, store, address, priority);
         }
 
-        /** Returns the same member in another directory. */
+        /** Returns a copy with another storage id. */
         public Member withStore(long newStore) {
             return new Member(id, votes, voted, willVote, newStore, address, priority);
         }
@@ -144,9 +144,9 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     }
 
     /**
-     * A membership and its place in the log.
+     * Pairs a membership with its place in the log.
      *
-     * @param index of the entry of the log; 0 for those that the group was founded with
+     * @param index the index of its entry; 0 for the founding membership
      */
     public record Entry(long index, Membership membership) {
     }
@@ -160,7 +160,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         return address.getBytes(StandardCharsets.UTF_8).length <= MAX_ADDRESS_LENGTH;
     }
 
-    /** Returns this member, if it is one. */
+    /** Returns the member {@code id}, or empty if there is none. */
     public Optional<Member> find(int id) {
         for (int i = 0; i < members.size(); i++) { // no stream: the loop thread asks in each cycle of a change
             if (members.get(i).id == id) {

@@ -11,11 +11,11 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Divides one kind of memory among the members of a host. It only counts: each member allocates and frees by itself, on
- * its own thread. Any thread.
+ * its own thread. Any thread may call it.
  *
  * <p>Up to {@code softBytes} in all, whoever comes first may have the memory. Beyond that, members with more than an
- * equal part are recalled. A reserve of the same size serves the others until the memory has come back, and the needs
- * that a member cannot do without.
+ * equal part are asked to release theirs. A reserve of the same size serves the others until the memory has come back,
+ * and the needs that a member cannot do without.
  *
  * @hidden
  */
@@ -25,9 +25,11 @@ public final class MemoryBudget {
     /** The share of a member without a host. It allows everything, and takes no lock. */
     public static final Share UNBOUNDED = new MemoryBudget(0, () -> 0).new Share(false);
 
-    /** When nobody was served for so long, the holders are taken to hang, and the budget is exceeded by one need. */
+    /**
+     * If no waiter was served for this long, the holders are assumed to hang, and one request may exceed the budget.
+     */
     private static final long STALL_NS = TimeUnit.SECONDS.toNanos(1);
-    /** {@link #level} is computed anew when one in so many of {@link #softBytes} have changed hands. */
+    /** {@link #level} is recomputed once {@code softBytes / LEVEL_STEPS} bytes have been borrowed or repaid. */
     private static final int LEVEL_STEPS = 32;
 
     private final long softBytes;
@@ -39,17 +41,17 @@ public final class MemoryBudget {
     private volatile boolean hasWaiters;
     private long overdraftBytes;
     private long servedNs;
-    /** If all holdings were cut to this length, they would add up to {@link #softBytes}. */
+    /** The max-min fair share: if each holding were capped at it, all would add up to {@link #softBytes}. */
     private long level;
     private long movedBytes;
 
-    /** Is a log whose buffers grow within a share. Belongs to the loop. */
+    /** Is implemented by a log whose buffers grow within a {@link Share}. Only the loop thread calls it. */
     public interface Borrower extends Shrinkable {
-        /** Names the share, before the first append. */
+        /** Sets the share against which the log counts its buffers. It is called before the first append. */
         void borrowFrom(Share share);
 
         /**
-         * Returns to the first buffer if all entries are durable, and says whether it did.
+         * Shrinks the log to its initial buffer if all entries are durable, and returns whether it did.
          *
          * @param drains whether the log otherwise answers {@code BUSY} until the next call, so that they become durable
          */
@@ -74,7 +76,10 @@ public final class MemoryBudget {
         return usedBytes;
     }
 
-    /** The first need fits whatever its length, so that a small budget still passes the longest entry. */
+    /**
+     * Grants the waiting requests in order, until the reserve is used up. The last grant may exceed the reserve, so
+     * that a small budget still admits the longest entry.
+     */
     private void serveWaiters() {
         while (!waiting.isEmpty() && usedBytes < 2 * softBytes + overdraftBytes) {
             final Share first = waiting.remove();
@@ -111,7 +116,7 @@ public final class MemoryBudget {
     public final class Share {
         private volatile boolean isOpen;
         private volatile long heldBytes;
-        /** The need with which this share waits, or 0. */
+        /** The size of the request with which this share waits in the queue, or 0. */
         private volatile long awaitedBytes;
         /** The part of {@link #heldBytes} that was set aside for a need, and is yet to be fetched. */
         private long grantedBytes;
@@ -163,7 +168,7 @@ public final class MemoryBudget {
             return !isOpen || after <= softBytes || (after <= softBytes / 2 * 3 && heldBytes + bytes <= equalPart());
         }
 
-        /** Takes memory that the member can do without, and says whether it may. */
+        /** Reserves {@code bytes} of optional memory if the budget allows it, and returns whether it did. */
         public boolean tryBorrow(long bytes) {
             if (!isOpen) {
                 return true;
@@ -175,7 +180,10 @@ public final class MemoryBudget {
             }
         }
 
-        /** Takes memory that the member needs. After false it keeps its place in the queue, and is to ask again. */
+        /**
+         * Reserves {@code bytes} of memory that the member cannot do without, and returns whether it did. After false
+         * the request keeps its place in the queue, and the caller must ask again.
+         */
         public boolean borrowInTurn(long bytes) {
             if (!isOpen) {
                 return true;
@@ -191,6 +199,7 @@ public final class MemoryBudget {
             }
         }
 
+        /** Queues this share for {@code bytes}, and serves the queue. It does not block. */
         private void await(long bytes) {
             if (waiting.isEmpty()) {
                 servedNs = clock.getAsLong();
@@ -227,7 +236,10 @@ public final class MemoryBudget {
             return heldBytes > 0 && (hasWaiters || (usedBytes > softBytes && heldBytes > equalPart()));
         }
 
-        /** Returns how much the member may keep of memory that it can free piece by piece. The largest give way. */
+        /**
+         * Returns how many bytes the member may keep, for memory that it can free piece by piece. When the budget is
+         * exceeded, the largest holders get less first.
+         */
         public long allowance() {
             if (!isOpen) {
                 return Long.MAX_VALUE;
@@ -242,7 +254,7 @@ public final class MemoryBudget {
             }
         }
 
-        /** Repays everything, for good. */
+        /** Releases all bytes of this share, and removes it from the budget. */
         public void close() {
             synchronized (MemoryBudget.this) {
                 repay(false);

@@ -33,7 +33,7 @@ public record MemoryShares(Share replies, Share tail, Share proposals, Share cop
         void shrinkReceived();
     }
 
-    /** Repays everything, for good. */
+    /** Closes all shares, which returns their bytes to the host's budgets. */
     public void close() {
         List.of(replies, tail, proposals, copies, received, unsent, deferred, forwarded).forEach(Share::close);
     }

@@ -8,13 +8,14 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Lets a state machine keep its state on a disk of its own: implement it beside {@link StateMachine}. Commands write
  * into an open transaction, which only {@link #checkpoint} commits, together with the engine's {@linkplain StateMark
- * mark}. A restart then applies the entries behind the mark, and snapshots are written only on demand.
+ * mark}. The mark is an opaque token that identifies the last applied entry. A restart applies the entries after it,
+ * and snapshots are written only on demand.
  *
  * <p><b>After a crash the state must be exactly that of the mark which {@link #open} returns, and that mark must be no
  * older than that of the last {@link Force} that has returned.</b> The state includes what
  * {@link StateMachine#stateHash}, {@link Timed#now}, {@link Timed#date} and {@link Timed#wakeAt} return.
  *
- * <p>The machine must offer {@link StateMachine#freeze}, which is called with all changes committed, and
+ * <p>The state machine must implement {@link StateMachine#freeze}, which is called with all changes committed, and
  * {@link StateMachine#restore}, which follows {@link #clear} and may commit its parts without a mark.
  *
  * <p>These methods are called as those of the state machine are, one at a time. Whatever they throw stops the node.
@@ -25,20 +26,21 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public interface OnDisk {
     /**
-     * Drops the open transaction, loads the committed state and returns its mark. Called before a node's first command,
-     * perhaps several times, and again if another node is started on this machine.
+     * Drops the open transaction, loads the committed state and returns its mark. The node calls it before its first
+     * command, perhaps several times, and again if another node is started with this state machine.
      *
-     * @return what the last surviving {@link #checkpoint} was given; empty if there is none since {@link #clear}.
-     *         A state without a mark is cleared, so throw if the mark cannot be read
+     * @return what the last surviving {@link #checkpoint} was given; empty if there is none since {@link #clear}. A
+     *     state without a mark is cleared, so throw if the mark cannot be read
      */
     Optional<byte[]> open() throws IOException;
 
     /**
      * Commits all changes since the last checkpoint together with this mark, atomically. Commands wait for this call,
-     * so it should leave waiting for the disk to the force. Earlier checkpoints and the parts of a restore may still be
-     * unforced: where the database could keep this mark and lose those in a power failure, force them first.
+     * so it should leave waiting for the disk to the returned {@link Force}. Earlier checkpoints and the parts of a
+     * restore may still be unforced: where the database could keep this mark and lose those in a power failure, force
+     * them first.
      *
-     * @param mark replaces the former one; the machine may keep the array
+     * @param mark replaces the former one; the state machine may keep the array
      */
     Force checkpoint(byte[] mark) throws IOException;
 

@@ -3,32 +3,36 @@ package io.balsa.raft.spi;
 import org.agrona.DirectBuffer;
 
 /**
- * The durable log of one node: entries {@code firstIndex..lastIndex}, without gaps. It begins at index 1, until entries
- * that a snapshot covers are dropped from its front.
+ * Stores the durable log of one node: entries {@code firstIndex..lastIndex}, without gaps. It begins at index 1, until
+ * entries that a snapshot covers are dropped from its front.
  *
  * <p>Appends and truncations take effect in memory at once and reach the disk later, in order, as a rule on the log's
- * own thread. No entry counts before {@link #pollPersisted} says so; when it does, {@link Durability} tells. All
- * methods belong to the loop thread, and only {@link #forceBatch} waits for the disk (a read of old entries may take a
- * page fault).
+ * own thread. An entry may be acknowledged only after {@link #pollPersisted} has reported it, at the point that
+ * {@link Durability} defines. To <em>force</em> means to fsync. A log is <em>poisoned</em> once a write or force has
+ * failed. All methods belong to the loop thread, and only {@link #forceBatch} waits for the disk (a read of old entries
+ * may take a page fault).
  */
 public interface RaftLog extends AutoCloseable {
-    /** Opens a term (thesis §6.4); carries no command. */
+    /** The kind of the entry with which a leader opens its term (thesis §6.4). It carries no command. */
     byte NO_OP = 0;
-    /** A command for the state machine. */
+    /** The kind of an entry that carries a command for the state machine. */
     byte COMMAND = 1;
     /**
-     * Names the members from here on, see {@link Membership}. Only a log whose {@link Storage#newestLevel}
-     * says so is given one.
+     * The kind of an entry that carries a new {@link Membership}. It is appended only if {@link Storage#newestLevel}
+     * allows it.
      */
     byte CONFIGURATION = 2;
-    /** Tells the time, in 8 bytes, or in 24 from {@link Levels#MONOTONIC_TIME} on; see {@link Timed}. */
+    /**
+     * The kind of an entry that carries the group's time, in 8 bytes, or in 24 from {@link Levels#MONOTONIC_TIME} on;
+     * see {@link Timed}.
+     */
     byte TIME = 3;
-    /** Opens a client session, or carries a command of one; from level 2 on. */
+    /** The kind of an entry that opens a client session, or carries a command of one. It needs level 2. */
     byte SESSION = 4;
-    /** No group is configured for longer commands than this: 2 MiB with room for a header. */
+    /** The upper limit of a command's length in any group: 2 MiB, less room for a header. */
     int MAX_COMMAND_BYTES = (2 << 20) - 64;
 
-    /** Whether the log can take more now. */
+    /** Says whether the log can accept more entries now. */
     enum Room {
         /** The log has room. */
         YES,
@@ -42,8 +46,7 @@ public interface RaftLog extends AutoCloseable {
     long firstIndex();
 
     /**
-     * Returns the term of the entry before {@link #firstIndex()}, which was the last to go; 0 while the first index is
-     * 1.
+     * Returns the term of the entry before {@link #firstIndex()}, the last one compacted; 0 while the first index is 1.
      */
     long baseTerm();
 
@@ -54,8 +57,8 @@ public interface RaftLog extends AutoCloseable {
     void recoveredTerms(TermRunConsumer consumer);
 
     /**
-     * Hands over the entries of kind {@link #CONFIGURATION} as they were recovered when opened, in index order. By
-     * default this reads the whole log.
+     * Passes {@code consumer} the entries of kind {@link #CONFIGURATION} that were recovered when the log was opened,
+     * in index order. By default this reads the whole log.
      */
     default void recoveredConfigurations(EntryConsumer consumer) {
         if (lastIndex() >= firstIndex()) {
@@ -78,14 +81,15 @@ public interface RaftLog extends AutoCloseable {
     Room roomFor(int bytes);
 
     /**
-     * Appends one entry after {@link #lastIndex()}. The bytes are copied before the call returns. Readable at once.
+     * Appends one entry after {@link #lastIndex()}. The bytes are copied before the call returns. The entry is readable
+     * at once.
      *
      * @param term at least the term of the last entry
      * @param kind {@link #NO_OP}, {@link #COMMAND}, {@link #CONFIGURATION}, {@link #TIME} or {@link #SESSION}
      * @return the index of the entry
-     * @throws StorageException         when the log is poisoned; nothing was appended
+     * @throws StorageException when the log is poisoned; nothing was appended
      * @throws IllegalArgumentException for a command longer than {@link #maxCommandLength()}
-     * @throws IllegalStateException    when {@link #roomFor} would have said no and memory is used up
+     * @throws IllegalStateException when {@link #roomFor} would have said no and memory is used up
      */
     long append(long term, byte kind, DirectBuffer command, int offset, int length);
 
@@ -99,42 +103,43 @@ public interface RaftLog extends AutoCloseable {
      * Lets the log drop the entries up to {@code index}, which a durable snapshot covers. They are deleted later,
      * oldest first, once the record of the compaction is durable.
      *
-     * @param index     at most the last durable one
-     * @param keepBytes of the newest of these entries, as many as fit here are kept for peers that lag behind
+     * @param index at most the last durable one
+     * @param keepBytes how many bytes of the newest covered entries to keep for peers that lag behind
      * @return false when the log is too far behind to take note of it: ask again later
      */
     boolean compact(long index, long keepBytes);
 
     /**
      * Drops all entries: a durable snapshot covers everything up to {@code index}, and this log conflicts with it or
-     * ends before it. At once for readers, and durably before any later append is reported durable. The next entry is
-     * {@code index + 1}.
+     * ends before it. Readers see the reset at once, and it is durable before any later append is reported durable. The
+     * next entry is {@code index + 1}.
      *
      * @param term of the entry {@code index}
      */
     void reset(long index, long term);
 
     /**
-     * Hands over entries in order, as many as are wanted.
+     * Passes the entries from {@code firstIndex} to {@code lastIndex} to {@code consumer}, in order, until it returns
+     * false.
      *
      * @param firstIndex within {@code firstIndex()..lastIndex()}
-     * @param lastIndex  the last one wanted, at most {@link #lastIndex()}
+     * @param lastIndex the last one wanted, at most {@link #lastIndex()}
      * @return the index of the last entry consumed, {@code firstIndex - 1} if the consumer refused the first
      * @throws LogCorruptException when an entry read from disk fails its checksum
      */
     long read(long firstIndex, long lastIndex, EntryConsumer consumer);
 
     /**
-     * Reports what may newly be acknowledged: the entry {@code (index, term)} and all before it. At most one
-     * report per call, the newest. Entries recovered at open count and are not reported.
+     * Reports what may newly be acknowledged: the entry {@code (index, term)} and all before it. Each call reports at
+     * most one entry, the newest. Entries recovered at open are durable already, and are not reported.
      *
      * <p>Under {@link Durability#FORCED} that is what is durable. Nothing is reported while a truncation or a reset is
      * not durable yet: an entry before it may equal, in index and term, one appended behind it. After that, an entry
      * that was truncated may still be reported; the term tells it from its successor.
      *
      * <p>Under {@link Durability#MEMORY_QUORUM} it is what was appended, at the first call after it. An entry of kind
-     * {@link #CONFIGURATION}, and what follows it, is reported once that entry is durable: after a power cut that takes
-     * all members, those that have left must not be needed to know who is left.
+     * {@link #CONFIGURATION}, and what follows it, is reported once that entry is durable: after all members lose
+     * power, the remaining ones must know the membership without asking removed ones.
      *
      * @return how much was reported: 0 or 1
      * @throws StorageException when a write or force failed; the log stays poisoned
@@ -161,16 +166,17 @@ public interface RaftLog extends AutoCloseable {
     }
 
     /**
-     * Tells the log how many bytes of entries its settings allow before each compaction. Up to that size it may
-     * keep the space that a compaction frees, for the entries to come.
+     * Tells the log how many bytes of entries to expect between two compactions. The log may keep up to {@code bytes}
+     * of the space that a compaction frees, and reuse it for new entries.
      */
     default void expectBytes(long bytes) {
     }
 
     /**
-     * Says that more may be appended before {@link #endBatch}, so the log need not wake its thread until then. The
-     * entries then share one force, and the caller's messages leave first. A leader with a batch interval keeps a batch
-     * open for several cycles, in which it calls the other methods as usual, also {@link #close}.
+     * Opens a batch for group commit: more entries may be appended before {@link #endBatch}, so the log need not wake
+     * its thread until then. The entries then share one force, and the caller's messages leave first. A leader with a
+     * batch interval keeps a batch open for several cycles, in which it calls the other methods as usual, also
+     * {@link #close}.
      */
     default void beginBatch() {
     }
@@ -188,20 +194,20 @@ public interface RaftLog extends AutoCloseable {
     }
 
     /**
-     * Ends the batch, and writes and forces it on the calling thread if the log's own still sleeps. That saves two
-     * wake-ups. It is the one method that waits for the disk. It throws nothing: {@link #pollPersisted} reports the
+     * Ends the batch, and writes and forces it on the calling thread if the log's own thread still sleeps. That saves
+     * two wake-ups. It is the one method that waits for the disk. It throws nothing: {@link #pollPersisted} reports the
      * outcome.
      *
-     * @param beforeWait is run before the disk is touched, if it is. From then on another thread may be the loop and
-     *                   call this log, while this call goes on
+     * @param beforeWait runs just before the disk I/O, and only if this thread does the I/O. From then on another
+     *     thread may take over the loop and call this log, while this call continues
      */
     default void forceBatch(Runnable beforeWait) {
         endBatch();
     }
 
     /**
-     * Sets a callback for when {@link #pollPersisted} may have news, including a failure. It is short, and
-     * run on a thread of the log, or within {@link #forceBatch}.
+     * Sets a callback for when {@link #pollPersisted} may have progress or a failure to report. {@code wake} is short,
+     * and runs on a thread of the log, or within {@link #forceBatch}.
      *
      * @return false if this log has no callback and must be polled
      */
@@ -209,16 +215,19 @@ public interface RaftLog extends AutoCloseable {
         return false;
     }
 
-    /** Returns how long this log's forces have taken, if it measures them. Also after {@link #close}. */
+    /**
+     * Returns the histogram of this log's fsync latencies, or {@link Durations#NONE} if it measures none. It may be
+     * called after {@link #close}.
+     */
     default Durations forces() {
         return Durations.NONE;
     }
 
-    /** Writes and forces what is pending, marks a clean stop, releases files and threads. */
+    /** Writes and forces the pending entries, records a clean stop, and releases files and threads. */
     @Override
     void close();
 
-    /** A run of equal terms: {@code firstIndex..lastIndex} all have {@code term}. */
+    /** Receives runs of consecutive entries that have the same term. */
     @FunctionalInterface
     interface TermRunConsumer {
         /** Takes one run: the entries from {@code firstIndex} to {@code lastIndex} all have {@code term}. */
@@ -232,10 +241,10 @@ public interface RaftLog extends AutoCloseable {
         boolean onEntry(long index, long term, byte kind, DirectBuffer buffer, int offset, int length);
     }
 
-    /** Learns that the entry {@code (index, term)} and all before it may be acknowledged. */
+    /** Receives the reports of {@link #pollPersisted}. */
     @FunctionalInterface
     interface PersistedConsumer {
-        /** Hears that this entry and all before it may be acknowledged. */
+        /** Reports that the entry {@code (index, term)} and all before it may be acknowledged. */
         void onPersisted(long index, long term);
     }
 }

@@ -1,15 +1,15 @@
 package io.balsa.raft.spi;
 
 /**
- * Has buffers that grow by themselves, and that a host can take back. Belongs to the member's loop.
+ * Has buffers that grow by themselves, and that a host can take back. Only the member's loop calls it.
  *
  * @hidden
  */
 @SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on a type
 public interface Shrinkable {
-    /** Returns by how much the buffers exceed their first sizes. */
+    /** Returns by how many bytes the buffers exceed their initial sizes. */
     long grownBytes();
 
-    /** Returns the buffers that are unused now to their first sizes. */
+    /** Shrinks the buffers that are unused now to their initial sizes. */
     void shrink();
 }

@@ -8,24 +8,24 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Stores the snapshots of one node, which allow the log to be compacted (§7). The
- * newest two are kept, whole and durable; a snapshot that is being written or received is not one of them yet.
+ * Stores the snapshots of one node, which allow the log to be compacted (§7). The newest two are kept, whole and
+ * durable; a snapshot that is being written or received is not one of them yet.
  *
  * <p>Every method may wait for a disk, so none is called on the loop thread once the node runs, except {@link #open}:
- * it is part of a call of the state machine, which the loop does not wait for if it lasts. One thread takes
- * ({@link #save}) while another reads, receives and restores. {@link #newest} and {@link #open} may be called by any
+ * it is part of a call of the state machine, which the loop does not wait for if it lasts. One thread calls
+ * {@link #save} while another reads, receives and restores. {@link #newest} and {@link #open} may be called by any
  * number of further threads, virtual ones among them, as those of clients that fetch snapshots: neither waits for
  * another call, however long that one's disk takes.
  */
 public interface SnapshotStore {
     /**
-     * One snapshot. Two that are equal in all of this hold the same bytes, on every member.
+     * Identifies one snapshot. Snapshots with equal components hold the same bytes, on every member.
      *
-     * @param index       the last entry whose effect it holds
-     * @param term        that entry's term
-     * @param stateHash   {@link StateMachine#stateHash()} of the state it holds, or {@link StateMachine#NO_HASH}
+     * @param index the last entry whose effect it holds
+     * @param term that entry's term
+     * @param stateHash {@link StateMachine#stateHash()} of the state it holds, or {@link StateMachine#NO_HASH}
      * @param contentHash digest of all its bytes
-     * @param length      how many bytes there are to send: the state, and what is written around it
+     * @param length how many bytes there are to send: the state, and what is written around it
      */
     record Snapshot(long index, long term, long stateHash, long contentHash, long length) {
     }
@@ -41,12 +41,12 @@ public interface SnapshotStore {
     /**
      * Writes a snapshot and forces it in steps, at a pace that leaves the disk to the log. When this returns it is
      * durable, whole, the newest one, and older ones than the last two are gone. Where a newer one was received
-     * meanwhile, that one stays and this one is dropped. One of the same entry, which may be unreadable,
-     * is replaced.
+     * meanwhile, that one stays and this one is dropped. An existing snapshot of the same {@code index}, which may be
+     * unreadable, is replaced.
      *
      * @param members the ids of the members
-     * @param view    the state after entry {@code index}; an unchecked exception it throws comes through, and nothing
-     *                has changed
+     * @param view the state after entry {@code index}; an unchecked exception it throws comes through, and nothing has
+     *     changed
      * @return what was written
      * @throws StorageException when the disk failed or has no room: nothing has changed, and it may be tried again
      */
@@ -95,18 +95,18 @@ public interface SnapshotStore {
     Receiving receive(Snapshot snapshot);
 
     /**
-     * Deletes the snapshots up to this entry, since a durable {@link StateMark} stands for them. Called by the thread
-     * that saves. A store that keeps them only takes more room.
+     * Deletes the snapshots up to {@code index}, since a durable {@link StateMark} covers them. The thread that saves
+     * calls it. A store that keeps them only takes more room.
      */
     default void discardUpTo(long index) {
     }
 
-    /** A snapshot on its way in. It belongs to the thread that receives. */
+    /** Stores a snapshot while it arrives from the leader. Only the receiving thread may call it. */
     interface Receiving {
         /** Returns how many bytes have arrived, which is where the next ones go. */
         long position();
 
-        /** Takes the bytes that follow. */
+        /** Appends the next {@code length} bytes of the snapshot at {@link #position}. */
         void write(DirectBuffer source, int offset, int length);
 
         /**
@@ -118,7 +118,7 @@ public interface SnapshotStore {
          */
         boolean complete();
 
-        /** Forgets what has arrived. */
+        /** Deletes the bytes that have arrived. */
         void discard();
     }
 }

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes 64-bit digests for {@link StateMachine#stateHash()}. They are cheap, equal on every machine and in every
+ * Computes 64-bit digests for {@link StateMachine#stateHash()}. They are cheap, equal on every computer and in every
  * version, and good enough to find mistakes; an attacker could forge them.
  *
  * <p>The digest of a collection is best the sum of its elements' digests. The order of the elements then has no

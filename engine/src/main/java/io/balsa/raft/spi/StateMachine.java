@@ -14,40 +14,39 @@ import org.jspecify.annotations.Nullable;
  * their effect. It must be deterministic: state and result may depend on the commands applied so far and on nothing
  * else, neither clock nor random numbers nor the iteration order of a hash table.
  *
- * <p>The node calls it from one thread at a time, though not always from the same one, and what one call wrote the
- * next one sees: it needs no lock of its own, and must keep nothing in thread locals. A call may take its time. The
- * node goes on meanwhile: it leads, votes, stores, and answers reads of what is applied; only this command and those
- * after it wait. However many slow calls follow each other, timers, the feed and snapshots get a turn between two of
- * them, and commands and looks share the time. A call that itself waits for a later command waits for ever.
+ * <p>The node calls it from one thread at a time, though not always from the same one, and what one call wrote the next
+ * one sees: it needs no lock of its own, and must keep nothing in thread locals. A call may be slow. The node goes on
+ * meanwhile: it leads, votes, stores, and answers reads of what is applied; only this command and those after it wait.
+ * However many slow calls follow each other, timers, the feed and snapshots get a turn between two of them, and
+ * commands and read functions share the time. A call that itself waits for a later command waits for ever.
  *
  * <p>The state lives in memory and is rebuilt at start, from the newest snapshot and the log after it, so it must be
- * empty when the node starts. A machine that offers {@link #freeze} must also {@link #restore}; one that does not keeps
- * the whole log for ever. {@link OnDisk} is for a state that outlives the process.
+ * empty when the node starts. A state machine that implements {@link #freeze} must also implement {@link #restore}; one
+ * without snapshots keeps the whole log for ever. {@link OnDisk} is for a state that outlives the process.
  *
  * @param <R> the result handed to the caller that proposed the command, on the node where it was proposed
  */
 @FunctionalInterface
 public interface StateMachine<R extends @Nullable Object> {
-    /** The {@link #stateHash()} of a machine that has none. */
+    /** The {@link #stateHash()} of a state machine that has none. */
     long NO_HASH = 0;
 
     /**
      * Applies one committed command. Whatever it throws stops this node at this index: skipping a command would make
-     * the replicas diverge. It may hand its node further commands, but must not wait for what becomes of them. When the
+     * the replicas diverge. It may submit further commands to its node, but must not wait for their outcomes. When the
      * node is closed, a call that has not returned after ten seconds is interrupted.
      *
-     * @param index   the entry's index, greater than at every earlier call (no-ops are not shown)
-     * @param term    the entry's term
+     * @param index the entry's index, greater than at every earlier call (no-ops are not shown)
+     * @param term the entry's term
      * @param command valid during the call only
      */
     R apply(long index, long term, DirectBuffer command, int offset, int length);
 
     /**
-     * Returns a digest of the whole state: equal for equal states, in every process and on every machine, and
+     * Returns a digest of the whole state: equal for equal states, in every process and on every computer, and
      * different, as far as 64 bits go, for different ones. The members compare theirs now and then, at the same index,
-     * and one that differs from a majority stops, which exposes nondeterminism. Asked between two commands, as if it
-     * were one of them; it must be cheap, so keep it up to date with the state. {@link StateHash} computes such
-     * digests.
+     * and one that differs from a majority stops, which exposes nondeterminism. The node calls this method between two
+     * commands. It must be cheap, so update the digest incrementally. {@link StateHash} computes such digests.
      *
      * @return the digest, or {@link #NO_HASH}: then the states are not compared
      */
@@ -65,8 +64,8 @@ public interface StateMachine<R extends @Nullable Object> {
     }
 
     /**
-     * Tells the machine the {@linkplain Levels level} that the log has reached, before the first call at that level.
-     * The level is committed, so snapshots and stored replies may use its formats from here on.
+     * Tells the state machine the {@linkplain Levels feature level} that the log has reached, before the first call at
+     * that level. The level is committed, so snapshots and stored replies may use its formats from here on.
      */
     default void onLevel(int level) {
     }
@@ -80,10 +79,9 @@ public interface StateMachine<R extends @Nullable Object> {
     }
 
     /**
-     * Returns a view of the present state, which another thread writes while later commands are applied. Asked
-     * between two commands, as if it were one of them, and hence to be answered in constant time: by a persistent
-     * collection, or by copying what later commands change. Whatever decides replies belongs to it, such as a table of
-     * what clients have executed.
+     * Returns a view of the present state, which another thread writes while later commands are applied. The node calls
+     * this method between two commands, so it should take constant time: use a persistent collection, or copy on write.
+     * The view must include everything that affects replies, such as a table of what clients have executed.
      *
      * @return the view, or empty: then no snapshots are taken, and the log only grows
      */
@@ -93,8 +91,8 @@ public interface StateMachine<R extends @Nullable Object> {
 
     /**
      * Replaces the whole state by the one that some member's view wrote: nothing of the present state may be left.
-     * Where others read the state meanwhile, they must see the old one or the new one, never half of it. Called as if
-     * it were a command; it may take its time.
+     * Where others read the state meanwhile, they must see the old one or the new one, never half of it. The node calls
+     * this method under the same rules as {@link #apply}, and it may be slow.
      *
      * @param state what {@link View#writeTo} wrote, to its end; closed by the caller
      * @throws IOException or anything else stops this node, since its state may be incomplete
@@ -104,44 +102,49 @@ public interface StateMachine<R extends @Nullable Object> {
     }
 
     /**
-     * Restores the state; the node calls this in place of {@link #restore}. Only a machine that reads snapshots of a
-     * lossy format overrides it.
+     * Restores the state; the node calls this in place of {@link #restore}. Only a state machine that reads snapshots
+     * of a lossy format overrides it.
      *
      * @return a sentence that names what this snapshot may have lost when it was written: the node then warns, and does
-     *         not stop, if the state contradicts the snapshot's {@link #stateHash()}; empty for a whole snapshot
+     *     not stop, if the state contradicts the snapshot's {@link #stateHash()}; empty for a whole snapshot
      */
     default Optional<String> restoreWithLosses(InputStream state) throws IOException {
         restore(state);
         return Optional.empty();
     }
 
-    /** Returns this machine if it is {@link OnDisk}. A machine that wraps another one passes this call on. */
+    /**
+     * Returns this state machine if it implements {@link OnDisk}, and otherwise empty. A wrapper must forward this call
+     * to the state machine that it wraps.
+     */
     default Optional<OnDisk> onDisk() {
         return this instanceof OnDisk disk ? Optional.of(disk) : Optional.empty();
     }
 
-    /** The state at one moment, which nothing that is applied later changes. */
+    /** Holds the state of one moment for a snapshot. Later commands do not change it. */
     @FunctionalInterface
     interface View {
         /**
-         * Writes the whole state, in the same bytes on every member. Called at most once, on a thread that is not the
-         * one that applies.
+         * Writes the whole state, in the same bytes on every member. The node calls it at most once, on a background
+         * thread.
          *
-         * @param out buffers what it is given; slow on purpose, so that the disk is left to the log
+         * @param out a buffered stream, which is throttled to leave disk bandwidth for the log
          */
         void writeTo(OutputStream out) throws IOException;
 
         /**
-         * Tells whether the write may still wait for this member's turn. A view that keeps too much memory alive
-         * answers false, and is written at once. The node's loop asks often, so this must neither block nor throw.
+         * Returns whether the node may delay {@link #writeTo}, so that the members write their snapshots in turns. A
+         * view that keeps too much memory alive answers false, and is written at once. The node's loop asks often, so
+         * this must neither block nor throw.
          */
         default boolean canWait() {
             return true;
         }
 
         /**
-         * Frees what this view holds. Called once: after the write, or in its place when the view is not needed any
-         * more. A node that stops may leave it out. It runs on the node's loop, so it must neither block nor throw.
+         * Frees what this view holds. The node calls it once: after the write, or in its place when the view is not
+         * needed any more. A node that stops may leave it out. It runs on the node's loop, so it must neither block nor
+         * throw.
          */
         default void release() {
         }

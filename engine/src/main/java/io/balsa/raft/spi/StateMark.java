@@ -10,7 +10,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Says whose state an {@link OnDisk} machine holds, and up to which entry. The machine stores it as opaque bytes:
+ * Identifies a checkpoint of an {@link OnDisk} state machine: whose state it holds, and up to which log entry. The
+ * state machine stores this mark as opaque bytes:
  *
  * <pre>
  * | version 4 | cluster 8 | node 4 | store 8 | index 8 | term 8 | state hash 8 | time 8 | date 8 |
@@ -21,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
  * @param index     the last entry whose effect the state holds
  * @param term      that entry's term
  * @param stateHash as in a {@linkplain SnapshotStore.Snapshot snapshot}
- * @param time      {@link Timed#now} of the state; 0 for a machine that is told no time
+ * @param time      {@link Timed#now} of the state; 0 for a state machine that is told no time
  * @param date      {@link Timed#date}, likewise
  * @param members   as of that entry; empty while the group goes by its founders
  * @param sessions  the table of sessions, in a form of the engine's own; no bytes if there is none
@@ -33,10 +34,10 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
     private static final int FIXED_BYTES = 8 * Long.BYTES + 4 * Integer.BYTES;
 
     /**
-     * Opens a machine's state and returns its mark.
+     * Opens {@code state} and returns the mark of its last checkpoint, or empty if it has none.
      *
      * @throws StorageException when the state cannot be opened
-     * @throws RaftException    as {@link #decode} does
+     * @throws RaftException as {@link #decode} does
      */
     public static Optional<StateMark> of(OnDisk state) {
         try {
@@ -87,7 +88,7 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
             + " BalsaNode.rebuild(true)");
     }
 
-    /** Returns the bytes that the machine stores. */
+    /** Returns the bytes that the state machine stores. */
     public byte[] encode() {
         final byte[] membership = members.map(entry -> entry.membership().encode()).orElse(new byte[0]);
         final byte[] bytes = new byte[FIXED_BYTES + membership.length + sessions.capacity()];

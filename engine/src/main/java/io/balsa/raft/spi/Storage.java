@@ -79,7 +79,7 @@ public interface Storage extends AutoCloseable {
     record Committed(long index, long term) {
     }
 
-    /** Returns whose directory this is. */
+    /** Returns the cluster and the member to which this directory belongs. */
     Identity identity();
 
     /** Returns the name with which the member's threads and log lines begin, before its id. It is not stored. */
@@ -88,7 +88,7 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
-     * Returns which use of {@link #groupName} on its host this is.
+     * Returns the generation of a hosted group, which tells it from deleted groups of the same {@link #groupName}.
      *
      * @hidden
      */
@@ -97,8 +97,9 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
-     * Names this run of the process: a counter kept in the directory, raised and forced at every open (high 32 bits),
-     * above a random value (low 32 bits). Of two runs of one store, the later has the greater value.
+     * Returns the incarnation number of this run of the process: a counter kept in the directory, raised and forced at
+     * every open (high 32 bits), above a random value (low 32 bits). Of two runs of one store, the later has the
+     * greater value.
      */
     long boot();
 
@@ -113,7 +114,7 @@ public interface Storage extends AutoCloseable {
 
     /**
      * Returns the highest of the {@link Levels} whose entries and snapshots this storage keeps. The group rises no
-     * higher than that, and at level 1 it can be given no other members.
+     * higher than that, and at level 1 its membership cannot change.
      */
     default int newestLevel() {
         return Levels.FIRST;
@@ -135,21 +136,23 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
-     * Makes durable that this directory founded a group that existed already, so that its node never serves again. With
-     * a storage that does not override it, the node serves after each start until a member reaches it.
+     * Records durably that this directory founded a group that existed already, so that its node never serves again.
+     * With a storage that does not override it, the node serves after each start until a member reaches it.
      *
      * @throws StorageException when that could not be forced
      */
     default void markSecondFounding() {
     }
 
-    /** Returns what {@link #keepNaming} was given last under this store id, in any run; false if nothing. */
+    /**
+     * Returns the last value that {@link #keepNaming} stored under this store id, in any run; false if there is none.
+     */
     default boolean isNamingKept() {
         return false;
     }
 
     /**
-     * Keeps whether the entry that put this directory in the place of another one is committed. Unlike
+     * Persists whether the membership entry that put this directory in the place of another one is committed. Unlike
      * {@link #committed}, this outlasts a crash that may have cost entries. It may wait for the disk. With a storage
      * that forgets it, a directory that crashed and was replaced may take its id back.
      */
@@ -157,8 +160,8 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
-     * Says at each start whether the node's state is {@link OnDisk}. Such a log is sound without a snapshot for its
-     * front, and snapshots should leave room for the database. It may wait for the disk.
+     * Records at each start whether the node's state is {@link OnDisk}. If it is, the log needs no snapshot for its
+     * compacted prefix, and snapshots should leave room for the database. It may wait for the disk.
      *
      * @throws StorageException when that could not be kept
      */
@@ -166,10 +169,10 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
-     * Refuses a set of members that is not the one that the directory was made for; a directory that knows of none
-     * remembers this one. The engine calls this at each start before it takes part, unless log or snapshot say who the
-     * members are: one that counted majorities of another set could lead alone, and what it acknowledged would be lost.
-     * A storage that does not override it leaves that to the program.
+     * Checks that {@code ids} are the founding members that this directory stores, and stores them if it has none. The
+     * engine calls this at each start, unless the log or a snapshot holds the membership. A node that counted
+     * majorities of another set could lead alone, and what it acknowledged would be lost. A storage that does not
+     * override it leaves that to the program.
      *
      * @param ids of all members, this one among them
      * @throws RaftException when they differ, or cannot be read or kept
@@ -187,7 +190,7 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
-     * Makes durable on which hosts the group of a hosted member was founded. It may wait for the disk.
+     * Records durably on which hosts the group of a hosted member was founded. It may wait for the disk.
      *
      * @param ids empty if the founders are no longer known
      * @throws RaftException when that could not be forced
@@ -205,8 +208,8 @@ public interface Storage extends AutoCloseable {
     }
 
     /**
-     * Keeps how far the log is known to be committed; the engine calls this at a clean stop. A storage may forget it
-     * at any time, and must when it is emptied. It may wait for the disk.
+     * Stores the last entry that is known to be committed; the engine calls this at a clean stop. A storage may forget
+     * it at any time, and must when it is emptied. It may wait for the disk.
      */
     default void keepCommitted(Committed entry) {
     }

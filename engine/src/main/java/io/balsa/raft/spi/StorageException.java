@@ -3,8 +3,8 @@ package io.balsa.raft.spi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk failed or refused. After a failed write or force the log is poisoned: nothing it accepted since counts as
- * durable, nothing is tried again, and the node must stop.
+ * Reports that a disk operation failed. After a failed write or force the log is poisoned: nothing it accepted since
+ * counts as durable, nothing is tried again, and the node must stop.
  */
 public final class StorageException extends RaftException {
     private static final long serialVersionUID = 1L;
@@ -19,7 +19,7 @@ public final class StorageException extends RaftException {
         super(lacksDescriptors(cause) ? withAdviceOnDescriptors(message) : message, cause);
     }
 
-    /** The JDK tells this error by its text alone. */
+    /** Returns whether the process ran out of file descriptors, which the JDK reveals only in the message. */
     private static boolean lacksDescriptors(@Nullable Throwable cause) {
         return cause != null && (String.valueOf(cause.getMessage()).contains("Too many open files")
             || lacksDescriptors(cause.getCause()));

@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says who makes a member's loop or log thread, and how that thread waits for work. Immutable; several members may
- * share one.
+ * Holds the thread factory and the idle strategy of a member's loop or log thread. It is immutable, so several members
+ * may share one.
  *
  * <pre>{@code ThreadOptions.defaults().withIdleStrategy(BusySpinIdleStrategy::new).withFactory(pinning)}</pre>
  *

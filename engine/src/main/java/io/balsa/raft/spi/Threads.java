@@ -25,15 +25,15 @@ public final class Threads {
     }
 
     /**
-     * Waits for {@code thread} to end, through interrupts, which stay to be seen: files half closed are worse than an
-     * interrupt that comes late. Returns at once for a thread that was never started.
+     * Waits uninterruptibly for {@code thread} to end, and then restores the interrupt flag: half-closed files are
+     * worse than a late interrupt. Returns at once for a thread that was never started.
      */
     public static void join(Thread thread) {
         join(thread, Long.MAX_VALUE);
     }
 
     /**
-     * As {@link #join(Thread)}, but waits no longer than this.
+     * Waits as {@link #join(Thread)} does, for at most {@code timeoutNs}.
      *
      * @return whether the thread has ended, or was never started
      */
@@ -57,8 +57,8 @@ public final class Threads {
     }
 
     /**
-     * Runs a task that uses files, with the interrupt mark of the calling thread put aside: the first use of a file
-     * with it would close the file.
+     * Runs {@code task} with the calling thread's interrupt flag cleared, and restores the flag afterwards. With the
+     * flag set, the task's first use of a file channel would close that channel.
      */
     public static <T> T uninterrupted(Supplier<T> task) {
         final boolean interrupted = Thread.interrupted();
@@ -71,7 +71,7 @@ public final class Threads {
         }
     }
 
-    /** As above, for a task without a result. */
+    /** Runs a task without a result, as {@link #uninterrupted(Supplier)} does. */
     public static void uninterrupted(Runnable task) {
         uninterrupted(() -> {
             task.run();

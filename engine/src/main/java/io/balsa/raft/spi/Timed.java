@@ -4,16 +4,17 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Lets a state machine know the time, the same on all members: implement it beside {@link StateMachine}. The leader
- * writes the time into the log before commands when it has moved by a millisecond, and when a timer of the machine is
- * due. It never falls, whoever leads.
+ * writes the time into the log before commands when it has moved by a millisecond, and when a timer of the state
+ * machine is due. The time never decreases, whoever leads.
  *
- * <p>The time of a command is what {@link #now} says when it is applied. Timers are the machine's own state, as all
- * else is: it fires in {@link #onTime} what is due, in an order of its own, and says in {@link #wakeAt} when the next
- * one is. A group that an older program has founded knows no time before it is upgraded ({@code Change.upgrade}).
+ * <p>The time of a command is what {@link #now} says when it is applied. Timers are part of the replicated state: the
+ * state machine fires the due ones in {@link #onTime}, in an order of its choice, and returns the next deadline from
+ * {@link #wakeAt}. A group that an older program has founded knows no time before it is upgraded
+ * ({@code Change.upgrade}).
  *
  * <p>The time is the greatest that the wall clocks of a majority have reached. It stands still while they are behind it
- * or unknown, and then leaps: see {@link #onLag}. A machine that grants leases asks for a time that does neither, by
- * {@link #countsLifetimes}.
+ * or unknown, and then leaps: see {@link #onLag}. A state machine that grants leases asks for a time that does neither,
+ * by {@link #countsLifetimes}.
  *
  * <p>Commands at a new leader wait until it can tell the time. For the clocks of other members, and in a new group for
  * all its founders, they wait an election timeout at most; then they are applied without those clocks.
@@ -26,22 +27,21 @@ public interface Timed {
     long NEVER = Long.MAX_VALUE;
 
     /**
-     * Tells the time, between two commands.
+     * Advances the state machine's time, between two commands.
      *
-     * @param index  of the entry that says it
-     * @param millis since 1970, greater than {@link #now}
+     * @param index the index of the time entry
+     * @param millis the time in milliseconds since 1970, greater than {@link #now}
      */
     void onTime(long index, long millis);
 
     /**
-     * Returns the time that the machine was told last. It belongs to the state, and to what a snapshot keeps of it; 0
-     * before the first.
+     * Returns the time of the last {@link #onTime}, or 0 before the first. It is part of the state and of snapshots.
      */
     long now();
 
     /**
-     * Returns when the machine wants to be told the time at the latest; the node asks after each call that may have
-     * changed it.
+     * Returns the deadline of the next timer, on the scale of {@link #now}, or {@link #NEVER}. The node asks after each
+     * call that may have changed it.
      */
     default long wakeAt() {
         return NEVER;
@@ -57,26 +57,27 @@ public interface Timed {
      * <p>The time leaps forward to the date only while no timer runs. So {@link #wakeAt} must name every lease, and
      * must follow from the state alone, at all members, before the first of them returns true here.
      *
-     * <p>Asked once, when the node starts. The leader's answer holds for the whole group, so the promise holds only
-     * once all members return true. Under a leader that returns false, the time leaps to the wall clocks and the
-     * {@link #date} stands still. Before going back to false, let the leases end and wake by {@link #now} alone.
+     * <p>The node calls this method once, when it starts. The leader's answer holds for the whole group, so the promise
+     * holds only once all members return true. Under a leader that returns false, the time leaps to the wall clocks and
+     * the {@link #date} stands still. Before going back to false, let the leases end and wake by {@link #now} alone.
      */
     default boolean countsLifetimes() {
         return false;
     }
 
     /**
-     * Tells the date, in milliseconds since 1970, just before each {@link #onTime} while the group {@linkplain
-     * #countsLifetimes counts lifetimes}. It follows the wall clocks of a majority, so it falls when those are set back
-     * by over a second.
+     * Receives the wall-clock date, in milliseconds since 1970, just before each {@link #onTime} while the group
+     * {@linkplain #countsLifetimes counts lifetimes}. It follows the wall clocks of a majority, so it falls when those
+     * are set back by over a second.
      */
     default void onDate(long millis) {
-        // Most machines need only lifetimes.
+        // Most state machines need only lifetimes.
     }
 
     /**
-     * Returns the date that the machine was told last, or {@link #now} before the first. A machine that overrides
-     * {@link #onDate} keeps it in its state, and asks for a date {@code d} by waking at {@code now() + d - date()}.
+     * Returns the date that the state machine was told last, or {@link #now} before the first. A state machine that
+     * overrides {@link #onDate} keeps it in its state, and asks for a date {@code d} by waking at {@code now() + d -
+     * date()}.
      */
     default long date() {
         return now();
@@ -85,15 +86,15 @@ public interface Timed {
     /**
      * Tells this member whether a timer that it proposed now could fire over an election timeout early, so that its
      * service can refuse new leases meanwhile. That is so unless the group {@linkplain #countsLifetimes counts
-     * lifetimes}, or this member leads and the clocks of a majority agree. Called on the node's loop at any time: it
-     * must not change the state.
+     * lifetimes}, or this member leads and the clocks of a majority agree. The node's loop may call this method at any
+     * time, so it must not change the state.
      */
     default void onLag(boolean lags) {
-        // Most machines grant no leases.
+        // Most state machines grant no leases.
     }
 
     /**
-     * Returns what this member's own clock shows, in milliseconds since 1970. Called on the node's loop at any time.
+     * Returns what this member's own clock shows, in milliseconds since 1970. The node's loop may call it at any time.
      */
     default long ownClock() {
         return System.currentTimeMillis();
@@ -101,7 +102,7 @@ public interface Timed {
 
     /** Passes all calls on, for a state machine that wraps a timed one. */
     interface Delegate extends Timed {
-        /** Returns the wrapped machine. */
+        /** Returns the wrapped state machine. */
         Timed timed();
 
         @Override

@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * How late Linux may wake a thread from a short park: 50 us unless asked otherwise, which would be most of a commit.
- * For the threads of the engine and of its adapters that a commit waits for. Best effort; elsewhere it does nothing.
+ * Lowers Linux's timer slack, which is how late the kernel may wake a parked thread. The default of 50 us would be most
+ * of a commit's latency. On other systems this class does nothing.
  *
  * @hidden
  */

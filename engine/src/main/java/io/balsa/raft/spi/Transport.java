@@ -22,13 +22,13 @@ public interface Transport extends AutoCloseable {
     int STREAMS = 3;
 
     /**
-     * Says that {@link #offer} took the frame, and will send it. It can still be lost, around a peer's stop or restart
-     * for a second.
+     * Means that {@link #offer} accepted the frame, and will send it. The frame can still be lost, as it is for about a
+     * second around a peer's stop or restart.
      */
     int ACCEPTED = 1;
-    /** Says that {@link #offer} sent nothing since the peer is behind; try again in a later cycle. */
+    /** Means that {@link #offer} sent nothing since the peer is behind; try again in a later cycle. */
     int BACK_PRESSURED = -1;
-    /** Says that {@link #offer} sent nothing since the peer is not connected. */
+    /** Means that {@link #offer} sent nothing since the peer is not connected. */
     int NOT_CONNECTED = -2;
 
     /**
@@ -56,9 +56,9 @@ public interface Transport extends AutoCloseable {
     int poll(FrameHandler handler, int limit);
 
     /**
-     * Lets the transport work: sends what was offered, receives into its own buffers, keeps connections alive. Delivers
-     * nothing to the engine. Called at least once per duty cycle, and repeatedly while the loop must wait for a vote to
-     * become durable.
+     * Performs the network I/O: sends offered frames, receives into the transport's buffers, and keeps connections
+     * alive. Only {@link #poll} delivers frames. The node calls this method at least once per duty cycle, and
+     * repeatedly while the loop must wait for a vote to become durable.
      *
      * @return how much was done; 0 means idle
      * @throws TransportException when the transport has failed permanently
@@ -87,9 +87,10 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Tells that this peer has said nothing to this node for two election timeouts: its name may lead to another
-     * address by now. Followers are silent among each other, so this need not mean that anything is wrong. Called once
-     * in a heartbeat interval while the silence lasts. A transport whose peers never move does nothing.
+     * Asks the transport to resolve the host name of {@code peer} again, since that peer has been silent for two
+     * election timeouts and may have a new address. Followers are silent among each other, so this need not mean that
+     * anything is wrong. The node calls it once in a heartbeat interval while the silence lasts. A transport whose
+     * peers never move does nothing.
      *
      * @param peer its node id
      */
@@ -105,12 +106,11 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Adds a peer at this address. May be called again for one that is a peer already,
-     * with another address or the same.
+     * Adds {@code peer} at {@code address}, or updates the address of a known peer. The call may be repeated.
      *
      * @param address as {@link #addressOf} of that member says it
      * @return false if this transport's peers and addresses are fixed
-     * @throws IllegalArgumentException when it is no address
+     * @throws IllegalArgumentException when {@code address} is malformed
      */
     default boolean locate(int peer, String address) {
         return false;
@@ -125,8 +125,9 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns whether other groups use the same addresses. The engine then points no peer's id at a directory that is
-     * out, as it otherwise does for a moment to tell that directory.
+     * Returns whether other groups use the same addresses. On an unshared transport, the engine briefly points a peer's
+     * id at the address of a removed or replaced member, to tell it that it is out of the group. On a shared transport
+     * it never does.
      *
      * @hidden
      */
@@ -139,8 +140,9 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns the bell on which the loop sleeps until a frame arrives, always the same one. Empty for a transport that
-     * does not notice frames by itself: it is polled, up to fifty thousand times a second.
+     * Returns the wake-up signal on which the loop sleeps until a frame arrives; the same object at each call. The
+     * result is empty if the transport cannot signal arrivals: the loop then polls it, up to fifty thousand times a
+     * second.
      */
     default Optional<Bell> bell() {
         return Optional.empty();
@@ -149,16 +151,16 @@ public interface Transport extends AutoCloseable {
     @Override
     void close();
 
-    /** Ends the sleep of the loop thread when there is something for it to do. */
+    /** Lets the loop thread sleep, and wakes it when there is work. */
     interface Bell {
         /**
-         * Waits until something may have come for this transport, the bell rings, or the time runs out. Returns at
-         * once when the bell has rung since the last call, or when {@link #doWork} has something left to do. Loop
-         * thread only.
+         * Blocks until a frame may have arrived, {@link #ring} is called, or {@code timeoutNs} has passed. It returns
+         * at once if {@code ring} was called since the last wait, or {@link #doWork} has work left. Only the loop
+         * thread calls it.
          */
         void await(long timeoutNs);
 
-        /** Ends the wait, or the next one if there is none now. Any thread. */
+        /** Ends the current {@link #await}, or the next one if no thread waits now. Any thread may call it. */
         void ring();
     }
 
@@ -170,7 +172,7 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns the member's access to the memory of its host, where it has one.
+     * Returns the member's access to its host's memory budget, or empty if the member runs on no host.
      *
      * @hidden
      */

@@ -28,9 +28,12 @@ import java.util.Objects;
  * @hidden
  */
 public final class Trees {
-    /** Each level takes stack and descriptors. */
+    /** Bounds the recursion, since each level takes stack and file descriptors. */
     private static final int DEEPEST = 256;
-    /** Behind a name it opens only a folder. Opening a pipe that has taken the folder's place would wait for ever. */
+    /**
+     * A path with this suffix opens only if it is a folder. Opening a pipe that has taken the folder's place would wait
+     * for ever.
+     */
     private static final String ITSELF = ".";
     private static final Path PROCESS = Path.of("/proc/self");
 
@@ -94,7 +97,10 @@ public final class Trees {
         }
     }
 
-    /** Serves systems without {@code /proc}, and file systems that map accounts. It needs room for an empty file. */
+    /**
+     * Returns the owner of a probe file that it creates in {@code folder}. This serves systems without {@code /proc},
+     * and file systems that map accounts. It needs room for an empty file.
+     */
     private static UserPrincipal ownerOfNewFilesIn(Path folder) throws IOException {
         final Path probe = Files.createTempFile(folder, ".balsa-owner-", "");
         try {
@@ -150,7 +156,9 @@ public final class Trees {
         }
     }
 
-    /** An open folder names only the entry in its failures. Those without a reason say it by their class. */
+    /**
+     * Returns a copy of {@code failure} with the full {@code path}, since an open folder reports only the entry's name.
+     */
     private static FileSystemException withPath(FileSystemException failure, String path) {
         final FileSystemException named = switch (failure) {
             case NoSuchFileException e -> new NoSuchFileException(path);

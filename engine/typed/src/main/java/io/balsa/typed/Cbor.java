@@ -5,8 +5,8 @@ final class Cbor {
     /** The simple value 4, which stands before a value in the exact form. The former form never begins with it. */
     static final int MARK = 0xE4;
     /**
-     * Bounds the stack of a reader, and ends a list that contains itself. Optionals and scalars do not count, as in the
-     * former form.
+     * The maximum nesting depth, which bounds a reader's stack and stops the writing of a list that contains itself.
+     * Optionals and scalars do not count, as in the former form.
      */
     static final int DEEPEST = 1_000;
 

@@ -36,7 +36,7 @@ final class CborInput {
         bytes = new byte[bufferBytes];
     }
 
-    /** Starts the next value. */
+    /** Resets this reader to a range of {@code array}, and returns this reader. */
     CborInput wrap(byte[] array, int offset, int length) {
         bytes = array;
         at = offset;
@@ -45,7 +45,7 @@ final class CborInput {
         return this;
     }
 
-    /** Consumes the next byte if it is this one. */
+    /** Consumes the next byte if it equals {@code value}, and returns whether it did. */
     boolean skip(int value) {
         if (peek() != value) {
             return false;
@@ -54,7 +54,7 @@ final class CborInput {
         return true;
     }
 
-    /** Consumes the next bytes if they are these, and are all in the buffer. */
+    /** Consumes the next bytes if they are buffered already and equal {@code expected}, and returns whether it did. */
     boolean skipBuffered(byte[] expected) {
         if (limit - at < expected.length) {
             return false;
@@ -78,6 +78,7 @@ final class CborInput {
         expect(skip(value), value == Cbor.END ? "the end of a value" : "a sequence");
     }
 
+    /** Consumes {@code kind}, the opening byte of an array or map, and checks the nesting depth. */
     void begin(int kind) {
         expect(skip(kind), kind == Cbor.OPEN_MAP ? "a record or map" : "a sequence");
         if (++depth > Cbor.DEEPEST) {
@@ -85,7 +86,7 @@ final class CborInput {
         }
     }
 
-    /** Returns whether the open array or map has another item, and closes it otherwise. */
+    /** Returns true if the open array or map has another item. Otherwise it consumes the end byte and returns false. */
     boolean hasNext() {
         if (skip(Cbor.END)) {
             depth--;
@@ -94,16 +95,19 @@ final class CborInput {
         return true;
     }
 
+    /** Consumes the end byte of the open array or map, and throws if another item comes first. */
     void end() {
         expect(!hasNext(), "the end of a value");
     }
 
+    /** Reads a boolean. */
     boolean truth() {
         final boolean value = skip(Cbor.TRUE);
         expect(value || skip(Cbor.FALSE), "a boolean");
         return value;
     }
 
+    /** Reads a signed integer. */
     long number() {
         return (peek() & KIND) == Cbor.NEGATIVE ? ~head(Cbor.NEGATIVE, "a number") : head(Cbor.UNSIGNED, "a number");
     }
@@ -116,6 +120,7 @@ final class CborInput {
         return value;
     }
 
+    /** Reads a floating-point item with the initial byte {@code first}, and returns its {@code count} raw bytes. */
     long bits(int first, int count) {
         expect(skip(first), "a floating-point number");
         return bits(count);
@@ -129,12 +134,13 @@ final class CborInput {
         return new String(bytes, at - length, length, UTF_8);
     }
 
+    /** Reads a byte string into a new array. */
     byte[] bytes() {
         final int length = string(Cbor.BYTES, "bytes");
         return Arrays.copyOfRange(bytes, at - length, at);
     }
 
-    /** Reads a name without making a string of it, and returns its place among these, or -1. */
+    /** Reads a name without allocating a string, and returns its index in {@code names}, or -1 if it is unknown. */
     int name(byte[][] names) {
         nameLength = string(Cbor.TEXT, "a name");
         for (int i = 0; i < names.length; i++) {
@@ -156,7 +162,10 @@ final class CborInput {
         }
     }
 
-    /** Passes over a string, which then lies before {@link #at}, and returns its length. */
+    /**
+     * Consumes a string of the major type {@code kind}, and returns its length in bytes. Its content then ends at
+     * {@link #at} in the buffer.
+     */
     private int string(int kind, String what) {
         final int length = (int) Math.min(head(kind, what), Integer.MAX_VALUE);
         require(length);
@@ -164,6 +173,10 @@ final class CborInput {
         return length;
     }
 
+    /**
+     * Reads the head of an item of the major type {@code kind}, and returns its argument: a number or a length.
+     * {@code what} names the expected item in an error message.
+     */
     private long head(int kind, String what) {
         final int small = peek() - kind;
         expect(small >= 0 && small < Cbor.ONE_BYTE + 4, what);
@@ -173,6 +186,7 @@ final class CborInput {
         return argument;
     }
 
+    /** Reads {@code count} bytes as a big-endian number. */
     private long bits(int count) {
         require(count);
         long bits = 0;
@@ -199,7 +213,10 @@ final class CborInput {
         }
     }
 
-    /** Makes so many bytes available. The buffer grows only as they arrive, so a damaged length costs no memory. */
+    /**
+     * Tries to buffer {@code count} unread bytes, and returns false if the input ends first. The buffer grows only as
+     * bytes arrive, so a corrupt length costs no memory.
+     */
     private boolean has(int count) {
         if (limit - at >= count || stream == null) {
             return limit - at >= count;

@@ -32,7 +32,7 @@ final class CborOutput {
         bytes = new byte[bufferBytes];
     }
 
-    /** Starts the next value, in the same array unless a large value has made it grow. */
+    /** Empties the buffer for the next value, and replaces it if it has grown beyond {@code KEPT_BYTES}. */
     void reset() {
         length = 0;
         depth = 0;
@@ -41,6 +41,7 @@ final class CborOutput {
         }
     }
 
+    /** Writes the low byte of {@code value}, without a CBOR head. */
     void put(int value) {
         if (length == bytes.length) {
             makeRoom(1);
@@ -70,7 +71,7 @@ final class CborOutput {
         head(value < 0 ? Cbor.NEGATIVE : Cbor.UNSIGNED, value < 0 ? ~value : value);
     }
 
-    /** Writes a first byte, and the lowest bytes of {@code bits} behind it. */
+    /** Writes the initial byte {@code first}, and then the lowest {@code count} bytes of {@code bits}, big-endian. */
     void bits(int first, long bits, int count) {
         put(first);
         for (int shift = Byte.SIZE * (count - 1); shift >= 0; shift -= Byte.SIZE) {
@@ -107,7 +108,9 @@ final class CborOutput {
         }
     }
 
-    /** Returns how many of so many bytes fit now, at least one. */
+    /**
+     * Grows or flushes the buffer if it is full, and returns how many of the {@code wanted} bytes fit, at least one.
+     */
     private int roomFor(int wanted) {
         if (length == bytes.length) {
             makeRoom(wanted);
@@ -127,6 +130,7 @@ final class CborOutput {
         return true;
     }
 
+    /** Writes {@code content} as a text or byte string, according to the major type {@code kind}. */
     void string(int kind, byte[] content) {
         head(kind, content.length);
         putAll(content);
@@ -147,6 +151,7 @@ final class CborOutput {
         }
     }
 
+    /** Writes the shortest head for the major type {@code kind} and {@code argument}, a number or a length. */
     private void head(int kind, long argument) {
         if (argument < Cbor.ONE_BYTE) {
             put(kind | (int) argument);
@@ -156,6 +161,7 @@ final class CborOutput {
         }
     }
 
+    /** Flushes the buffer to the stream, or without a stream grows it by at least {@code wanted} bytes. */
     private void makeRoom(int wanted) {
         if (stream == null) {
             bytes = Arrays.copyOf(bytes, Math.addExact(length, Math.max(length, wanted + 16)));
@@ -180,7 +186,7 @@ final class CborOutput {
         return Arrays.copyOf(bytes, length);
     }
 
-    /** Leaves it to the caller to find out whether the records come back through their constructors. */
+    /** Turns off the check that each written record's constructor preserves its components. */
     void trustConstructors() {
         checksConstructors = false;
     }

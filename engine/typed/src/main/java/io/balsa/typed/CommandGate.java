@@ -17,13 +17,19 @@ import io.balsa.raft.spi.Levels;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits commands in the form that the group's level allows. A command that needs the exact form waits for that level,
- * and is refused once the group is known to stay below it.
+ * Encodes typed commands in a form that all members can read, and submits them.
+ *
+ * <p>{@link RecordCodec} has two forms: the exact form, which needs {@link Levels#EXACT_RECORDS}, and the former form,
+ * which can lose values. A command that only the exact form preserves waits for that level, and is refused once the
+ * group is known to stay below it. Any thread may call this class.
  */
 final class CommandGate<C, R> {
     private final RaftNode<R> node;
     private final RecordCodec<C> codec;
-    /** Null while a caller writes to it. Virtual threads are too many for a buffer each. */
+    /**
+     * Holds one reusable encoding buffer, or null while a caller uses it. A thread-local buffer would cost too much
+     * with many virtual threads.
+     */
     private final AtomicReference<@Nullable CborOutput> spareBuffer = new AtomicReference<>();
 
     CommandGate(RaftNode<R> node, RecordCodec<C> codec) {
@@ -31,6 +37,13 @@ final class CommandGate<C, R> {
         this.codec = codec;
     }
 
+    /**
+     * Encodes and submits {@code command}, and blocks until its outcome. A wait for the level counts against
+     * {@code timeout}.
+     *
+     * @param id the caller's id for the command, or null to let the node assign one
+     * @throws IllegalArgumentException if the command cannot be stored at the group's level
+     */
     SubmitOutcome<R> submit(@Nullable CommandId id, C command, Duration timeout) {
         try {
             return send(id, encode(command), timeout);
@@ -42,6 +55,7 @@ final class CommandGate<C, R> {
         }
     }
 
+    /** Does the same as {@link #submit} without blocking. The command is encoded before this method returns. */
     CompletableFuture<SubmitOutcome<R>> submitAsync(@Nullable CommandId id, C command, Duration timeout) {
         try {
             return sendAsync(id, encode(command), timeout);
@@ -54,18 +68,27 @@ final class CommandGate<C, R> {
         }
     }
 
-    /** A stream sends nothing below the level of ordered commands, which has the exact form. */
+    /**
+     * Opens a stream that always uses the exact form. That is safe because a stream sends nothing below
+     * {@link Levels#ORDERED_COMMANDS}, which is above {@link Levels#EXACT_RECORDS}.
+     */
     CommandStream<C, R> stream() {
         return node.stream(this::encodeExact);
     }
 
+    /**
+     * Encodes {@code command} in the form of the group's current level.
+     *
+     * @throws RecordCodec.NeedsExactForm if that form would lose a value
+     */
     private byte[] encode(C command) {
         Objects.requireNonNull(command, "command");
-        // In the log, an unreadable command would stop every member.
+        // The former form is decoded once as a check, since an unreadable command in the log would stop every member.
         return node.leadership().level() >= Levels.EXACT_RECORDS ? encodeExact(command)
             : codec.encodeFormer(command, true);
     }
 
+    /** Encodes {@code command} in the exact form, reusing {@code spareBuffer} if it is free. */
     private byte[] encodeExact(C command) {
         final CborOutput kept = spareBuffer.getAndSet(null);
         final CborOutput scratch = kept == null ? new CborOutput() : kept;
@@ -83,7 +106,10 @@ final class CommandGate<C, R> {
         return id == null ? node.submitAsync(bytes, timeout) : node.submitAsync(id, bytes, timeout);
     }
 
-    /** The loop ends the wait at the timeout. If the loop hangs, the wait ends one election timeout later. */
+    /**
+     * Returns a future that is empty once the group has {@link Levels#EXACT_RECORDS}, or holds the reason why the wait
+     * failed. The loop ends the wait after {@code timeout}; if the loop hangs, it ends one election timeout later.
+     */
     private CompletableFuture<Optional<Reason>> awaitExactLevelAsync(Duration timeout) {
         final long limitNs = Math.clamp(TimeUnit.NANOSECONDS.convert(timeout), 0, Long.MAX_VALUE / 2)
             + node.config().electionTimeout().toNanos();
@@ -91,7 +117,10 @@ final class CommandGate<C, R> {
             .completeOnTimeout(Optional.of(Reason.NO_LEADER), limitNs, TimeUnit.NANOSECONDS);
     }
 
-    /** Blames the command where the group would take others. At level 1 it takes no submission at all. */
+    /**
+     * Returns a rejection for {@code obstacle}, or throws {@code refusal} if the command itself is at fault. That is
+     * the case when the group's level allows sessions but not the exact form, so that other commands would succeed.
+     */
     private SubmitOutcome<R> rejectOrThrow(Reason obstacle, RuntimeException refusal) {
         final int level = node.leadership().level();
         if (obstacle == Reason.NOT_UPGRADED && level >= Levels.SESSIONS && level < Levels.EXACT_RECORDS) {
@@ -100,6 +129,10 @@ final class CommandGate<C, R> {
         return new SubmitOutcome.Rejected<>(obstacle);
     }
 
+    /**
+     * Blocks for {@code answer}. An interrupt gives {@code INTERRUPTED} and keeps the interrupt flag set; a failed
+     * future gives {@code NO_LEADER}.
+     */
     private static Optional<Reason> await(CompletableFuture<Optional<Reason>> answer) {
         try {
             return answer.get();

@@ -23,7 +23,7 @@ import org.agrona.LangUtil;
  * reflection: members change over at different times, and must not diverge.
  */
 final class CompiledRecord {
-    /** A method handle takes 254 words of arguments, and a long needs two. */
+    /** Limits the width of a compiled record: a method handle takes 254 argument slots, and a long needs two. */
     static final int MAX_COMPONENTS = 120;
 
     private final MethodHandle writer;
@@ -53,7 +53,10 @@ final class CompiledRecord {
         reader = feed(finisher(shape, constructor), readers);
     }
 
-    /** Returns {@code (components) Object}, which fails as {@link RecordParts#make} does. */
+    /**
+     * Returns the constructor as a handle of type {@code (components) Object}, which fails as {@link RecordParts#make}
+     * does.
+     */
     private static MethodHandle constructorOf(RecordParts parts) throws ReflectiveOperationException {
         final MethodHandle constructor = lookup().unreflectConstructor(parts.constructor()).asFixedArity();
         return catchException(constructor.asType(constructor.type().changeReturnType(Object.class)), Throwable.class,
@@ -61,8 +64,8 @@ final class CompiledRecord {
     }
 
     /**
-     * Returns {@code (CborInput, components) Object}, which makes the record. If the map goes on, as with an alias or
-     * another order, the shape reads the rest. So each byte is read once.
+     * Returns a handle of type {@code (CborInput, components) Object} that creates the record. If the map has unread
+     * entries, because of an alias or a different order, {@code shape} reads them first. So each byte is read once.
      */
     private static MethodHandle finisher(RecordShape shape, MethodHandle constructor)
         throws ReflectiveOperationException {
@@ -73,7 +76,10 @@ final class CompiledRecord {
         return guardWithTest(lookup().findVirtual(CborInput.class, "hasNext", methodType(boolean.class)), rest, atEnd);
     }
 
-    /** Turns {@code (source, components) Object} into {@code (source) Object}. The suppliers run from left to right. */
+    /**
+     * Turns {@code target}, of type {@code (source, components) Object}, into {@code (source) Object}. Each of the
+     * {@code suppliers} computes one component from the source, from left to right.
+     */
     private static MethodHandle feed(MethodHandle target, MethodHandle[] suppliers) {
         return permuteArguments(filterArguments(target, 1, suppliers),
             methodType(Object.class, target.type().parameterType(0)), new int[1 + suppliers.length]);
@@ -86,6 +92,7 @@ final class CompiledRecord {
             : pair.apply(join(steps, from, middle, pair), join(steps, middle, to, pair));
     }
 
+    /** Returns a handle of type {@code (Object, Object) boolean} that always returns {@code isSame}. */
     private static MethodHandle verdict(boolean isSame) {
         return dropArguments(constant(boolean.class, isSame), 0, Object.class, Object.class);
     }
@@ -100,7 +107,7 @@ final class CompiledRecord {
     }
 
     /**
-     * Returns whether the constructor leaves views of the components as they are.
+     * Returns whether the constructor rebuilds an equal record from unmodifiable views of its components.
      *
      * @throws IllegalArgumentException when it refuses them
      */
@@ -112,7 +119,7 @@ final class CompiledRecord {
         }
     }
 
-    /** Reads an open map to its end. */
+    /** Reads the components of an open CBOR map to its end, and returns the record. */
     Object read(CborInput in) {
         try {
             return (Object) reader.invokeExact(in);

@@ -20,12 +20,18 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
-    /** Returns {@code (Object record, CborOutput) void}, which writes name and value unless the value is absent. */
+    /**
+     * Returns a handle {@code (Object record, CborOutput) void}, which writes name and value unless the value is
+     * absent.
+     */
     MethodHandle writer() throws ReflectiveOperationException {
         return filterArguments(bound("write", void.class, widened(), CborOutput.class), 0, getter(widened()));
     }
 
-    /** Returns {@code (CborInput) type}, which reads the value if its name comes next, or else gives the absent one. */
+    /**
+     * Returns a handle {@code (CborInput) type}, which reads the value if its name comes next, or else gives the absent
+     * one.
+     */
     MethodHandle reader() throws ReflectiveOperationException {
         final String method = switch (widened().getName()) {
             case "long" -> "readInteger";
@@ -39,20 +45,23 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
             : reader.asType(methodType(type, CborInput.class));
     }
 
-    /** Returns {@code (Object record) type}, which gives the value in a form that a constructor cannot change. */
+    /**
+     * Returns a handle {@code (Object record) type}, which gives the value in a form that a constructor cannot change.
+     */
     MethodHandle viewer() throws ReflectiveOperationException {
         return type.isPrimitive() ? getter(type)
             : filterReturnValue(getter(Object.class), bound("view", Object.class, Object.class))
                 .asType(methodType(type, Object.class));
     }
 
-    /** Returns {@code (Object remade, Object given) boolean}, which compares this component of two records. */
+    /** Returns a handle {@code (Object remade, Object given) boolean}, which compares this component of two records. */
     MethodHandle comparer() throws ReflectiveOperationException {
         final Class<?> compared = type == float.class ? double.class : widened();
         final MethodHandle getter = getter(compared);
         return filterArguments(bound("isSame", boolean.class, compared, compared), 0, getter, getter);
     }
 
+    /** Returns {@code long} for an integral type, {@code Object} for a reference type, and otherwise {@code type}. */
     private Class<?> widened() {
         if (!type.isPrimitive()) {
             return Object.class;
@@ -69,6 +78,7 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         return lookup().bind(this, method, methodType(result, parameters));
     }
 
+    /** Writes the name and {@code value}. Like its overloads, it writes nothing for the absent value, here 0. */
     void write(long value, CborOutput out) {
         if (value != 0) {
             out.putAll(name);
@@ -98,7 +108,7 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         }
     }
 
-    /** A negative zero has a bit set, so it is written. */
+    /** Writes the name and a floating-point value, unless {@code bits} is 0. So a negative zero is written. */
     private void writeBits(int first, long bits, int count, CborOutput out) {
         if (bits != 0) {
             out.putAll(name);
@@ -106,6 +116,7 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         }
     }
 
+    /** Reads this component if its name comes next. Like the other readers, it otherwise returns the absent value. */
     long readInteger(CborInput in) {
         if (!in.skipBuffered(name)) {
             return 0;

@@ -13,7 +13,7 @@ import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
-/** Compares values by their components and elements, since arrays, deques and a record's own equals may not. */
+/** Compares values by their components and elements, since arrays, deques and a record's own equals may not do so. */
 final class Differences {
     private static final Set<Object> EMPTY =
         Set.of(Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty());
@@ -22,10 +22,10 @@ final class Differences {
     }
 
     /**
-     * Returns the innermost component in which two values differ, or null when they are equal. A null optional may
-     * come back empty, as both forms store it.
+     * Returns the name of the first innermost component in which two values differ, or null when they are equal. A null
+     * optional may come back empty, as both forms store it.
      *
-     * @param place names the values themselves
+     * @param place the name to return if the difference lies in no record component
      */
     static @Nullable String first(@Nullable Object one, @Nullable Object other, String place) {
         if (one == null || other == null || one == other) {

@@ -19,7 +19,10 @@ import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Timed;
 import org.agrona.DirectBuffer;
 
-/** Presents a typed machine to the engine, which deals in bytes. */
+/**
+ * Adapts a {@link TypedMachine} to the engine's {@link StateMachine}: it decodes commands, and encodes replies and
+ * snapshots. The group's level selects which of the two forms of {@link RecordCodec} it writes.
+ */
 class EncodedMachine<C, R, S> implements StateMachine<R> {
     private static final System.Logger LOGGER = GuardedLogger.of(TypedNode.class);
     private static final ClassValue<Codecs<?, ?, ?>> CODECS = new ClassValue<>() {
@@ -50,10 +53,10 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
     }
 
     /**
-     * Wraps a machine.
+     * Wraps a typed state machine. The result is {@link Timed} if {@code machine} is.
      *
      * @param keepsToLevel whether to refuse a state or reply that needs a form above the group's level; otherwise it
-     *                     gets that form, as the values of {@link RecordCodec#encode} do
+     *     gets that form, as the values of {@link RecordCodec#encode} do
      */
     static <C, R, S> EncodedMachine<C, R, S> of(TypedMachine<C, R, S> machine, boolean keepsToLevel) {
         return machine instanceof Timed timed ? new WithTime<>(machine, keepsToLevel, timed)
@@ -64,20 +67,25 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return codecs.commands;
     }
 
+    /** Returns a new guard that refuses bytes which do not decode to a command of this state machine. */
     RecordGuard<C> guard() {
         return new RecordGuard<>(codecs.commands, machine.getClass());
     }
 
-    /** Returns the codec of the replies that clients get. */
+    /** Returns the codec of the replies that are sent to remote clients, which uses the exact form at every level. */
     Codec<R> sentReplies() {
         return codecs.replies.exact();
     }
 
-    /** Returns the codec of the replies that sessions keep. Its calls are part of {@link #apply}. */
+    /**
+     * Returns the codec of the replies that sessions cache for retries. It shares a buffer and {@code level} with this
+     * object, so only the thread that applies commands may encode with it.
+     */
     Codec<R> replies() {
         return Codec.of(this::encodeReply, codecs.replies::decode);
     }
 
+    /** Records the group's level, and warns once if the form of that level may lose values of the declared types. */
     @Override
     public void onLevel(int newLevel) {
         level = newLevel;
@@ -87,6 +95,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         }
     }
 
+    /** Logs the components whose values the former form may lose, if there are any. */
     private void warnOfLossyForm() {
         final List<String> doubts = Stream.of(codecs.commands, codecs.replies, codecs.states)
             .flatMap(codec -> codec.doubts().stream()).distinct().toList();
@@ -121,6 +130,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return codecs.commands.decode(bytes);
     }
 
+    /** Encodes {@code reply} for the session's cache. It rethrows each failure, and logs the first one. */
     private byte[] encodeReply(R reply) {
         try {
             if (level >= Levels.EXACT_RECORDS) {
@@ -169,6 +179,10 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         });
     }
 
+    /**
+     * Writes {@code state} in the exact form if {@code isExact}, and otherwise in the former form. If the former form
+     * would lose a value, it throws when {@code keepsToLevel} is set, and uses the exact form when it is not.
+     */
     private void write(S state, boolean isExact, OutputStream out) throws IOException {
         if (!isExact) {
             try {
@@ -201,12 +215,13 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         final PushbackInputStream in = new PushbackInputStream(state);
         final List<String> losses = codecs.states.lossesOf(in);
         restore(in);
-        // No program could bring back what such a snapshot dropped, so it must not keep the member from starting.
+        // No version can recover what such a snapshot lost, so the loss must not keep the member from starting.
         return losses.isEmpty() || !keepsToLevel || level >= Levels.EXACT_RECORDS ? Optional.empty()
             : Optional.of(machine.getClass().getName() + " has a snapshot in the old form, which may have lost "
                 + String.join(", ", losses));
     }
 
+    /** Adapts a state machine that is also {@link Timed}, and forwards the calls about time to it. */
     private static final class WithTime<C, R, S> extends EncodedMachine<C, R, S> implements Timed.Delegate {
         private final Timed timed;
 

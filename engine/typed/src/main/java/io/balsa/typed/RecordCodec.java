@@ -18,8 +18,8 @@ import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores records as CBOR (RFC 8949). Every component comes back equal, or writing throws and names the one that would
- * not. Safe for use by many threads.
+ * Stores records as CBOR (RFC 8949). Every component decodes to an equal value, or writing throws and names the one
+ * that would not. Safe for use by many threads.
  *
  * <p>A value is one of these, and decoding creates only the declared types:
  *
@@ -46,9 +46,10 @@ import org.jspecify.annotations.Nullable;
  * comes back as an empty one.
  *
  * <p>There are two forms, which the first byte tells apart. A {@link TypedNode} writes the exact form from
- * {@link Levels#EXACT_RECORDS} on. The former one is Jackson's, with all annotations in force. {@link #encode} knows
- * no level: it writes the former form wherever that brings the value back equal, and the exact one otherwise. A value
- * whose annotations undo what its constructor changes keeps the former form at every level.
+ * {@link Levels#EXACT_RECORDS} on. The former form, which lower levels use, is Jackson's, with all annotations in
+ * force. {@link #encode} knows no level: it writes the former form wherever that brings the value back equal, and the
+ * exact one otherwise. A value whose annotations undo what its constructor changes keeps the former form at every
+ * level.
  *
  * <p>The exact form reaches a record by reflection at first. After 100,000 uses, a task of the common
  * {@link java.util.concurrent.ForkJoinPool} compiles it to method handles, with the same bytes and checks.
@@ -65,11 +66,11 @@ public final class RecordCodec<T> implements Codec<T> {
     private final StorableTypes types;
     private final Shape shape;
     private final boolean formerMayLoseValues;
-    /** Made at its first use, which a new group never comes to. */
+    /** The codec of the former form. It is created lazily, since a new group never needs it. */
     private volatile @Nullable FormerCodec former;
     private volatile @Nullable FormerCodec formerWithGaps;
 
-    /** Thrown for a value that only the exact form brings back. */
+    /** Reports a value that the former form would lose, and that only the exact form preserves. */
     static final class NeedsExactForm extends IllegalArgumentException {
         private static final long serialVersionUID = 1L;
 
@@ -101,8 +102,8 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
-     * Returns the {@linkplain #exact() exact} codecs of a machine's commands and replies, for its remote clients. Keep
-     * them: making them is slow. A client without the machine's class names an interface that extends
+     * Returns the {@linkplain #exact() exact} codecs of a state machine's commands and replies, for its remote clients.
+     * Keep them: making them is slow. A client without the state machine's class names an interface that extends
      * {@link TypedMachine} with the same commands and replies.
      *
      * @throws IllegalArgumentException that names the component whose type cannot be stored
@@ -112,7 +113,7 @@ public final class RecordCodec<T> implements Codec<T> {
         return new MachineCodecs<>(new RecordCodec<C>(types[0]).exact(), new RecordCodec<R>(types[1]).exact());
     }
 
-    /** Returns the types of a machine's commands, replies and state. */
+    /** Returns the types of a state machine's commands, replies and state, in that order. */
     static JavaType[] typesOf(Class<?> machine) {
         final TypeFactory factory = Jackson.types();
         final JavaType[] types = factory.findTypeParameters(factory.constructType(machine), TypedMachine.class);
@@ -124,7 +125,7 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
-     * Returns the bytes of a value.
+     * Encodes {@code value} in the former form if that preserves it, and otherwise in the exact form.
      *
      * @throws IllegalArgumentException that names the component which would not come back equal
      */
@@ -205,17 +206,17 @@ public final class RecordCodec<T> implements Codec<T> {
         return types.records();
     }
 
-    /** Returns the places where the former form may lose values. */
+    /** Returns descriptions of the components whose values the former form may lose; empty if there are none. */
     List<String> doubts() {
         return types.doubts();
     }
 
-    /** Returns the exact form, or the former one for a value that only its annotations bring back. */
+    /** Encodes {@code value} in the exact form, or in the former form if only its Jackson annotations preserve it. */
     byte[] encodeExact(T value) {
         return encodeExact(value, new CborOutput());
     }
 
-    /** As above, by way of a buffer that the caller keeps. */
+    /** Encodes as {@link #encodeExact(Object)} does, using {@code scratch} as its buffer. The result is a new array. */
     byte[] encodeExact(T value, CborOutput scratch) {
         scratch.reset();
         try {
@@ -226,6 +227,7 @@ public final class RecordCodec<T> implements Codec<T> {
         return scratch.toByteArray();
     }
 
+    /** Encodes a value that the exact form refused, or rethrows {@code refusal} if no annotation could help. */
     private byte[] fallBackToFormer(T value, IllegalArgumentException refusal) {
         if (!types.isAnnotated()) {
             throw refusal;
@@ -234,9 +236,10 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
-     * Returns the former form.
+     * Encodes {@code value} in the former form.
      *
-     * @param readsBack whether to decode the bytes even where the types leave no doubt
+     * @param readsBack whether to verify the bytes by decoding them, even if the declared types are known to be
+     *     lossless
      * @throws NeedsExactForm when that form would lose a component
      */
     byte[] encodeFormer(T value, boolean readsBack) {
@@ -257,6 +260,11 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
+    /**
+     * Encodes {@code value} with {@code codec}, and if {@code readsBack} is set, decodes and compares the result.
+     *
+     * @throws NeedsExactForm if a step fails or a component differs
+     */
     private byte[] encodeBy(FormerCodec codec, T value, boolean readsBack) {
         final byte[] bytes;
         final Object back;
@@ -275,13 +283,13 @@ public final class RecordCodec<T> implements Codec<T> {
         return bytes;
     }
 
-    /** Decodes a part of an array, by way of a reader that the caller may keep. */
+    /** Decodes a range of {@code bytes} in either form. The caller may reuse {@code reader} for further calls. */
     T decode(byte[] bytes, int offset, int length, CborInput reader) {
         return length > 0 && bytes[offset] == (byte) Cbor.MARK ? readExact(reader.wrap(bytes, offset + 1, length - 1))
             : cast(former().decode(bytes, offset, length));
     }
 
-    /** As {@link #encodeExact}, to a stream. */
+    /** Writes the bytes of {@link #encodeExact} to {@code stream}. */
     void writeExact(T value, OutputStream stream) throws IOException {
         if (types.isAnnotated()) {
             try {
@@ -373,6 +381,7 @@ public final class RecordCodec<T> implements Codec<T> {
         return codec;
     }
 
+    /** Returns the former codec without {@link FormerGaps}, for deserializers that need computed properties. */
     private FormerCodec formerWithGaps() {
         FormerCodec codec = formerWithGaps;
         if (codec == null) {

@@ -3,11 +3,17 @@ package io.balsa.typed;
 import io.balsa.raft.CommandGuard;
 import io.balsa.raft.spi.Levels;
 
-/** Admits the bytes that a typed machine reads as a command, in a form that every member of the group can read. */
+/**
+ * Checks that raw bytes decode to a command of a typed state machine, and re-encodes them if some member might be
+ * unable to read their form.
+ */
 final class RecordGuard<C> implements CommandGuard {
-    /** Jackson needs much stack for each level, and may have less of it in the loop than in the caller's thread. */
+    /**
+     * Commands in the former form that nest deeper than this are re-encoded, if the level allows. Jackson needs much
+     * stack for nesting, and the loop may have less of it than the caller's thread.
+     */
     private static final int MAX_FORMER_DEPTH = 100;
-    /** The reason may quote the sender's bytes. */
+    /** Limits the length of the reason in an error message, since it may quote the sender's bytes. */
     private static final int MAX_REASON_LENGTH = 200;
 
     private final RecordCodec<C> codec;

@@ -11,9 +11,12 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import org.jspecify.annotations.Nullable;
 
-/** Reaches the fields and the canonical constructor of a record. Accessors may compute, so they are passed over. */
+/**
+ * Accesses the fields and the canonical constructor of a record by reflection. It bypasses the accessor methods, since
+ * they may compute other values. A {@code place} is the index of a component.
+ */
 final class RecordParts {
-    // A record's class keeps these values, so they are the JDK's alone: an object of Balsa would keep Balsa's loader.
+    // A record's class retains these values, so they hold only JDK objects: one of Balsa's would leak its class loader.
     private static final ClassValue<RecordComponent[]> COMPONENTS = cached(Class::getRecordComponents);
     private static final ClassValue<Field[]> FIELDS = cached(RecordParts::fieldsOf);
     private static final ClassValue<Constructor<?>> CONSTRUCTORS = cached(RecordParts::constructorOf);
@@ -119,7 +122,10 @@ final class RecordParts {
         }
     }
 
-    /** Throws what a failure of the constructor means to the caller. */
+    /**
+     * Always throws: a {@link VirtualMachineError} as it is, and any other failure of the constructor as an
+     * {@link IllegalArgumentException}.
+     */
     Object refuse(@Nullable Throwable failure) {
         if (failure instanceof VirtualMachineError exhausted) {
             throw exhausted;

@@ -16,9 +16,12 @@ import org.jspecify.annotations.Nullable;
  * begins with reflection, and changes to a {@link CompiledRecord} once the record is in frequent use.
  */
 final class RecordShape implements Shape {
-    /** Compiling defines dozens of classes, which would slow the first commands of a JVM. */
+    /** Delays compilation, which defines dozens of classes and would slow the first commands of a JVM. */
     static final int USES_BEFORE_COMPILING = 100_000;
-    /** Interpreted method handles need more stack than reflection, for which {@link Cbor#DEEPEST} is chosen. */
+    /**
+     * Records at this nesting depth or deeper use reflection. Interpreted method handles need more stack than
+     * reflection, for which {@link Cbor#DEEPEST} is chosen.
+     */
     private static final int MAX_COMPILED_DEPTH = 12;
     private static final int ATTEMPTS = 20;
 
@@ -29,7 +32,7 @@ final class RecordShape implements Shape {
     private final AtomicInteger uses = new AtomicInteger();
     private volatile @Nullable CompiledRecord compiled;
 
-    /** Leaves the shapes of the components to {@link #define}, since they may contain this one. */
+    /** Creates a shape whose components {@link #define} must still set, since the type may be recursive. */
     RecordShape(Class<?> type) {
         this.type = type;
         parts = RecordParts.of(type);
@@ -39,17 +42,21 @@ final class RecordShape implements Shape {
             .toList());
     }
 
+    /** Sets the shape of the component at index {@code place}. */
     void define(int place, Shape shape) {
         shapes[place] = shape;
     }
 
-    /** Counts a use of reflection. The caller may be a member's loop, so another thread compiles. */
+    /**
+     * Counts a use of reflection, and schedules {@link #compile} at the threshold. The caller may be a member's loop,
+     * so the common pool compiles.
+     */
     private void countUse() {
         if (uses.get() < USES_BEFORE_COMPILING && uses.incrementAndGet() == USES_BEFORE_COMPILING) {
             try {
                 ForkJoinPool.commonPool().execute(this::compile);
             } catch (RejectedExecutionException | OutOfMemoryError noThread) {
-                // reflection gives the same results
+                // The shape keeps using reflection, which gives the same results.
             }
         }
     }
@@ -80,6 +87,7 @@ final class RecordShape implements Shape {
         return compiled != null;
     }
 
+    /** Writes {@code record}, and checks that its constructor preserves it unless {@code out} has that check off. */
     @Override
     public void writePresent(Object record, CborOutput out) {
         final CompiledRecord code = out.depth() < MAX_COMPILED_DEPTH && record.getClass() == type ? compiled : null;
@@ -106,6 +114,7 @@ final class RecordShape implements Shape {
         countUse();
     }
 
+    /** Returns whether the constructor rebuilds an equal record from unmodifiable views of its components. */
     private boolean comesBackFromViews(Object record, @Nullable CompiledRecord code) {
         try {
             if (code != null) {
@@ -119,7 +128,8 @@ final class RecordShape implements Shape {
     }
 
     /**
-     * Calls the constructor as every reader does. It must accept the components and leave them as they are.
+     * Rebuilds {@code record} through its constructor, as decoding will, and throws {@link IllegalArgumentException} if
+     * the constructor refuses or changes a component.
      *
      * @param shield keeps the constructor from changing a collection that belongs to the program
      */
@@ -173,7 +183,7 @@ final class RecordShape implements Shape {
             try {
                 return parts.make(values);
             } catch (IllegalArgumentException refused) {
-                // a caller could not make this record either
+                // A caller could not create this record either, so the loop tries other values.
             }
         }
         return null;

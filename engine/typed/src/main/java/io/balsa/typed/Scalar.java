@@ -21,6 +21,7 @@ record Scalar<T>(Class<T> type, BiConsumer<CborOutput, T> writer, Function<CborI
         this(type, writer, reader, edges, null);
     }
 
+    /** Returns a copy whose {@code absent} value is {@code missing}, for a primitive type. */
     Scalar<T> orElse(T missing) {
         return new Scalar<>(type, writer, reader, edges, missing);
     }

@@ -11,7 +11,7 @@ final class SealedShape implements Shape {
     private final Shape[] shapes;
     private final StoredNames names;
 
-    /** Leaves the shapes of the cases to {@link #define}, since they may contain this one. */
+    /** Creates a shape whose cases {@link #define} must still set, since the type may be recursive. */
     SealedShape(Class<?> type, List<Class<?>> cases) {
         this.cases = cases.toArray(Class<?>[]::new);
         shapes = new Shape[cases.size()];
@@ -19,6 +19,7 @@ final class SealedShape implements Shape {
             cases.stream().map(one -> new StoredNames.Member(one.getSimpleName(), List.of(one))).toList());
     }
 
+    /** Sets the shape of the permitted subtype at index {@code place} of {@code cases}. */
     void define(int place, Shape shape) {
         shapes[place] = shape;
     }

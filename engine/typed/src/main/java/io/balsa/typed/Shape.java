@@ -10,14 +10,16 @@ import org.jspecify.annotations.Nullable;
  * {@link IllegalArgumentException}.
  */
 interface Shape {
+    /** Writes a value that is not null. */
     void writePresent(Object value, CborOutput out);
 
+    /** Reads a value that is not null. */
     Object readPresent(CborInput in);
 
     /**
      * Returns a random value, often one at the edge of the type.
      *
-     * @param room how many further levels of records and collections it may have
+     * @param room the remaining nesting depth for records and collections
      * @return null when no value was found
      */
     @Nullable
@@ -45,12 +47,12 @@ interface Shape {
         return value;
     }
 
-    /** As {@link #copy}, but an unmodifiable view where the declared type has one. */
+    /** Returns an unmodifiable view of {@code value} if the declared type has one, and otherwise a {@link #copy}. */
     default Object view(Object value) {
         return copy(value);
     }
 
-    /** As {@link #sample}, and sometimes null where the type allows it. */
+    /** Returns a {@link #sample}, or one time in ten the {@link #absent} value. */
     default @Nullable Object sampleOrNull(RandomGenerator random, int room) {
         return random.nextInt(10) == 0 ? absent() : sample(random, room);
     }

@@ -16,9 +16,9 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 /**
  * Holds the names under which a record's components, an enum's constants or an interface's cases are stored.
  *
- * <p>Members that share a name in a program's JSON must still come back apart, so they are written as in
- * {@code done/ARCHIVED}. Every member is also read by such a name, so programs with and without the clash read what
- * the others write. The bare name then needs an alias: a choice by position would change with a reordering.
+ * <p>Members that share a name in a program's JSON must still be told apart when decoded, so they are written as in
+ * {@code done/ARCHIVED}. Every member is also read by such a name, so programs with and without the clash read what the
+ * others write. The bare name then needs an alias: a choice by position would change with a reordering.
  */
 final class StoredNames {
     private final String owner;
@@ -26,7 +26,7 @@ final class StoredNames {
     /** The declared names of the members that have each stored name. */
     private final Map<String, List<String>> bearers;
     private final byte[][] names;
-    /** The place that each of the names stands for. Aliases come behind the names that are written. */
+    /** Maps each of {@code names} to the index of its member. Aliases follow the names that are written. */
     private final int[] places;
 
     /**
@@ -93,11 +93,12 @@ final class StoredNames {
         return named == null ? "" : named.value();
     }
 
+    /** Writes the stored name of the member at index {@code place}. */
     void write(int place, CborOutput out) {
         out.string(Cbor.TEXT, names[place]);
     }
 
-    /** Reads a name and returns its place. */
+    /** Reads a name and returns the index of its member, or throws {@link UnknownName}. */
     int read(CborInput in) {
         final int found = in.name(names);
         if (found < 0) {

@@ -4,9 +4,9 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Timed;
 
 /**
- * A replicated state whose commands, replies and snapshots are values that {@link RecordCodec} stores. The rules of
- * {@link StateMachine} hold: it starts empty, is called by one thread at a time, and depends on the commands alone.
- * Implement {@link Timed} as well for a time that all members agree on.
+ * Defines a replicated state machine whose commands, replies and snapshots are values that {@link RecordCodec} stores.
+ * The rules of {@link StateMachine} hold: it starts empty, is called by one thread at a time, and depends on the
+ * commands alone. Implement {@link Timed} as well for a time that all members agree on.
  *
  * @param <C> the commands; best a sealed interface of records, which can grow
  * @param <R> the replies
@@ -21,9 +21,9 @@ public interface TypedMachine<C, R, S> {
     R apply(C command);
 
     /**
-     * Applies one committed command and is told its place in the log. The engine calls this method, and by default it
-     * calls {@link #apply(Object)}. The index is equal on all members and at each replay, and rises with gaps; a
-     * restore from a backup goes on above it.
+     * Applies one committed command whose log index is {@code index}. The engine calls this method, and by default it
+     * calls {@link #apply(Object)}. The index is equal on all members and at each replay, and rises with gaps; a group
+     * restored from a backup continues with higher indexes.
      */
     default R apply(long index, C command) {
         return apply(command);

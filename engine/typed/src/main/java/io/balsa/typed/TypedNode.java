@@ -37,7 +37,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final BalsaNode member;
-    /** Takes only the bytes that this class has just encoded. */
+    /** The node without a command guard. It receives only bytes that this class has just encoded. */
     private final RaftNode<R> node;
     private final RaftNode<R> guarded;
     private final Codec<R> replies;
@@ -54,15 +54,15 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     }
 
     /**
-     * Starts a member that runs this machine. See {@link BalsaNode#start}.
+     * Starts a member that runs this state machine. See {@link BalsaNode#start}.
      *
-     * @throws IllegalArgumentException when a type of the machine cannot be stored; nothing was opened
+     * @throws IllegalArgumentException when a type of the state machine cannot be stored; nothing was opened
      */
     public static <C, R> TypedNode<C, R> start(BalsaNode member, TypedMachine<C, R, ?> machine) {
         return start(member, machine, SessionLimits.DEFAULT);
     }
 
-    /** Starts a member that runs this machine, with these limits for its sessions. */
+    /** Starts a member that runs this state machine, with these limits for its sessions. */
     public static <C, R, S> TypedNode<C, R> start(BalsaNode member, TypedMachine<C, R, S> machine,
                                                   SessionLimits limits) {
         final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine, true);
@@ -70,25 +70,29 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     }
 
     /**
-     * Makes a backup from a survivor's directory, with a new machine of the kind that the members ran. See
-     * {@link Rescue#saveTo}.
+     * Writes a backup to {@code file} from the directory of a surviving member, after the group has lost its majority.
+     * {@code machine} is a new instance of the state machine that the members ran. See {@link Rescue#saveTo}.
      */
     public static <C, R, S> BackupFile rescue(Rescue rescue, Path file, TypedMachine<C, R, S> machine) {
-        // A group without a majority cannot be upgraded, so its state gets whichever form keeps it.
+        // A group without a majority cannot be upgraded, so the state is written in whichever form is lossless.
         final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine, false);
         return rescue.saveTo(file, ExactlyOnce.of(encoded, encoded.replies()));
     }
 
-    /** Returns the machine for the simulator and the contract suites: it takes commands of {@link RecordCodec}. */
+    /**
+     * Adapts {@code machine} to a {@link StateMachine} of bytes, for the simulator and the contract suites. The result
+     * takes commands that {@link RecordCodec} has encoded.
+     */
     public static <C, R, S> StateMachine<R> stateMachine(TypedMachine<C, R, S> machine) {
         return EncodedMachine.of(machine, false);
     }
 
     /**
-     * Applies a command exactly once, from any member, and waits for its outcome. See
-     * {@link RaftNode#submit(byte[], Duration)}.
+     * Applies a command exactly once, from any member, and waits for its outcome. See {@link RaftNode#submit(byte[],
+     * Duration)}.
      *
-     * @throws IllegalArgumentException that names the component which would not come back equal; nothing was sent
+     * @throws IllegalArgumentException if a component of {@code command} would not decode to an equal value. The
+     *     message names the component, and nothing was sent
      */
     public SubmitOutcome<R> submit(C command, Duration timeout) {
         return commands.submit(null, command, timeout);
@@ -127,7 +131,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
         return commands.stream();
     }
 
-    /** Makes the group record what its feed needs; one call lasts for its life. See {@link RaftNode#enableFeed}. */
+    /** Enables the group's change feed permanently. See {@link RaftNode#enableFeed}. */
     public SubmitOutcome<Long> enableFeed(Duration timeout) {
         return node.enableFeed(timeout);
     }
@@ -159,9 +163,9 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     }
 
     /**
-     * Runs a function of the state at any member, linearizably, and returns its result. It runs between two commands,
-     * after all that were committed before this call. It must change nothing, and return nothing that a later command
-     * changes. An election is waited for.
+     * Runs a function of the state at any member, linearizably, and returns its result. The function runs between two
+     * commands, after all that were committed before this call. It must change nothing, and return nothing that a later
+     * command changes. If there is no leader, the call waits for one.
      *
      * @throws RaftException as {@link RaftNode#read} does
      */
@@ -170,8 +174,8 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     }
 
     /**
-     * Runs a function of the state, once that is as new as {@code reading} says, and returns the outcome. See
-     * {@link RaftNode#look(Supplier, Reading, Duration)}.
+     * Runs a function of the state, once the state is as fresh as {@code reading} requires, and returns the outcome.
+     * See {@link RaftNode#look(Supplier, Reading, Duration)}.
      */
     public <T extends @Nullable Object> LookOutcome<T> look(Supplier<T> function, Reading reading, Duration timeout) {
         return node.look(function, reading, timeout);
@@ -187,9 +191,10 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     }
 
     /**
-     * Returns the node, for status, listeners and members. It decodes raw commands on the caller's thread, and throws
-     * {@link IllegalArgumentException} for bytes that are no command of the machine. Until it knows that the group is
-     * upgraded, it logs a command of the exact form in the former one, and refuses it if that would lose a value.
+     * Returns the underlying node, for status, listeners and membership changes. That node decodes raw commands on the
+     * caller's thread, and throws {@link IllegalArgumentException} for bytes that are not a command of the state
+     * machine. Until it knows that the group is upgraded, it converts commands from the exact form of
+     * {@link RecordCodec} to the former form, and refuses a command that would lose a value.
      */
     @Override
     public RaftNode<R> raft() {
