@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Causes {
     /** Bounds the walk along a chain of causes, which may be cyclic. */
-    private static final int DEEPEST = 16;
+    private static final int MAX_DEPTH = 16;
 
     private Causes() {
     }
@@ -41,7 +41,7 @@ public final class Causes {
             return "no reason was given";
         }
         Throwable cause = thrown;
-        for (int depth = 0; depth < DEEPEST; depth++) {
+        for (int depth = 0; depth < MAX_DEPTH; depth++) {
             final Throwable inner = cause.getCause();
             if (inner == null || !(cause.getMessage() == null || cause.getMessage().equals(inner.toString()))) {
                 break;

@@ -29,7 +29,7 @@ import java.util.Objects;
  */
 public final class Trees {
     /** Bounds the recursion, since each level takes stack and file descriptors. */
-    private static final int DEEPEST = 256;
+    private static final int MAX_DEPTH = 256;
     /**
      * A path with this suffix opens only if it is a folder. Opening a pipe that has taken the folder's place would wait
      * for ever.
@@ -127,8 +127,8 @@ public final class Trees {
             open.getFileAttributeView(BasicFileAttributeView.class).readAttributes().fileKey())) {
             throw new FileSystemException(folder.toString(), null, "it was replaced while it was being deleted");
         }
-        if (depth > DEEPEST) {
-            throw new FileSystemException(folder.toString(), null, "it lies more than " + DEEPEST + " folders deep");
+        if (depth > MAX_DEPTH) {
+            throw new FileSystemException(folder.toString(), null, "it lies more than " + MAX_DEPTH + " folders deep");
         }
         deleteEach(open, entry -> {
             final Path name = entry.getFileName();

@@ -3,12 +3,12 @@ package io.balsa.typed;
 /** Names the first bytes of CBOR's items (RFC 8949, section 3). */
 final class Cbor {
     /** The simple value 4, which stands before a value in the exact form. The former form never begins with it. */
-    static final int MARK = 0xE4;
+    static final int MAGIC = 0xE4;
     /**
      * The maximum nesting depth, which bounds a reader's stack and stops the writing of a list that contains itself.
      * Optionals and scalars do not count, as in the former form.
      */
-    static final int DEEPEST = 1_000;
+    static final int MAX_DEPTH = 1_000;
 
     static final int UNSIGNED = 0x00;
     static final int NEGATIVE = 0x20;

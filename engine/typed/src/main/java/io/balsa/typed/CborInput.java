@@ -73,7 +73,7 @@ final class CborInput {
         return depth;
     }
 
-    /** Consumes the start or end of an array that does not count against {@link Cbor#DEEPEST}. */
+    /** Consumes the start or end of an array that does not count against {@link Cbor#MAX_DEPTH}. */
     void bracket(int value) {
         expect(skip(value), value == Cbor.END ? "the end of a value" : "a sequence");
     }
@@ -81,8 +81,8 @@ final class CborInput {
     /** Consumes {@code kind}, the opening byte of an array or map, and checks the nesting depth. */
     void begin(int kind) {
         expect(skip(kind), kind == Cbor.OPEN_MAP ? "a record or map" : "a sequence");
-        if (++depth > Cbor.DEEPEST) {
-            throw new IllegalArgumentException("its values are nested more than " + Cbor.DEEPEST + " deep");
+        if (++depth > Cbor.MAX_DEPTH) {
+            throw new IllegalArgumentException("its values are nested more than " + Cbor.MAX_DEPTH + " deep");
         }
     }
 
@@ -101,19 +101,19 @@ final class CborInput {
     }
 
     /** Reads a boolean. */
-    boolean truth() {
+    boolean readBoolean() {
         final boolean value = skip(Cbor.TRUE);
         expect(value || skip(Cbor.FALSE), "a boolean");
         return value;
     }
 
     /** Reads a signed integer. */
-    long number() {
+    long readLong() {
         return (peek() & KIND) == Cbor.NEGATIVE ? ~head(Cbor.NEGATIVE, "a number") : head(Cbor.UNSIGNED, "a number");
     }
 
-    long number(long lowest, long highest) {
-        final long value = number();
+    long readLong(long lowest, long highest) {
+        final long value = readLong();
         if (value < lowest || value > highest) {
             throw new IllegalArgumentException(value + " is out of the range " + lowest + " to " + highest);
         }

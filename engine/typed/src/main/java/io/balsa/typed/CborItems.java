@@ -6,7 +6,7 @@ package io.balsa.typed;
  */
 final class CborItems {
     /** The former form may add levels to those of the exact one, for tags and by annotations. */
-    private static final int DEEPEST = 2 * Cbor.DEEPEST;
+    private static final int MAX_DEPTH = 2 * Cbor.MAX_DEPTH;
     private static final int KIND = 0xE0;
     private static final int ARRAY = 0x80;
     private static final int MAP = 0xA0;
@@ -34,7 +34,7 @@ final class CborItems {
     }
 
     private void skip(int depth) {
-        require(depth <= DEEPEST, "its values are nested more than " + DEEPEST + " deep");
+        require(depth <= MAX_DEPTH, "its values are nested more than " + MAX_DEPTH + " deep");
         deepest = Math.max(deepest, depth);
         final int head = next();
         final int kind = head & KIND;

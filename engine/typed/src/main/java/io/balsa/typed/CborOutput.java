@@ -51,8 +51,8 @@ final class CborOutput {
 
     /** Begins an array or a map, which {@link #end} closes. */
     void begin(int kind) {
-        if (++depth > Cbor.DEEPEST) {
-            throw new IllegalArgumentException("its values are nested more than " + Cbor.DEEPEST + " deep");
+        if (++depth > Cbor.MAX_DEPTH) {
+            throw new IllegalArgumentException("its values are nested more than " + Cbor.MAX_DEPTH + " deep");
         }
         put(kind);
     }
@@ -67,7 +67,7 @@ final class CborOutput {
         return depth;
     }
 
-    void number(long value) {
+    void writeLong(long value) {
         head(value < 0 ? Cbor.NEGATIVE : Cbor.UNSIGNED, value < 0 ? ~value : value);
     }
 

@@ -55,7 +55,7 @@ record CollectionShape(String place, Class<?> declared, Shape element, Supplier<
     /** Reads the collection; if {@code keepsAll}, refuses an element that a set would drop. */
     Object readElements(CborInput in, boolean keepsAll) {
         in.begin(Cbor.OPEN_ARRAY);
-        final Collection<@Nullable Object> all = empty(declared == Collection.class && in.truth());
+        final Collection<@Nullable Object> all = empty(declared == Collection.class && in.readBoolean());
         while (in.hasNext()) {
             if (!all.add(element.read(in)) && keepsAll) {
                 throw Persistent.collision(place);

@@ -82,7 +82,7 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
     void write(long value, CborOutput out) {
         if (value != 0) {
             out.putAll(name);
-            out.number(value);
+            out.writeLong(value);
         }
     }
 
@@ -122,20 +122,20 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
             return 0;
         }
         if (type == long.class) {
-            return in.number();
+            return in.readLong();
         }
         if (type == int.class) {
             return Scalars.integer(in);
         }
         if (type == char.class) {
-            return in.number(0, Character.MAX_VALUE);
+            return in.readLong(0, Character.MAX_VALUE);
         }
         final long highest = type == short.class ? Short.MAX_VALUE : Byte.MAX_VALUE;
-        return in.number(-highest - 1, highest);
+        return in.readLong(-highest - 1, highest);
     }
 
     boolean readBoolean(CborInput in) {
-        return in.skipBuffered(name) && in.truth();
+        return in.skipBuffered(name) && in.readBoolean();
     }
 
     float readFloat(CborInput in) {

@@ -182,7 +182,7 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     static boolean isExact(byte[] bytes) {
-        return bytes.length > 0 && bytes[0] == (byte) Cbor.MARK;
+        return bytes.length > 0 && bytes[0] == (byte) Cbor.MAGIC;
     }
 
     /**
@@ -285,7 +285,7 @@ public final class RecordCodec<T> implements Codec<T> {
 
     /** Decodes a range of {@code bytes} in either form. The caller may reuse {@code reader} for further calls. */
     T decode(byte[] bytes, int offset, int length, CborInput reader) {
-        return length > 0 && bytes[offset] == (byte) Cbor.MARK ? readExact(reader.wrap(bytes, offset + 1, length - 1))
+        return length > 0 && bytes[offset] == (byte) Cbor.MAGIC ? readExact(reader.wrap(bytes, offset + 1, length - 1))
             : cast(former().decode(bytes, offset, length));
     }
 
@@ -320,13 +320,13 @@ public final class RecordCodec<T> implements Codec<T> {
     List<String> lossesOf(PushbackInputStream in) throws IOException {
         final byte[] first = in.readNBytes(1);
         in.unread(first);
-        return first.length == 0 || first[0] == (byte) Cbor.MARK ? List.of() : types.losses();
+        return first.length == 0 || first[0] == (byte) Cbor.MAGIC ? List.of() : types.losses();
     }
 
     T read(InputStream stream) throws IOException {
         final PushbackInputStream in = new PushbackInputStream(stream);
         final int first = in.read();
-        if (first != Cbor.MARK) {
+        if (first != Cbor.MAGIC) {
             if (first >= 0) {
                 in.unread(first);
             }
@@ -350,7 +350,7 @@ public final class RecordCodec<T> implements Codec<T> {
 
     private void writeExact(T value, CborOutput out) {
         try {
-            out.put(Cbor.MARK);
+            out.put(Cbor.MAGIC);
             shape.write(value, out);
             out.flush();
         } catch (IllegalArgumentException | ClassCastException e) {

@@ -20,7 +20,7 @@ final class RecordShape implements Shape {
     static final int USES_BEFORE_COMPILING = 100_000;
     /**
      * Records at this nesting depth or deeper use reflection. Interpreted method handles need more stack than
-     * reflection, for which {@link Cbor#DEEPEST} is chosen.
+     * reflection, for which {@link Cbor#MAX_DEPTH} is chosen.
      */
     private static final int MAX_COMPILED_DEPTH = 12;
     private static final int ATTEMPTS = 20;

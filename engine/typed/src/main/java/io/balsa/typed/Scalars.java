@@ -52,19 +52,19 @@ final class Scalars {
 
     private static void addPrimitives() {
         add(boolean.class, false, new Scalar<>(Boolean.class, (out, value) -> out.put(value ? Cbor.TRUE : Cbor.FALSE),
-            CborInput::truth, () -> List.of(false, true)));
-        add(byte.class, (byte) 0, new Scalar<>(Byte.class, (out, value) -> out.number(value),
-            in -> (byte) in.number(Byte.MIN_VALUE, Byte.MAX_VALUE),
+            CborInput::readBoolean, () -> List.of(false, true)));
+        add(byte.class, (byte) 0, new Scalar<>(Byte.class, (out, value) -> out.writeLong(value),
+            in -> (byte) in.readLong(Byte.MIN_VALUE, Byte.MAX_VALUE),
             () -> List.of((byte) 0, (byte) 1, (byte) -1, Byte.MIN_VALUE, Byte.MAX_VALUE)));
-        add(short.class, (short) 0, new Scalar<>(Short.class, (out, value) -> out.number(value),
-            in -> (short) in.number(Short.MIN_VALUE, Short.MAX_VALUE),
+        add(short.class, (short) 0, new Scalar<>(Short.class, (out, value) -> out.writeLong(value),
+            in -> (short) in.readLong(Short.MIN_VALUE, Short.MAX_VALUE),
             () -> List.of((short) 0, (short) 1, (short) -1, Short.MIN_VALUE, Short.MAX_VALUE)));
-        add(char.class, '\0', new Scalar<>(Character.class, (out, value) -> out.number(value),
-            in -> (char) in.number(0, Character.MAX_VALUE),
+        add(char.class, '\0', new Scalar<>(Character.class, (out, value) -> out.writeLong(value),
+            in -> (char) in.readLong(0, Character.MAX_VALUE),
             () -> List.of('\0', 'a', Character.MIN_SURROGATE, Character.MAX_VALUE)));
-        add(int.class, 0, new Scalar<>(Integer.class, (out, value) -> out.number(value), Scalars::integer,
+        add(int.class, 0, new Scalar<>(Integer.class, (out, value) -> out.writeLong(value), Scalars::integer,
             () -> List.of(0, 1, 1, 2, 3, 7, 100, 256, -1, Integer.MIN_VALUE, Integer.MAX_VALUE)));
-        add(long.class, 0L, new Scalar<>(Long.class, CborOutput::number, CborInput::number,
+        add(long.class, 0L, new Scalar<>(Long.class, CborOutput::writeLong, CborInput::readLong,
             () -> List.of(0L, 1L, 1L, 2L, 3L, 7L, 100L, 65_536L, 1L << 32, -1L, Long.MIN_VALUE, Long.MAX_VALUE)));
         add(float.class, 0f, new Scalar<>(Float.class,
             (out, value) -> out.bits(Cbor.FLOAT, Float.floatToIntBits(value), Float.BYTES),
@@ -106,7 +106,7 @@ final class Scalars {
     }
 
     static int integer(CborInput in) {
-        return (int) in.number(Integer.MIN_VALUE, Integer.MAX_VALUE);
+        return (int) in.readLong(Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
     private static void writeBig(CborOutput out, BigInteger value) {

@@ -55,11 +55,11 @@ final class TimeScalars {
 
     private static void addLocalTimes() {
         addSequence(Instant.class, (out, at) -> numbers(out, at.getEpochSecond(), at.getNano()),
-            in -> Instant.ofEpochSecond(in.number(), in.number()),
+            in -> Instant.ofEpochSecond(in.readLong(), in.readLong()),
             () -> List.of(Instant.EPOCH, Instant.ofEpochSecond(-1, 1), Instant.ofEpochSecond(1_800_000_000, 123),
                 Instant.MIN, Instant.MAX));
         addSequence(Duration.class, (out, span) -> numbers(out, span.getSeconds(), span.getNano()),
-            in -> Duration.ofSeconds(in.number(), in.number()),
+            in -> Duration.ofSeconds(in.readLong(), in.readLong()),
             () -> List.of(Duration.ZERO, Duration.ofNanos(-1), Duration.ofMillis(1_500), Duration.ofDays(400),
                 Duration.ofSeconds(Long.MAX_VALUE)));
         addSequence(LocalDate.class, TimeScalars::writeDate, TimeScalars::readDate,
@@ -76,12 +76,12 @@ final class TimeScalars {
         addText(OffsetTime.class, OffsetTime::parse, "00:00Z", "23:59:59.999999999-18:00");
         addSequence(OffsetDateTime.class, (out, at) -> {
             writeDateTime(out, at.toLocalDateTime());
-            out.number(at.getOffset().getTotalSeconds());
+            out.writeLong(at.getOffset().getTotalSeconds());
         }, in -> OffsetDateTime.of(readDateTime(in), ZoneOffset.ofTotalSeconds(integer(in))),
             () -> List.of(OffsetDateTime.parse("2026-01-02T03:04:56+05:45"), OffsetDateTime.MIN, OffsetDateTime.MAX));
         addSequence(ZonedDateTime.class, (out, at) -> {
             writeDateTime(out, at.toLocalDateTime());
-            out.number(at.getOffset().getTotalSeconds());
+            out.writeLong(at.getOffset().getTotalSeconds());
             out.text(at.getZone().getId());
         }, in -> ZonedDateTime.ofInstant(readDateTime(in), ZoneOffset.ofTotalSeconds(integer(in)),
             ZoneId.of(in.text())),
@@ -90,7 +90,7 @@ final class TimeScalars {
     }
 
     private static void addCalendar() {
-        add(new Scalar<>(Year.class, (out, year) -> out.number(year.getValue()), in -> Year.of(integer(in)),
+        add(new Scalar<>(Year.class, (out, year) -> out.writeLong(year.getValue()), in -> Year.of(integer(in)),
             () -> List.of(Year.of(2024), Year.of(Year.MIN_VALUE), Year.of(Year.MAX_VALUE))));
         addSequence(YearMonth.class, (out, month) -> numbers(out, month.getYear(), month.getMonthValue()),
             in -> YearMonth.of(integer(in), integer(in)),
@@ -122,12 +122,12 @@ final class TimeScalars {
     }
 
     private static void numbers(CborOutput out, long first, long second) {
-        out.number(first);
-        out.number(second);
+        out.writeLong(first);
+        out.writeLong(second);
     }
 
     private static void writeDate(CborOutput out, LocalDate date) {
-        out.number(date.getYear());
+        out.writeLong(date.getYear());
         numbers(out, date.getMonthValue(), date.getDayOfMonth());
     }
 

@@ -106,7 +106,7 @@ class CompiledRecordTest {
     void theDeepestValueComesBackAndADeeperOneIsRefused() {
         final BothCodecs<Chain> both = new BothCodecs<>(Chain.class);
         Chain chain = null;
-        for (int depth = 0; depth < Cbor.DEEPEST; depth++) {
+        for (int depth = 0; depth < Cbor.MAX_DEPTH; depth++) {
             chain = new Chain(chain);
         }
         assertEquals(both.write(chain), both.read(RecordCodec.of(Chain.class).encodeExact(chain)));

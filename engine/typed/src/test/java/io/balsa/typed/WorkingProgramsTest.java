@@ -117,7 +117,7 @@ class WorkingProgramsTest {
         final ByteArrayOutputStream exact = new ByteArrayOutputStream();
         codec.writeFormer(value, former);
         codec.writeExact(value, exact);
-        assertNotEquals((byte) Cbor.MARK, codec.encode(value)[0], "older members must read it");
+        assertNotEquals((byte) Cbor.MAGIC, codec.encode(value)[0], "older members must read it");
         return List.of(codec.decode(codec.encodeFormer(value, true)), codec.decode(codec.encodeExact(value)),
             codec.read(new ByteArrayInputStream(former.toByteArray())),
             codec.read(new ByteArrayInputStream(exact.toByteArray())));
@@ -145,7 +145,7 @@ class WorkingProgramsTest {
     @Test
     void optionalsAndTimesAddNoDepth() throws InterruptedException, ExecutionException {
         Optional<Link> chain = Optional.empty();
-        for (int i = 0; i < Cbor.DEEPEST; i++) {
+        for (int i = 0; i < Cbor.MAX_DEPTH; i++) {
             chain = Optional.of(new Link(Instant.EPOCH, chain));
         }
         final Link first = chain.orElseThrow();
@@ -156,7 +156,7 @@ class WorkingProgramsTest {
             for (Optional<Link> at = Optional.of(back); at.isPresent(); at = at.orElseThrow().next()) {
                 links++;
             }
-            assertEquals(Cbor.DEEPEST, links);
+            assertEquals(Cbor.MAX_DEPTH, links);
         }
     }
 
