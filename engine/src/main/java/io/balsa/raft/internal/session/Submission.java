@@ -253,6 +253,14 @@ public final class Submission<T> implements StreamAgent.Attempt {
     }
 
     /**
+     * Returns whether {@link #abandon} came before any claim for sending. The submission may not be done yet, since
+     * the thread that withdraws it completes it in a second step.
+     */
+    boolean isWithdrawn() {
+        return stage == WITHDRAWN;
+    }
+
+    /**
      * Completes the submission as rejected with {@code ifUnsent}, or as unknown with {@code ifSent} if it was claimed
      * for sending. An earlier outcome stays. Any thread may call it.
      */

@@ -49,7 +49,7 @@ import org.agrona.collections.LongArrayQueue;
  *   <li>No submission in {@code early} or {@code held} is pending.
  *   <li>Each submission in {@code unsent} is done, or is pending and not counted as sent.
  *   <li>A pending submission counts as sent exactly if the route has taken its whole entry.
- *   <li>{@code unsent} is long enough to hold all pending submissions that are neither sent nor done.
+ *   <li>{@code unsent} is long enough to hold all pending submissions that are not sent, done or withdrawn.
  *   <li>{@code queue} still counts each early, held or pending submission that came through it.
  * </ol>
  */
@@ -631,7 +631,7 @@ public final class Submissions {
         assert pending.count(one -> one.isCountedAsSent != (one.sentBytes == one.entryLength())) == 0
             : "a submission counts as sent once the route has its whole entry";
         assert pending.count(one -> one.isCountedAsSent) == pending.sent() : "the count of sent submissions is exact";
-        assert pending.count(one -> !one.isCountedAsSent && !one.isDone()) <= unsent.size()
+        assert pending.count(one -> !one.isCountedAsSent && !one.isDone() && !one.isWithdrawn()) <= unsent.size()
             : "a pending submission is sent, or waits to be sent";
         assert fromQueue <= queue.size() : "a submission keeps its room in the queue until it leaves";
         return true;
