@@ -547,15 +547,15 @@ public final class Inbox implements Transport.FrameHandler {
     /** Holds the newest term runs of the current rejection: each term of the follower's log, with its first index. */
     private static final class ReceivedRuns implements TermRuns {
         /** A follower sends at most this many runs. The leader walks its own runs for each. */
-        private static final int MOST = 64;
+        private static final int MAX_RUNS = 64;
 
-        private final long[] term = new long[MOST];
-        private final long[] firstIndex = new long[MOST];
+        private final long[] term = new long[MAX_RUNS];
+        private final long[] firstIndex = new long[MAX_RUNS];
         private int count;
 
         void read(AppendResultDecoder.RunsDecoder group) {
             count = 0;
-            for (int older = group.count() - MOST; older > 0; older--) {
+            for (int older = group.count() - MAX_RUNS; older > 0; older--) {
                 group.next();
             }
             while (group.hasNext()) {

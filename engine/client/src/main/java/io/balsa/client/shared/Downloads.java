@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Downloads<K> {
     /** Each holds a chunk, and a file that keeps its room on the disk after newer snapshots have replaced it. */
-    public static final int MOST = 4;
+    public static final int MAX_OPEN = 4;
     /** A snapshot is closed once its client has asked for nothing for so long. */
     public static final Duration IDLE = Duration.ofMinutes(1);
     private static final int IDLE_POLLS = 12;
@@ -55,7 +55,7 @@ public final class Downloads<K> {
     /**
      * Holds what differs between the protocols: the size of a chunk, and the messages of failures.
      *
-     * @param noPlace    when {@link #MOST} are under way
+     * @param noPlace    when {@link #MAX_OPEN} are under way
      * @param closed     when the snapshot is open no more
      * @param unreadable makes a message of the disk's error
      */
@@ -98,7 +98,7 @@ public final class Downloads<K> {
     }
 
     private synchronized boolean reserve(K key) {
-        return open.size() + reserved.size() < MOST && !open.containsKey(key) && reserved.add(key);
+        return open.size() + reserved.size() < MAX_OPEN && !open.containsKey(key) && reserved.add(key);
     }
 
     private synchronized void onTaken(K key, @Nullable Download download) {

@@ -114,13 +114,13 @@ class DownloadsTest implements Downloads.Scheduler {
     @Test
     void silentClientsDoNotKeepOthersOut() {
         for (int round = 1; round <= 2; round++) {
-            for (int key = 1; key <= Downloads.MOST; key++) {
+            for (int key = 1; key <= Downloads.MAX_OPEN; key++) {
                 assertFalse(begin(key).isCompletedExceptionally());
             }
             assertEquals("no place", begin(0).exceptionNow().getMessage());
             assertEquals(1, timers.size());
             pass(Downloads.IDLE.plusSeconds(5));
-            assertEquals(round * Downloads.MOST, closed);
+            assertEquals(round * Downloads.MAX_OPEN, closed);
             assertTrue(timers.isEmpty(), "nothing is left to poll");
         }
     }
@@ -163,7 +163,7 @@ class DownloadsTest implements Downloads.Scheduler {
     @Test
     void noSnapshotIsTakenWithoutAPlaceAndAFailureFreesIt() {
         final CompletableFuture<InputStream> taking = new CompletableFuture<>();
-        for (int key = 1; key <= Downloads.MOST; key++) {
+        for (int key = 1; key <= Downloads.MAX_OPEN; key++) {
             assertFalse(begin(key, () -> taking).isDone());
         }
         assertTrue(begin(0, () -> taking).isCompletedExceptionally());
@@ -173,7 +173,7 @@ class DownloadsTest implements Downloads.Scheduler {
 
     @Test
     void aSnapshotThatCannotBeOpenedTakesNoPlace() {
-        for (int key = 0; key <= Downloads.MOST; key++) {
+        for (int key = 0; key <= Downloads.MAX_OPEN; key++) {
             assertEquals("planted", begin(key, () -> {
                 throw new IllegalStateException("planted");
             }).exceptionNow().getMessage());

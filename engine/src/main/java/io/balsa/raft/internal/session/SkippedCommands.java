@@ -8,8 +8,8 @@ import java.util.Arrays;
 import io.balsa.raft.spi.StateHash;
 
 /**
- * Records which commands of sessions had no effect, as the newest {@value #MOST} ranges of indexes. A range lasts from
- * such a command to the next applied one, so the entries of other kinds between them cost nothing. Big endian:
+ * Records which commands of sessions had no effect, as the newest {@value #MAX_RANGES} ranges of indexes. A range lasts
+ * from such a command to the next applied one, so the entries of other kinds between them cost nothing. Big endian:
  *
  * <pre>
  *  | knownFrom 8 | count 4 | ranges, oldest first |
@@ -18,7 +18,7 @@ import io.balsa.raft.spi.StateHash;
  */
 final class SkippedCommands {
     /** This bound affects the replicated state: all members must forget a range at the same index. */
-    static final int MOST = 4096;
+    static final int MAX_RANGES = 4096;
 
     private static final long OPEN = Long.MAX_VALUE;
 
@@ -63,7 +63,7 @@ final class SkippedCommands {
 
     /** Adds the range from {@code start} to just before {@code end}, and forgets the oldest if the record is full. */
     private void add(long start, long end) {
-        if (count == MOST) {
+        if (count == MAX_RANGES) {
             sum -= StateHash.of(starts[oldest], ends[oldest]);
             knownFrom = ends[oldest] - 1;
             oldest = slot(1);
@@ -95,7 +95,7 @@ final class SkippedCommands {
 
     /** Returns the array index of range number {@code place}, where 0 is the oldest. */
     private int slot(int place) {
-        return (oldest + place) % MOST;
+        return (oldest + place) % MAX_RANGES;
     }
 
     long digest() {
@@ -122,8 +122,9 @@ final class SkippedCommands {
     static SkippedCommands read(DataInputStream in) throws IOException {
         final SkippedCommands skipped = new SkippedCommands(in.readLong());
         final int count = in.readInt();
-        if (count < 0 || count > MOST) {
-            throw new IOException("it names " + count + " ranges of skipped commands, and 0 to " + MOST + " are kept");
+        if (count < 0 || count > MAX_RANGES) {
+            throw new IOException("it names " + count + " ranges of skipped commands, and 0 to " + MAX_RANGES
+                + " are kept");
         }
         for (int place = 0; place < count; place++) {
             skipped.add(in.readLong(), in.readLong());

@@ -61,7 +61,7 @@ public final class FileWatch {
     /** Outermost first, so that the message names the whole loss. */
     private final Map<Path, Found> fixed = new LinkedHashMap<>();
     private final NavigableMap<Integer, Found> known = new TreeMap<>();
-    /** What the last look found of the segments that were complete before it. */
+    /** What the last check found of the segments that were complete before it. */
     private final NavigableMap<Integer, Found> complete = new TreeMap<>();
     private volatile int firstNeeded;
     private volatile boolean isLost;
@@ -87,26 +87,26 @@ public final class FileWatch {
     }
 
     /**
-     * Notes the segments that have begun, and looks at all files once a second. Called by the preparer.
+     * Notes the segments that have begun, and checks all files once a second. Called by the preparer.
      *
-     * @return the nanoseconds until the next look
+     * @return the nanoseconds until the next check
      */
-    public long lookWhenDue(long nowNanos) {
+    public long checkWhenDue(long nowNanos) {
         try {
             noteNewSegments();
             if (isDue(nowNanos)) {
                 dueNanos = nowNanos + PERIOD_NANOS;
-                if (look()) {
+                if (checkFiles()) {
                     snapshots.look();
                 }
             }
         } catch (RuntimeException | Error e) {
-            // as for lack of memory; the preparer must go on, and looks again
+            // as for lack of memory; the preparer must go on, and checks again
         }
         return dueNanos - nowNanos;
     }
 
-    /** Returns whether {@link #lookWhenDue} would look at all files. Called by the preparer. */
+    /** Returns whether {@link #checkWhenDue} would check all files. Called by the preparer. */
     public boolean isDue(long nowNanos) {
         return nowNanos - dueNanos >= 0;
     }
@@ -116,8 +116,8 @@ public final class FileWatch {
         return isLost;
     }
 
-    /** Looks at all files now, poisons the log if one is lost, and returns whether all are in place. */
-    public synchronized boolean look() {
+    /** Checks all files now, poisons the log if one is lost, and returns whether all are in place. */
+    public synchronized boolean checkFiles() {
         if (isLost) {
             return false;
         }
@@ -125,7 +125,7 @@ public final class FileWatch {
             .ifPresent(what -> lose(path, what)));
         known.headMap(firstNeeded).clear();
         complete.headMap(firstNeeded).clear();
-        segments.forEachFrom(firstNeeded, this::lookAtSegment);
+        segments.forEachFrom(firstNeeded, this::checkSegment);
         return !isLost;
     }
 
@@ -137,11 +137,11 @@ public final class FileWatch {
         try {
             known.put(segment, Found.at(file));
         } catch (IOException e) {
-            // the next look judges it
+            // the next check judges it
         }
     }
 
-    private void lookAtSegment(int segment, Path file) {
+    private void checkSegment(int segment, Path file) {
         final boolean isComplete = segments.endOrMost(segment) != Integer.MAX_VALUE;
         final Optional<String> change = find(file, now -> {
             // FUSE, SMB and FAT may renumber a file that nobody has open.
@@ -178,6 +178,6 @@ public final class FileWatch {
         progress.poison(path + " " + what + " while this node ran: it stops, since a restart would lack what it has "
             + "acknowledged; put the files back, or start it with BalsaNode.rebuild(true), so that its peers restore "
             + "them", null);
-        isLost = true; // last: it ends the looks, and there may be no memory for the message
+        isLost = true; // last: it ends the checks, and there may be no memory for the message
     }
 }

@@ -47,7 +47,7 @@ public final class SpareSpace extends ForwardingDisk {
     }
 
     /** Sets the callback that wakes the thread which calls {@link #renew}, once the reserve is spent. */
-    public void renewer(Runnable wake) {
+    public void setRenewCallback(Runnable wake) {
         wakeRenewer = wake;
     }
 

@@ -191,7 +191,7 @@ public final class ColdReader implements AutoCloseable {
      */
     private void enter() {
         if (!findEntry()) {
-            view.lookAgain(); // what the window holds may be older than the entry
+            view.invalidateWindow(); // what the window holds may be older than the entry
             if (!findEntry()) {
                 throw damaged(problem());
             }
@@ -202,7 +202,7 @@ public final class ColdReader implements AutoCloseable {
     private void enterNext() {
         payload = view.payloadFrom(nextWord);
         if (payload == SegmentView.NONE || !findEntry()) {
-            view.lookAgain();
+            view.invalidateWindow();
             payload = view.payloadFrom(nextWord);
             if (payload == SegmentView.NONE) {
                 payload = nextWord + SegmentView.WORD;

@@ -148,14 +148,14 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         // The thread is a daemon, so that a log left open by a failed start does not keep the process alive.
         writerThread = factory.isPresent() ? Threads.start(factory.get(), name + "-log", this::write)
             : Thread.ofPlatform().name(name + "-log").daemon().start(this::write);
-        preparer.waiter(this::unparkWriter);
+        preparer.setReadyCallback(this::unparkWriter);
         isLendable = factory.isEmpty() && !countsInMemory;
     }
 
     /** Sets the writer up to run as a task on {@code forces}, in place of a thread of its own. */
     void startPooled(Executor forces) {
         writerTask = new PooledTask(forces, writer::writePooled);
-        preparer.waiter(() -> {
+        preparer.setReadyCallback(() -> {
             unparkWriter();
             progress.announceRoom();
         });

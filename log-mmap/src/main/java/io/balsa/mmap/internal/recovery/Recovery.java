@@ -262,7 +262,7 @@ public final class Recovery {
                     }
                 }
                 before = nextRecordSeq;
-                view.lookAgain();
+                view.invalidateWindow();
             }
         } catch (UnreadableException e) {
             return passOver(segments, i, new LogCorruptException(e.getMessage()));

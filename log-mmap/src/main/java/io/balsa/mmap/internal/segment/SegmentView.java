@@ -138,7 +138,7 @@ public final class SegmentView implements AutoCloseable {
     }
 
     /** Empties the window, so that the next access reads the file again and sees the records written since. */
-    public void lookAgain() {
+    public void invalidateWindow() {
         to = from;
     }
 

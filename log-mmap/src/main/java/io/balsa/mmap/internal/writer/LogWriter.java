@@ -454,7 +454,7 @@ public final class LogWriter implements Runnable {
         final int length = completeOwnHeader(SegmentHeaderEncoder.BLOCK_LENGTH);
         final int payload = batch.begin(ownRecord, length);
         segments.begin(journal.segment(), journal.file());
-        final boolean isReused = preparer.isReused(journal.segment());
+        final boolean isReused = preparer.takeReusedFlag(journal.segment());
         preparer.want(journal.segment() + 1);
         stale.begin(journal.file(), isReused);
         active.begin(journal.file(), payload, batch.position());

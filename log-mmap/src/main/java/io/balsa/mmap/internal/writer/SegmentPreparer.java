@@ -41,7 +41,7 @@ public final class SegmentPreparer implements Runnable {
     private static final long LAST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** The interval between checks of the free space while files are kept for reuse. */
-    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SPACE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The time between an idle log's runs on the pool. It acknowledges nothing meanwhile; a force ends the pause. */
     private static final long POOLED_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long ENDED = Long.MIN_VALUE;
@@ -99,7 +99,7 @@ public final class SegmentPreparer implements Runnable {
         this.thread = task == null ? Thread.ofPlatform().name(threadName).daemon().unstarted(this) : null;
         zeros.setPreparerWake(this::wake);
         length.setPreparerWake(this::wake);
-        disk.renewer(this::wake);
+        disk.setRenewCallback(this::wake);
     }
 
     /** Allocates {@code segment} on the caller's thread, and starts the thread or task that allocates later ones. */
@@ -131,7 +131,7 @@ public final class SegmentPreparer implements Runnable {
     }
 
     /** Sets the callback that runs when a segment becomes ready. */
-    public void waiter(Runnable wake) {
+    public void setReadyCallback(Runnable wake) {
         wakeWaiter = wake;
     }
 
@@ -151,7 +151,7 @@ public final class SegmentPreparer implements Runnable {
                 return true;
             }
         }
-        if (isLost && watch.look()) {
+        if (isLost && watch.checkFiles()) {
             isNextLost = true;
             wake();
         }
@@ -164,7 +164,7 @@ public final class SegmentPreparer implements Runnable {
     }
 
     /** Returns whether {@code segment} is a reused file, and forgets that fact: a second call returns false. */
-    boolean isReused(int segment) {
+    boolean takeReusedFlag(int segment) {
         return reuse.take(segment);
     }
 
@@ -225,7 +225,7 @@ public final class SegmentPreparer implements Runnable {
         }
         final long nowNanos = System.nanoTime();
         final boolean isLookDue = watch.isDue(nowNanos);
-        final long untilLook = watch.lookWhenDue(nowNanos);
+        final long untilCheck = watch.checkWhenDue(nowNanos);
         if ((isLookDue || isNextLost) && !watch.isLost()) {
             lookAtKeptSpace();
         }
@@ -251,14 +251,14 @@ public final class SegmentPreparer implements Runnable {
             return restNanos;
         }
         retryNanos = FIRST_RETRY_NANOS;
-        return prepared < wanted ? 0 : idleNanos(untilLook, untilForce);
+        return prepared < wanted ? 0 : idleNanos(untilCheck, untilForce);
     }
 
     /** Checks whether prepared files or the spare file were lost, so that their space is allocated again. */
     private void lookAtKeptSpace() {
         try {
             for (int segment = wanted; segment <= prepared; segment++) {
-                if (isLost(segment) && watch.look()) {
+                if (isLost(segment) && watch.checkFiles()) {
                     dropReadyFrom(segment);
                 }
             }
@@ -295,13 +295,13 @@ public final class SegmentPreparer implements Runnable {
     }
 
     /** Returns how long to pause without work, given the nanoseconds until the next file check and the next force. */
-    private long idleNanos(long untilLook, long untilForce) {
+    private long idleNanos(long untilCheck, long untilForce) {
         if (task != null && untilForce == LogLength.NOTHING_DUE) {
             return POOLED_IDLE_NANOS;
         }
-        final long untilDue = keepsSpace() ? Math.min(untilForce, LOOK_NANOS) : untilForce;
+        final long untilDue = keepsSpace() ? Math.min(untilForce, SPACE_CHECK_NANOS) : untilForce;
         awaited = untilDue == LogLength.NOTHING_DUE ? watch : length;
-        return Math.min(untilDue, untilLook);
+        return Math.min(untilDue, untilCheck);
     }
 
     /** Returns whether space may be held only for reuse, in surplus prepared files or in a compacted front. */
@@ -326,7 +326,7 @@ public final class SegmentPreparer implements Runnable {
         return true;
     }
 
-    /** Publishes {@code segment} as ready, clears {@code refused}, and runs the callback of {@link #waiter}. */
+    /** Publishes {@code segment} as ready, clears {@code refused}, and runs the callback of {@link #setReadyCallback}. */
     private void standReady(int segment) {
         if (refused) {
             LOGGER.log(System.Logger.Level.INFO, "there is space for the log again in " + runDirectory);
@@ -362,7 +362,7 @@ public final class SegmentPreparer implements Runnable {
      * them itself.
      */
     private void warn(String what, Throwable why) {
-        if (!directories.failed() && watch.look()) {
+        if (!directories.failed() && watch.checkFiles()) {
             LOGGER.log(System.Logger.Level.WARNING, what + ": " + runDirectory + ": " + Causes.of(why));
         }
     }
@@ -542,7 +542,7 @@ public final class SegmentPreparer implements Runnable {
 
     /** Checks now that the log's files are in place. If one is lost, it fails the log and returns false. */
     public boolean areFilesInPlace() {
-        return watch.look();
+        return watch.checkFiles();
     }
 
     /**

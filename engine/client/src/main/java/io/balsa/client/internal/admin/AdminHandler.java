@@ -23,7 +23,8 @@ import io.balsa.raft.spi.RaftException;
 public final class AdminHandler {
     private static final JobAnswer NOT_LEADING = JobAnswer.because(Verdict.UNDECIDED, "it has lost the lead");
     /** Part of the messages: a client takes this line for overload. */
-    static final String BUSY = Downloads.MOST + " clients fetch a backup of it already; ask again when one is done";
+    static final String BUSY =
+        Downloads.MAX_OPEN + " clients fetch a backup of it already; ask again when one is done";
     private static final Downloads.Protocol DOWNLOADS = new Downloads.Protocol(256 << 10, BUSY,
         "it holds that snapshot open no more, after a restart or a minute of silence; begin again",
         cause -> "its snapshot cannot be read: " + cause + "; check the disk");

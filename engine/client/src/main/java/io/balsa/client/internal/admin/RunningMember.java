@@ -24,7 +24,7 @@ import io.balsa.raft.spi.RaftException;
 /** Administers a {@link RaftNode}. Its threads begin with a request, and end when they are idle. */
 final class RunningMember implements AdministeredMember {
     /** One for each backup that waits for the disk, and some for status and hand-over. */
-    private static final int THREADS = Downloads.MOST + 4;
+    private static final int THREADS = Downloads.MAX_OPEN + 4;
     private static final int MAX_WAITING = 1024;
     /** The engine ends a hand-over by itself, within a few election timeouts. */
     private static final Duration HAND_OVER = Duration.ofMinutes(10);

@@ -247,12 +247,12 @@ class AdminPlaysTest {
     @Test
     void abandonedBackupsGiveTheirPlacesBack() {
         final Supplier<OpenSnapshot> backup = () -> one.calls.backup(Optional.of(group.admins.port(leader)), LONG);
-        final List<OpenSnapshot> open = Stream.generate(backup).limit(Downloads.MOST).toList();
+        final List<OpenSnapshot> open = Stream.generate(backup).limit(Downloads.MAX_OPEN).toList();
         assertSays("fetch a backup of it already", backup::get);
         open.getFirst().close();
         fetch(backup.get());
         lab.sleep(2 * Downloads.IDLE.toMillis());
         assertSays("begin again", () -> fetch(open.getLast()));
-        Stream.generate(backup).limit(Downloads.MOST).toList().forEach(AdminLab::fetch);
+        Stream.generate(backup).limit(Downloads.MAX_OPEN).toList().forEach(AdminLab::fetch);
     }
 }
