@@ -47,7 +47,7 @@ public final class DutyCycle {
     private static final int FRAMES_PER_CYCLE = 64;
     private static final int PROPOSALS_PER_CYCLE = 1024;
     private static final int FEW_ENTRIES = 128;
-    /** The shortest rest of the loop, and the pause before it retries work that had to wait. */
+    /** The pause before the loop retries work that had to wait. A held batch may end the pause sooner. */
     private static final long BUSY_NS = 1_000_000;
 
     private final Wiring<?> parts;

@@ -82,7 +82,10 @@ final class Startup {
         return core;
     }
 
-    /** @throws RaftException when a node of this configuration cannot work with this storage */
+    /**
+     * Throws {@code RaftException} unless the node id, command size and durability of {@code storage} suit
+     * {@code config}.
+     */
     private static void requireFit(RaftConfig config, Storage storage) {
         final Storage.Identity identity = storage.identity();
         if (identity.nodeId() != config.nodeId()) {
@@ -102,7 +105,10 @@ final class Startup {
         }
     }
 
-    /** Refuses a transport that lacks a founder. From level 2 on the log and the peers say where members are. */
+    /**
+     * Throws {@code RaftException} if {@code transport} lacks the address of a configured peer. It checks neither a
+     * shared transport nor a group of level 2 or higher, which learns addresses from the log and the peers.
+     */
     static void requirePeers(RaftConfig config, Members members, Transport transport) {
         if (transport.isShared()) {
             return; // a host may learn the address later
@@ -116,11 +122,11 @@ final class Startup {
     }
 
     /**
-     * Reads who belongs to the group. Where nothing says so, those do that the node was started with, for ever.
+     * Reads the memberships from the mark or the newest snapshot, and then from the log. If none of them names the
+     * members, those of {@link #founders} apply.
      *
-     * @param leadsToSnapshot whether the log is one that the newest snapshot or the mark covers the front of; any other
-     *                        says nothing that counts
-     * @throws RaftException when the directory was made for others
+     * @param leadsToSnapshot false if the log is about to be reset, so that its memberships are ignored
+     * @throws RaftException when the directory was made for other founders
      */
     private static Configurations configurations(RaftConfig config, Storage storage, Optional<StateMark> mark,
                                                  boolean leadsToSnapshot) {
@@ -150,12 +156,12 @@ final class Startup {
         try {
             storage.requireFounders(config.members());
             return true;
-        } catch (RaftException madeForOthers) { // once the log names the members, a node may be started with any
+        } catch (RaftException madeForOthers) { // once the log names the members, the configured ones may differ
             return false;
         }
     }
 
-    /** A newcomer knows nobody who decides until the group has told it. */
+    /** Returns the configured members, or none for a joining node, which learns them from the group. */
     private static Members founders(RaftConfig config, Storage.Identity identity) {
         return Members.founding(identity.standing() == Standing.JOINING ? Set.of() : config.members());
     }
@@ -172,32 +178,45 @@ final class Startup {
             identity.standing() == Standing.JOINING, identity.storeId());
     }
 
-    /** Returns the mark of a state on disk, unless a snapshot is newer: then that one is restored. */
+    /**
+     * Opens the state on disk and returns its mark. Returns empty if it has none, or if a newer snapshot is to be
+     * restored instead.
+     */
     private static Optional<StateMark> mark(Storage storage, MarkedState state, long currentTerm) {
         final long snapshotIndex = storage.snapshots().newest().map(Snapshot::index).orElse(0L);
         return state.open(currentTerm).filter(mark -> mark.index() >= snapshotIndex);
     }
 
-    /** Returns the last entry of the state that the node starts from. A mark is a snapshot that is restored already. */
+    /**
+     * Returns the last entry that the initial state covers: that of {@code mark}, or else that of the newest snapshot.
+     * Returns empty if there is neither.
+     */
     private static Optional<Storage.Committed> origin(Storage storage, Optional<StateMark> mark) {
         return mark.map(found -> new Storage.Committed(found.index(), found.term())).or(
             () -> storage.snapshots().newest().map(found -> new Storage.Committed(found.index(), found.term())));
     }
 
-    /** Returns how far the recovered log is known to be committed: by its origin, or by the last clean stop. */
+    /**
+     * Returns the highest index known to be committed: that of {@code origin}, or the one stored by the last clean stop
+     * if the log still holds that entry. Returns 0 if there is neither.
+     */
     private static long commitIndex(Storage storage, LogTerms terms, Optional<Storage.Committed> origin) {
         return Math.max(origin.map(Storage.Committed::index).orElse(0L), storage.committed()
             .filter(entry -> terms.holds(entry.index(), entry.term())).map(Storage.Committed::index).orElse(0L));
     }
 
-    /** The terms of the recovered log, and whether it leads to the newest snapshot. */
+    /**
+     * Holds the terms of the recovered log. {@code leadsToSnapshot} is false if the log lacks the last entry that the
+     * initial state covers, so that the log must be reset.
+     */
     private record RecoveredLog(LogTerms terms, boolean leadsToSnapshot) {
     }
 
     /**
-     * Reads the terms of the recovered log. It does not lead to the newest snapshot where a crash came between that and
-     * the reset of the log that it called for, which is then to be made up for. A mark may be ahead of the log as well,
-     * since a member applies entries before its own disk has them.
+     * Reads the terms of the recovered log, and checks whether it holds the entry {@code origin}. It may not, after a
+     * crash between installing a snapshot and resetting the log. A mark may be ahead of the log as well, since a member
+     * applies entries before its own disk has them. Throws {@code LogCorruptException} if entries are missing between
+     * {@code origin} and the start of the log.
      */
     private static RecoveredLog recoveredLog(RaftLog log, Optional<Storage.Committed> origin, boolean isOnDisk) {
         final LogTerms terms = new LogTerms();

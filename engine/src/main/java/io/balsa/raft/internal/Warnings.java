@@ -14,13 +14,17 @@ import io.balsa.raft.internal.thread.Stop;
 
 /**
  * Logs what an operator should know while the node goes on: slow calls of the state machine, snapshots that failed, a
- * quorum that cannot be formed, silent followers, states that differ, completions that throw. Each is logged once.
+ * quorum that cannot be formed, silent followers, states that differ, completions that throw.
+ * A condition that lasts is not logged again at each poll.
  */
 final class Warnings {
     private static final long THROWN_EVERY_NS = 10_000_000_000L;
     private static final long MISMATCH_HELD_NS = 1_000_000_000;
     private static final long LONG_COMPLETION_NS = 1_000_000_000L;
-    /** A closed peer is as silent as a lost one. A group that is closed member by member is gone within this time. */
+    /**
+     * The delay before a notice about a silent peer is logged. A closed peer cannot be told from a lost one, so this
+     * lets a program close a group member by member without warnings.
+     */
     static final long NOTICES_HELD_NS = 3_000_000_000L;
 
     private final NodeLog log;
@@ -48,20 +52,26 @@ final class Warnings {
         this.clock = clock;
     }
 
-    /** Logs what has come up since the last call, or later where there is no memory for words. */
+    /**
+     * Logs the conditions that have arisen since the last call. If memory runs out, the current message may be lost,
+     * and the others wait for the next call.
+     */
     void logNews() {
         try {
             poll();
         } catch (OutOfMemoryError e) {
-            // the loop finds it out as well, and says so
+            // The loop reports the lack of memory if it runs into it too.
         }
     }
 
-    /** Notes that a planned close follows. Any thread. */
+    /**
+     * Notes that a planned close follows, so that silent peers and mismatches cause no warning. Any thread may call it.
+     */
     void expectClose() {
         isClosing = true;
     }
 
+    /** Replaces the clock, in nanoseconds, that decides when held notices and mismatches are logged. */
     void ageNoticesBy(LongSupplier clock) {
         this.clock = clock;
     }
@@ -101,10 +111,11 @@ final class Warnings {
         logNotices(Long.MAX_VALUE);
     }
 
+    /** Logs and removes the notices about peers that were made by the time {@code madeByNs}. */
     private void logNotices(long madeByNs) {
         Attendance.Notice notice = parts.attendance.nextNotice(madeByNs);
         while (notice != null) {
-            // The last member of a group that stops misses the others.
+            // Silent peers are expected while a group stops, and a host reports some of them itself.
             if (isClosing || parts.attendance.isLeftToHost(notice)) {
                 log.debug(notice.describe());
             } else if (notice.kind() == Attendance.Kind.BACK) {
@@ -138,7 +149,7 @@ final class Warnings {
         }
     }
 
-    /** The same trouble is logged again only after a snapshot has succeeded in between. */
+    /** Logs {@code trouble}, unless it is null or the same as in the previous call. */
     private void logSnapshotTrouble(String trouble) {
         if (trouble != null && !trouble.equals(snapshotTrouble)) {
             warn(trouble);
@@ -162,7 +173,10 @@ final class Warnings {
         }
     }
 
-    /** Logs a mismatch once it has lasted, since a program deletes a group on one host after the other. */
+    /**
+     * Logs {@code found} once, after it has lasted for {@code MISMATCH_HELD_NS}. A brief mismatch is normal, since a
+     * program deletes a group on one host after the other.
+     */
     void logMismatch(Optional<Mismatch> found) {
         if (!found.equals(mismatch)) {
             mismatch = found;
@@ -180,7 +194,7 @@ final class Warnings {
         }
     }
 
-    /** Where each answer makes a completion throw, one in ten seconds says it. */
+    /** Logs what a completion threw, if it is new, and at most once in {@code THROWN_EVERY_NS}. */
     private void logThrown(Throwable byCompletion) {
         if (byCompletion != thrown && System.nanoTime() - logThrownNs >= 0) {
             thrown = byCompletion;
@@ -191,8 +205,9 @@ final class Warnings {
     }
 
     /**
-     * Logs a completion that blocks. Each poll finds the loop in one: it is the same, or they leave time for nothing
-     * else. The watcher only.
+     * Warns once if {@code inOne}, which says that {@code loop} is running a completion, was true in every call for
+     * {@code LONG_COMPLETION_NS}. Then one completion blocks, or many leave no time for other work. Only the watcher
+     * thread calls it.
      */
     void pollCompletions(boolean inOne, NodeThread loop) {
         final long nowNs = System.nanoTime();
@@ -208,7 +223,7 @@ final class Warnings {
                 warn("a completion has kept the loop for a second, and heartbeats wait for it: it must not block. It is"
                     + " at " + loop.place());
             } catch (OutOfMemoryError e) {
-                // the loop finds it out as well, and says so
+                // The loop reports the lack of memory if it runs into it too.
             }
         }
     }

@@ -19,7 +19,10 @@ import io.balsa.raft.internal.thread.Alarm;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.spi.Levels;
 
-/** One submitted command, or one request about a session or the feed. The mutable fields belong to the loop. */
+/**
+ * Holds one submitted command, or one request about a session or the feed. Only the loop writes the mutable fields,
+ * except for {@code stage} and {@code waiter}.
+ */
 public final class Submission<T> implements StreamAgent.Attempt {
     private static final int WAITING = 0;
     private static final int SENT = 1;

@@ -326,7 +326,7 @@ public final class SegmentPreparer implements Runnable {
         return true;
     }
 
-    /** Publishes {@code segment} as ready, clears {@code refused}, and runs the callback of {@link #setReadyCallback}. */
+    /** Publishes {@code segment} as ready, clears {@code refused}, and runs {@code wakeWaiter}. */
     private void standReady(int segment) {
         if (refused) {
             LOGGER.log(System.Logger.Level.INFO, "there is space for the log again in " + runDirectory);
