@@ -3,8 +3,9 @@ package io.balsa.raft.core;
 /** Handles an operator's requests to a leader: membership changes (thesis §4) and leadership transfers (§3.10). */
 public final class Administration {
     /**
-     * {@link #change} returns this if the caller should retry in the next cycle. The previous change is incomplete,
-     * this leader has not committed an entry of its term, the log lacks room, or the voters have yet to answer.
+     * {@link #change} returns this if the caller should retry in the next cycle. The newest configuration is
+     * uncommitted or joint, this leader has not committed an entry of its term, the log lacks room, or the voters have
+     * yet to answer.
      */
     public static final long NOT_NOW = -2;
     /** {@link #change} returns this if a majority of the present voters or of the future voters is unavailable. */

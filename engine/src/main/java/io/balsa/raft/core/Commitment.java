@@ -2,7 +2,8 @@ package io.balsa.raft.core;
 
 /**
  * Advances the commit index. A leader commits an entry once a majority stores it durably <em>and</em> it is of the
- * current term (§5.3, §5.4.2, Figure 8). A follower commits an entry that it holds once the leader has committed it.
+ * current term (§5.3, §5.4.2, Figure 8). A follower commits an entry once it learns that the leader has, and knows that
+ * its log matches the leader's up to there.
  */
 final class Commitment {
     private final RaftState state;

@@ -167,7 +167,9 @@ final class Group {
         return (memberRows >>> row & 1) != 0;
     }
 
-    /** Returns whether the newest configuration lists this server as a voter, and no removal was reported. */
+    /**
+     * Returns whether the newest configuration lists this server as a voter, old or new, and no removal was reported.
+     */
     boolean isVoter() {
         return !removed && electorate.namesSelf();
     }

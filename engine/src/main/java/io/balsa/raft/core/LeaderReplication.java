@@ -281,7 +281,10 @@ final class LeaderReplication {
         }
     }
 
-    /** Returns whether a rejection is for a log mismatch. A rejection for a stale term carries no runs. */
+    /**
+     * Returns whether a rejection counts as a log mismatch: it carries runs, which one for a stale term does not, or
+     * comes from an empty log.
+     */
     private static boolean refusesTheIndex(long lastLogIndex, TermRuns runs) {
         return runs.count() > 0 || lastLogIndex == 0;
     }

@@ -19,7 +19,7 @@ final class Leadership {
     private final Settings settings;
 
     private long firstIndexOfTerm;
-    /** The time at which this leader found its own removal committed, or 0 while it is a voter. */
+    /** The time at which this leader found its own removal committed, or 0 if it has not. */
     private long removedNs;
 
     Leadership(RaftState state, LogTerms log, Rows rows, Peers peers, Electorate electorate, Group group,
@@ -75,7 +75,7 @@ final class Leadership {
         return ownDisk.asksForAnotherLeader(nowNs) || isOverdue(nowNs);
     }
 
-    /** Returns whether this leader was removed at least two election timeouts ago. */
+    /** Returns whether this leader found its removal committed at least two election timeouts ago. */
     private boolean isOverdue(long nowNs) {
         return removedNs != 0 && nowNs - removedNs >= 2 * settings.electionTimeoutNs();
     }

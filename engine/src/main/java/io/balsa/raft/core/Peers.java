@@ -37,7 +37,7 @@ final class Peers implements Rows.Table {
     /** When entries, or an empty message in their place, were last sent. */
     final long[] sentNs = new long[Rows.MAX];
     final long[] heartbeatNs = new long[Rows.MAX];
-    /** When the peer last answered in this term. */
+    /** When the peer last answered in this term; before its first answer, when this server began to lead it. */
     final long[] heardNs = new long[Rows.MAX];
     /** When the peer's {@code matchIndex} last advanced. */
     final long[] advancedNs = new long[Rows.MAX];

@@ -109,8 +109,8 @@ public final class RaftCore {
     }
 
     /**
-     * Ends a cycle. A leader replicates or steps down. Any other server acknowledges entries, and campaigns if its
-     * election timeout has elapsed.
+     * Ends a cycle. A leader replicates or steps down. Any other server acknowledges entries, and campaigns if it may
+     * lead and its election timeout has elapsed.
      */
     public void onTime(long nowNs) {
         begin();
@@ -589,7 +589,9 @@ public final class RaftCore {
         return electorate.others();
     }
 
-    /** Returns whether the newest configuration lists this server as a voter, and no removal was reported. */
+    /**
+     * Returns whether the newest configuration lists this server as a voter, old or new, and no removal was reported.
+     */
     public boolean isNamedVoter() {
         return group.isVoter();
     }

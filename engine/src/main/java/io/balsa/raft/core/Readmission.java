@@ -109,7 +109,10 @@ final class Readmission implements Rows.Table {
         return forgotVotes;
     }
 
-    /** Grants the right to vote. If the vote was lost, spends that of the current term on this server. */
+    /**
+     * Grants the right to vote. A server that lost its vote votes for itself, unless it has voted in the current term
+     * since.
+     */
     private void vote() {
         state.voter = true;
         if (forgotVotes && state.votedFor == RaftState.NOBODY) {

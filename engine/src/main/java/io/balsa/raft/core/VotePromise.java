@@ -18,7 +18,7 @@ final class VotePromise {
         cycleNs = nowNs;
     }
 
-    /** Promises not to vote for {@code lengthNs}. An earlier promise that lasts longer stays. */
+    /** Makes a promise that lasts {@code lengthNs}. An earlier promise that lasts longer stays. */
     void make(long lengthNs) {
         madeNs = Math.max(madeNs, lengthNs);
     }
@@ -32,7 +32,7 @@ final class VotePromise {
         }
     }
 
-    /** Returns whether a promise forbids voting in this cycle. */
+    /** Returns whether a promise forbids voting and campaigning in this cycle. A leadership transfer overrides it. */
     boolean holds() {
         return cycleNs < endNs();
     }

@@ -6,8 +6,8 @@ import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 
 /**
- * Asks the state machine for its digest, in the forms that peers and snapshots get. It is used only within an
- * {@link ApplyCall}.
+ * Asks the state machine for its digest, in the forms that peers and snapshots get. It is used only at the start, by
+ * {@link MarkedState}, and within an {@link ApplyCall}.
  */
 final class StateDigests {
     private final StateMachine<?> machine;
