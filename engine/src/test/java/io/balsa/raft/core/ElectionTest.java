@@ -56,7 +56,7 @@ class ElectionTest {
 
     @ParameterizedTest(name = "pre-vote {0}")
     @ValueSource(booleans = {false, true})
-    @DisplayName("T-01: outdated servers with short timeouts do not keep a good log from being elected")
+    @DisplayName("outdated servers with short timeouts do not keep a good log from being elected")
     void outdatedServersDoNotKeepAGoodLogFromBeingElected(boolean preVote) {
         for (int seed = 0; seed < 25; seed++) {
             final Server[] servers = new Server[5];
@@ -78,7 +78,7 @@ class ElectionTest {
     }
 
     @Test
-    @DisplayName("T-02: appends of an old term do not keep a server from campaigning")
+    @DisplayName("appends of an old term do not keep a server from campaigning")
     void appendsOfAnOldTermDoNotKeepAServerFromCampaigning() {
         final Server s3 = server(3).inTerm(2).votedFor(2);
         for (long ms = 0; ms < TIMEOUT_MS - HEARTBEAT_MS; ms += HEARTBEAT_MS) {
@@ -88,7 +88,7 @@ class ElectionTest {
     }
 
     @Test
-    @DisplayName("T-03: a candidate whose votes are lost starts a new term at each timeout")
+    @DisplayName("a candidate whose votes are lost starts a new term at each timeout")
     void aCandidateWhoseVotesAreLostStartsANewTermAtEachTimeout() {
         final Server s1 = server(1).of(5);
         for (long term = 1; term <= 5; term++) {
@@ -97,7 +97,7 @@ class ElectionTest {
     }
 
     @Test
-    @DisplayName("T-04: timeouts are drawn afresh for each election, from [T, 2T)")
+    @DisplayName("timeouts are drawn afresh for each election, from [T, 2T)")
     void timeoutsAreDrawnAfreshForEachElection() {
         final long[] draws = {0, MAX_DRAW, 0};
         final int[] drawn = {0};
@@ -108,7 +108,7 @@ class ElectionTest {
     }
 
     @Test
-    @DisplayName("T-04: servers whose first timeouts are equal split the vote, but not for long")
+    @DisplayName("servers whose first timeouts are equal split the vote, but not for long")
     void equalFirstTimeoutsDoNotSplitTheVoteForLong() {
         for (int seed = 0; seed < 1_000; seed++) {
             final Server[] servers = new Server[3];
@@ -129,7 +129,7 @@ class ElectionTest {
     }
 
     @Test
-    @DisplayName("T-05: the deciding vote and the first appends belong to the same instant")
+    @DisplayName("the deciding vote and the first appends belong to the same instant")
     void theDecidingVoteAndTheFirstAppendsBelongToTheSameInstant() {
         final Server s1 = server(1).of(5).withLogTerms(1).waits(TIMEOUT_MS).hears(grant(2, 2)).forgets();
         s1.hears(grant(3, 2)).says(
@@ -142,7 +142,7 @@ class ElectionTest {
 
     @ParameterizedTest(name = "{0} servers")
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
-    @DisplayName("T-06: a candidate leads with exactly a majority")
+    @DisplayName("a candidate leads with exactly a majority")
     void aCandidateLeadsWithExactlyAMajority(int servers) {
         final Server s1 = server(1).of(servers).waits(TIMEOUT_MS);
         for (int votes = 1; votes < servers / 2 + 1; votes++) {
@@ -152,14 +152,14 @@ class ElectionTest {
     }
 
     @Test
-    @DisplayName("T-06: of two candidates in one term the second gets no vote")
+    @DisplayName("of two candidates in one term the second gets no vote")
     void ofTwoCandidatesInOneTermTheSecondGetsNoVote() {
         final Server s3 = server(3).of(4).hears(requestVote(1, 1, 0, 0)).forgets();
         s3.hears(requestVote(2, 1, 0, 0)).says("to 2: vote denied, term 1");
     }
 
     @Test
-    @DisplayName("T-07: one vote delivered three times is one vote")
+    @DisplayName("one vote delivered three times is one vote")
     void oneVoteDeliveredThreeTimesIsOneVote() {
         server(1).of(5).waits(TIMEOUT_MS).hears(grant(2, 1), grant(2, 1), grant(2, 1)).hasRole(Role.CANDIDATE);
     }
@@ -173,7 +173,7 @@ class ElectionTest {
     }
 
     @Test
-    @DisplayName("T-08: votes of an earlier term do not count")
+    @DisplayName("votes of an earlier term do not count")
     void votesOfAnEarlierTermDoNotCount() {
         final Server s1 = server(1).of(5).inTerm(1).waits(TIMEOUT_MS).hears(grant(2, 2)).waits(TIMEOUT_MS).hasTerm(3);
         s1.hears(grant(3, 2), grant(4, 2), grant(5, 2)).hasRole(Role.CANDIDATE);
@@ -182,14 +182,14 @@ class ElectionTest {
     }
 
     @Test
-    @DisplayName("T-08: votes that arrive after conceding in the same term do not count")
+    @DisplayName("votes that arrive after conceding in the same term do not count")
     void votesThatArriveAfterConcedingDoNotCount() {
         final Server s1 = server(1).waits(TIMEOUT_MS).hears(append(2, 1)).forgets();
         s1.hears(grant(3, 1), grant(2, 1)).saysNothing().hasRole(Role.FOLLOWER);
     }
 
     @Test
-    @DisplayName("T-09: votes are asked for in the term that was started, at once, or not at all")
+    @DisplayName("votes are asked for in the term that was started, at once, or not at all")
     void votesAreAskedForInTheTermThatWasStartedOrNotAtAll() {
         final Server s1 = server(1).waits(TIMEOUT_MS);
         s1.saysAmongOthers("to 2: request vote, term 1, last 0/0").forgets();
@@ -197,27 +197,27 @@ class ElectionTest {
     }
 
     @Test
-    @DisplayName("T-10: a vote of an earlier term does not bind: granted in the same call")
+    @DisplayName("a vote of an earlier term does not bind: granted in the same call")
     void aVoteOfAnEarlierTermDoesNotBind() {
         server(1).inTerm(1).votedFor(2).hears(requestVote(3, 5, 0, 0))
             .says("follow nobody", "persist term 5, vote for 3", "to 3: vote granted, term 5");
     }
 
     @Test
-    @DisplayName("T-11: an append from the winner does not give the vote back")
+    @DisplayName("an append from the winner does not give the vote back")
     void anAppendFromTheWinnerDoesNotGiveTheVoteBack() {
         final Server s2 = server(2).hears(requestVote(1, 1, 0, 0)).hears(append(1, 1)).forgets();
         s2.hears(requestVote(3, 1, 9, 1)).says("to 3: vote denied, term 1").hasVotedFor(1);
     }
 
     @Test
-    @DisplayName("T-11: a candidate has voted for itself")
+    @DisplayName("a candidate has voted for itself")
     void aCandidateHasVotedForItself() {
         server(1).waits(TIMEOUT_MS).forgets().hears(requestVote(3, 1, 9, 1)).says("to 3: vote denied, term 1");
     }
 
     @Test
-    @DisplayName("T-12: no second vote after a restart, and no smaller term")
+    @DisplayName("no second vote after a restart, and no smaller term")
     void noSecondVoteAfterARestart() {
         server(1).hears(requestVote(2, 3, 0, 0)).crashesAndRestarts().hasTerm(3)
             .hears(requestVote(3, 3, 9, 3)).says("to 3: vote denied, term 3");
@@ -229,14 +229,14 @@ class ElectionTest {
 
     @ParameterizedTest(name = "a log that ends in ({0}, term {1}): {2}")
     @CsvSource({"9,1,denied", "2,2,denied", "3,1,denied", "3,2,granted", "4,2,granted", "1,3,granted"})
-    @DisplayName("T-13: votes only for logs at least as up-to-date as 1, 2, 2")
+    @DisplayName("votes only for logs at least as up-to-date as 1, 2, 2")
     void votesOnlyForLogsAtLeastAsUpToDate(long lastIndex, long lastTerm, String answer) {
         server(1).withLogTerms(1, 2, 2).hears(requestVote(2, 9, lastIndex, lastTerm))
             .saysAmongOthers("to 2: vote " + answer + ", term 9");
     }
 
     @Test
-    @DisplayName("T-15: a newer term in any answer deposes, and is on disk")
+    @DisplayName("a newer term in any answer deposes, and is on disk")
     void aNewerTermInAnyAnswerDeposes() {
         server(1).leadingTerm(2).hears(denial(2, 4)).says("follow nobody", "persist term 4").hasTerm(4);
         server(1).leadingTerm(2).hears(ack(2, 0).inTerm(4)).says("follow nobody", "persist term 4").hasTerm(4);
@@ -246,14 +246,14 @@ class ElectionTest {
     }
 
     @Test
-    @DisplayName("T-16: a candidate follows the leader of its own term and keeps its vote")
+    @DisplayName("a candidate follows the leader of its own term and keeps its vote")
     void aCandidateFollowsTheLeaderOfItsOwnTerm() {
         server(1).waits(TIMEOUT_MS).forgets().hears(append(2, 1))
             .says("follow 2", "to 2: success, term 1, match 0, verified 0").hasTerm(1).hasVotedFor(1);
     }
 
     @Test
-    @DisplayName("T-17: a request of an old term is denied with the current one, and touches nothing")
+    @DisplayName("a request of an old term is denied with the current one, and touches nothing")
     void aRequestOfAnOldTermIsDenied() {
         server(1).inTerm(4).hears(requestVote(2, 3, 9, 3)).says("to 2: vote denied, term 4").hasVotedFor(-1);
     }

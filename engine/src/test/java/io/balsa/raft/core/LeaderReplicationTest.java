@@ -123,7 +123,7 @@ class LeaderReplicationTest {
     }
 
     @Test
-    @DisplayName("T-24: an answer teaches what it says, not how long the log is by now")
+    @DisplayName("an answer teaches what it says, not how long the log is by now")
     void anAnswerTeachesWhatItSays() {
         final Server s1 = leaderOfTwo().proposes(1).proposes(5).persists().hears(ack(2, 3)).knowsOf(2, 3, 9)
             .committed(3);
@@ -131,19 +131,19 @@ class LeaderReplicationTest {
     }
 
     @Test
-    @DisplayName("T-24: what was sent and not answered counts for nothing")
+    @DisplayName("what was sent and not answered counts for nothing")
     void whatWasSentAndNotAnsweredCountsForNothing() {
         leaderOfTwo().proposes(3).persists().waits(1).committed(0).knowsOf(2, 2, 6);
     }
 
     @Test
-    @DisplayName("T-25: a late answer moves neither matchIndex nor nextIndex back")
+    @DisplayName("a late answer moves neither matchIndex nor nextIndex back")
     void aLateAnswerMovesNothingBack() {
         leaderOfTwo().proposes(3).persists().hears(ack(2, 5)).hears(ack(2, 3)).knowsOf(2, 5, 6).committed(5);
     }
 
     @Test
-    @DisplayName("T-26: what was acknowledged in an earlier leadership counts for nothing in a later one")
+    @DisplayName("what was acknowledged in an earlier leadership counts for nothing in a later one")
     void whatWasAcknowledgedInAnEarlierLeadershipCountsForNothing() {
         final Server s1 = server(1).of(5).withLogTerms(1, 1, 1).leadingTerm(2).proposes(2).hears(ack(2, 5))
             .committed(0);
@@ -153,14 +153,14 @@ class LeaderReplicationTest {
     }
 
     @Test
-    @DisplayName("T-27: a refusal of the term leaves nextIndex as it is initialised at the next election")
+    @DisplayName("a refusal of the term leaves nextIndex as it is initialised at the next election")
     void aRefusalOfTheTermLeavesNextIndex() {
         final Server s1 = leaderOfTwo().hears(refusal(2, 2, 2, runs()).inTerm(5)).hasRole(Role.FOLLOWER);
         s1.leadingTerm(6).knowsOf(2, 0, 3).knowsOf(3, 0, 3);
     }
 
     @Test
-    @DisplayName("T-28: answers of an earlier term are ignored, to successes and refusals alike")
+    @DisplayName("answers of an earlier term are ignored, to successes and refusals alike")
     void answersOfAnEarlierTermAreIgnored() {
         final Server s1 = server(1).inTerm(0).leadingTerm(1).proposes(3).hears(append(2, 2).entries(2)).persists()
             .leadingTerm(3).forgets();
@@ -169,14 +169,14 @@ class LeaderReplicationTest {
     }
 
     @Test
-    @DisplayName("T-29: a deposed leader sends no more appends, of the old term or the new")
+    @DisplayName("a deposed leader sends no more appends, of the old term or the new")
     void aDeposedLeaderSendsNoMoreAppends() {
         final Server s1 = leaderOfTwo().proposes(1).forgets();
         s1.hears(refusal(2, 2, 2, runs()).inTerm(5)).waits(HEARTBEAT_MS).waits(HEARTBEAT_MS).doesNotSay("append");
     }
 
     @Test
-    @DisplayName("T-30: three wrong terms of twenty entries each are passed in one step")
+    @DisplayName("three wrong terms of twenty entries each are passed in one step")
     void threeWrongTermsArePassedInOneStep() {
         final Server leader = server(1).withLogTerms(terms(5, 60)).leadingTerm(6).forgets();
         final Server follower = server(2).withLogTerms(terms(2, 20, 3, 20, 4, 20)).inTerm(5);
@@ -186,7 +186,7 @@ class LeaderReplicationTest {
     }
 
     @Test
-    @DisplayName("T-30: nextIndex never falls to matchIndex, however often a refusal says so")
+    @DisplayName("nextIndex never falls to matchIndex, however often a refusal says so")
     void nextIndexNeverFallsToMatchIndex() {
         final Server s1 = leaderOfTwo().proposes(3).hears(ack(2, 4));
         s1.hears(refusal(2, 5, 0, runs()), refusal(2, 4, 0, runs()), refusal(2, 0, 0, runs())).knowsOf(2, 4, 5);

@@ -120,7 +120,7 @@ class RoundsTest {
     }
 
     @Test
-    @DisplayName("T-46: a read waits for the first entry of the leader's own term, or for more if more is committed")
+    @DisplayName("a read waits for the first entry of the leader's own term, or for more if more is committed")
     void aReadWaitsForTheFirstEntryOfTheLeadersOwnTerm() {
         final Server s1 = server(1).withNoOp().withLogTerms(1, 1).leadingTerm(2);
         assertEquals(3, s1.core().readIndex());

@@ -66,7 +66,7 @@ class ApplierTest {
     }
 
     @Test
-    @DisplayName("T-39: the commit index moves on during a batch: each entry is applied in order, once")
+    @DisplayName("the commit index moves on during a batch: each entry is applied in order, once")
     void theCommitIndexMovesOnDuringABatch() {
         logOf(300);
         applier(20).commitTo(100);

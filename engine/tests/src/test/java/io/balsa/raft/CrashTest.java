@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * T-36: node 1 of three, on a disk that forgets what was not forced, tears what was under way, and fails now and then
- * in the midst of a vote. Whatever nodes 2 and 3 were promised must hold for every later process on that disk.
+ * Crashes node 1 of three. Its disk forgets what was not forced, tears writes under way, and sometimes fails during a
+ * vote. Whatever nodes 2 and 3 were promised must hold for every later process on that disk.
  */
 class CrashTest {
     private static final int SEEDS = 300;
@@ -129,7 +129,7 @@ class CrashTest {
     }
 
     @Test
-    @DisplayName("T-36 with T-12: no second vote in a term, wherever it crashes")
+    @DisplayName("no second vote in a term, wherever it crashes")
     @Tag("system")
     void noSecondVoteWhereverItCrashes() {
         playVotes(SEEDS);
@@ -153,7 +153,7 @@ class CrashTest {
     }
 
     @Test
-    @DisplayName("T-36 with T-33, T-35: acknowledged entries survive, and a suffix that was cut does not come back")
+    @DisplayName("acknowledged entries survive, and a suffix that was cut does not come back")
     @Tag("system")
     void whatWasPromisedSurvivesAnyCrash() {
         playAppends(SEEDS);

@@ -105,10 +105,10 @@ class MutationGateTest {
     @DisplayName("a mutant without a killer is not understood")
     void aMutantWithoutAKillerIsNotUnderstood() throws IOException {
         Files.writeString(folder.resolve("one.mutant"),
-            "mutant X1: a title\n  A story.\nsource: Balsa\nin core/Electorate.java\n" + MAJORITY + "+ return true;");
+            "mutant X1: a title\n  A story.\nin core/Electorate.java\n" + MAJORITY + "+ return true;");
         final IllegalStateException e =
             assertThrows(IllegalStateException.class, () -> new MutationGate("io.balsa.raft", folder));
-        assertEquals(folder.resolve("one.mutant") + ": mutant X1 needs a story, a source and a change and who kills it",
+        assertEquals(folder.resolve("one.mutant") + ": mutant X1 needs a story and a change and who kills it",
             e.getMessage());
     }
 }

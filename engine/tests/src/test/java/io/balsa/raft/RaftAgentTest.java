@@ -249,7 +249,7 @@ class RaftAgentTest {
     }
 
     @Test
-    @DisplayName("T-47: nobody is given the result of another command that took its index")
+    @DisplayName("nobody is given the result of another command that took its index")
     void nobodyIsGivenTheResultOfAnotherCommandAtTheSameIndex() {
         final AgentGroup group = group(64);
         final RaftAgent<Long> first = group.elect(1);

@@ -173,7 +173,7 @@ class SlowApplyTest {
     }
 
     @Test
-    @DisplayName("T-38: sixteen threads that block on a slow state machine: none waits for ever, nobody is elected")
+    @DisplayName("sixteen threads that block on a slow state machine: none waits for ever, nobody is elected")
     @Tag("slow")
     void sixteenThreadsBlockOnASlowStateMachine() throws InterruptedException {
         final int leader = group.leader();

@@ -99,7 +99,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    @DisplayName("T-17: a part of a snapshot of an old term is refused with the present one, and not touched")
+    @DisplayName("a part of a snapshot of an old term is refused with the present one, and not touched")
     void anOldTermIsRefused() {
         peer(3, NO_LOG).heartbeat(0, 5, 1, 0, 0, 0);
         cycle();

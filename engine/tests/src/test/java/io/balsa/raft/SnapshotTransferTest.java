@@ -80,7 +80,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    @DisplayName("T-56: a snapshot of a megabyte is sent once, and the state and the log go on behind it")
+    @DisplayName("a snapshot of a megabyte is sent once, and the state and the log go on behind it")
     void aMegabyteIsSentOnce() {
         nodeThreeIsBehind(MEGABYTE, 64L << 20);
         group.network.heal();
@@ -96,7 +96,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    @DisplayName("T-56: on a lossy way it is sent at most twice, not from its beginning at each loss")
+    @DisplayName("on a lossy way it is sent at most twice, not from its beginning at each loss")
     void onALossyWay() {
         nodeThreeIsBehind(MEGABYTE, 64L << 20);
         group.network.heal();
@@ -380,7 +380,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    @DisplayName("T-55: entries that wait to be applied when the snapshot comes are skipped, later ones applied once")
+    @DisplayName("entries that wait to be applied when the snapshot comes are skipped, later ones applied once")
     void entriesThatStillWaitAreSkipped() {
         nodeThreeHasAllBytes(900);
         group.appliesOneInACycle(3);

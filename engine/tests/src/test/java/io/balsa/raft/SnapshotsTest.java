@@ -65,7 +65,7 @@ class SnapshotsTest {
     }
 
     @Test
-    @DisplayName("T-54: a snapshot taken under concurrent writes holds what replaying 1 to its index leads to")
+    @DisplayName("a snapshot taken under concurrent writes holds what replaying 1 to its index leads to")
     void aSnapshotUnderConcurrentWrites() throws IOException {
         final SplittableRandom random = new SplittableRandom(1);
         final AgentGroup group = alone(300);
@@ -271,7 +271,7 @@ class SnapshotsTest {
     }
 
     @Test
-    @DisplayName("T-37: a crash between a received snapshot and the log's reset: applying goes on behind it, twice")
+    @DisplayName("a crash between a received snapshot and the log's reset: applying goes on behind it, twice")
     void aCrashBeforeTheLogIsReset() {
         final Ledger sender = new Ledger(0);
         LongStream.rangeClosed(1, 40).forEach(index -> sender.apply(index, 1, new UnsafeBuffer(), 0, 0));

@@ -12,12 +12,11 @@ import java.util.stream.Stream;
 /**
  * Reads mutants as people write them. Lines between {@code -} and {@code +} are what stands around the change; an empty
  * line ends a change, so that the next lines are another one. A {@code classic mutant} is planted in every build, the
- * others with {@code -Pmutants}.
+ * others with {@code -Pmutants}. An optional line {@code source: TEXT} cites a public description of the bug.
  *
  * <pre>
  * classic mutant E08: a candidate does not count its own vote
  *   In a group of three it then needs both others: after one crash nobody is elected.
- * source: lab notes
  * killed by core.ElectionTest.aCandidateLeadsWithExactlyAMajority
  * in core/Election.java
  *   candidacyTerm = term;
@@ -123,8 +122,8 @@ final class MutantFile {
         endChange();
         if (!id.isEmpty()) {
             final boolean planted = !kind.equals("no mutant");
-            if (planted == changes.isEmpty() || planted == killers.isEmpty() || story.isEmpty() || source.isEmpty()) {
-                throw new IllegalStateException(file + ": " + kind + ' ' + id + " needs a story, a source and "
+            if (planted == changes.isEmpty() || planted == killers.isEmpty() || story.isEmpty()) {
+                throw new IllegalStateException(file + ": " + kind + ' ' + id + " needs a story and "
                     + (planted ? "a change and who kills it" : "nothing else"));
             }
             mutants.add(new Mutant(file, id, kind.equals("classic mutant"), title, story.toString(), source,

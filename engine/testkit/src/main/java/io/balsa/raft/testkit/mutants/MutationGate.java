@@ -75,7 +75,7 @@ public final class MutationGate {
         assertAll("mutants that are out of date", mutants.stream().map(mutant -> () -> {
             changedSources(mutant);
             for (final Mutant.Killer killer : mutant.killers()) {
-                tests.describe(killer, MutationGate.class.getClassLoader());
+                tests.requireExists(killer, MutationGate.class.getClassLoader());
             }
         }));
     }
@@ -98,7 +98,7 @@ public final class MutationGate {
             assertEquals(TestRun.End.REPORTED, after.end(), () -> "mutant " + mutant.id() + " (" + mutant.title()
                 + ") is not killed by " + killer + ", which says: " + after.says());
             reports.add(after);
-            killedBy.add(tests.describe(killer, asItIs));
+            killedBy.add(killer.toString());
         }
         deaths.put(mutant.id(), new MutantReport.Death(killedBy, reports));
     }

@@ -9,11 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import org.junit.jupiter.api.DisplayName;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.Launcher;
@@ -30,7 +27,6 @@ final class Tests {
     private static final String PATIENCE = "test.patience";
     private static final long PATIENCE_SECONDS = Long.getLong(PATIENCE, 60);
     private static final long LIMIT_SECONDS = 4 * PATIENCE_SECONDS;
-    private static final Pattern SCENARIO = Pattern.compile("T-\\d+");
 
     /** Nothing of the surrounding test run is picked up: its listeners would take our tests for theirs. */
     private final Launcher launcher = LauncherFactory.create(LauncherConfig.builder()
@@ -84,12 +80,9 @@ final class Tests {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
     }
 
-    /** The killer's name, and the scenarios of the catalogue that its title says it plays. */
-    String describe(Mutant.Killer killer, ClassLoader classes) throws ClassNotFoundException {
-        final DisplayName title = method(killer, classes).getAnnotation(DisplayName.class);
-        final List<String> scenarios = title == null ? List.of()
-            : SCENARIO.matcher(title.value()).results().map(MatchResult::group).toList();
-        return scenarios.isEmpty() ? killer.toString() : killer + " (" + String.join(", ", scenarios) + ')';
+    /** Throws unless {@code killer} names exactly one method of an existing class. */
+    void requireExists(Mutant.Killer killer, ClassLoader classes) throws ClassNotFoundException {
+        method(killer, classes);
     }
 
     private Method method(Mutant.Killer killer, ClassLoader classes) throws ClassNotFoundException {
