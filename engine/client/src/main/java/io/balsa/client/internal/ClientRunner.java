@@ -32,7 +32,7 @@ public final class ClientRunner {
     /** Lets the longest message cross a path of 8 KiB a second. The requester gives up most attempts far sooner. */
     private static final Duration LATEST_ANSWER = Duration.ofMinutes(10);
     private static final long NEVER = Long.MAX_VALUE;
-    private static final long LOOK_NS = 100_000;
+    private static final long POLL_INTERVAL_NS = 100_000;
 
     private final RequestLink link;
     private final HostAddresses hosts;
@@ -173,7 +173,7 @@ public final class ClientRunner {
     /** Waits until the agent has passed its last outcomes to the pool, and the pool has completed their futures. */
     void awaitFutures(long deadlineNs) {
         while (turns.isRunning() && System.nanoTime() - deadlineNs < 0) {
-            LockSupport.parkNanos(this, LOOK_NS);
+            LockSupport.parkNanos(this, POLL_INTERVAL_NS);
         }
         share.await(deadlineNs - System.nanoTime());
     }

@@ -16,7 +16,7 @@ final class Turns {
     /** Callers wait while so many tasks do. Other tasks are bounded by the requests under way. */
     static final int MAX_QUEUED = 1024;
 
-    private static final long LOOK_NS = 100_000;
+    private static final long POLL_INTERVAL_NS = 100_000;
 
     private final Runnable turn;
     private final Executor relief;
@@ -44,7 +44,7 @@ final class Turns {
         boolean wasInterrupted = false;
         while (queued.get() >= MAX_QUEUED) {
             wasInterrupted |= Thread.interrupted(); // a thread with the interrupt flag would spin instead of parking
-            LockSupport.parkNanos(this, LOOK_NS);
+            LockSupport.parkNanos(this, POLL_INTERVAL_NS);
         }
         if (wasInterrupted) {
             Thread.currentThread().interrupt();

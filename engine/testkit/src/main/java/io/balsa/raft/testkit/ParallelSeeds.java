@@ -13,23 +13,23 @@ import io.balsa.raft.testkit.checks.Violation;
 
 /** Plays something under many seeds, on all processors: every run is a world of its own. */
 public final class ParallelSeeds<T> {
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
     /** A run that lasts for this many looks hangs. Looks are counted, since the process may have been suspended. */
     private static final int MAX_LOOKS = 24;
 
     private final LongFunction<T> run;
     private final LongFunction<String> replay;
-    private final Runnable onLook;
+    private final Runnable onPoll;
     private final long first;
     private final long end;
     private final AtomicLong next;
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final List<T> results;
 
-    private ParallelSeeds(long first, int count, LongFunction<T> run, LongFunction<String> replay, Runnable onLook) {
+    private ParallelSeeds(long first, int count, LongFunction<T> run, LongFunction<String> replay, Runnable onPoll) {
         this.run = run;
         this.replay = replay;
-        this.onLook = onLook;
+        this.onPoll = onPoll;
         this.first = first;
         this.end = first + count;
         this.next = new AtomicLong(first);
@@ -49,11 +49,11 @@ public final class ParallelSeeds<T> {
      * As above.
      *
      * @param replay how to tell a person to play a seed again
-     * @param onLook called now and then, on the calling thread
+     * @param onPoll called now and then, on the calling thread
      */
-    static <T> List<T> play(long first, int count, LongFunction<T> run, LongFunction<String> replay, Runnable onLook)
+    static <T> List<T> play(long first, int count, LongFunction<T> run, LongFunction<String> replay, Runnable onPoll)
         throws InterruptedException {
-        return new ParallelSeeds<>(first, count, run, replay, onLook).play();
+        return new ParallelSeeds<>(first, count, run, replay, onPoll).play();
     }
 
     private List<T> play() throws InterruptedException {
@@ -63,8 +63,8 @@ public final class ParallelSeeds<T> {
         }
         workers.forEach(Thread::start);
         for (final Worker worker : workers) {
-            while (!worker.join(LOOK_EVERY)) {
-                onLook.run();
+            while (!worker.join(POLL_INTERVAL)) {
+                onPoll.run();
                 worker.requireMoving();
             }
         }
