@@ -121,7 +121,7 @@ class RaftNodeTest {
     }
 
     @Test
-    @DisplayName("too long a command is refused at the edge; however long a timeout is, it is one")
+    @DisplayName("an oversized command is rejected at once, and a huge timeout does not overflow")
     void tooLongACommandIsRefusedAtTheEdge() {
         started();
         assertEquals(new Outcome.Rejected<>(Outcome.Reason.TOO_LARGE, -1), node.propose(new byte[257], PATIENCE));

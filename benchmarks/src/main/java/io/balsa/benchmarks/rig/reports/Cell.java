@@ -15,13 +15,13 @@ import org.HdrHistogram.Histogram;
 
 /** One measured figure with its surroundings: names and values, in the order they are printed. */
 public record Cell(Map<String, String> values) {
-    /** What a line that carries a cell from the measuring process begins with. */
+    /** Begins each line in which a measuring process prints a cell. */
     public static final String PREFIX = "CELL ";
 
     /** What kind of figure it is. */
     public enum Kind { WRITE, READ, PING, RATE, STALL, START, FAILOVER, IDLE }
 
-    /** Which system was measured, and in what circumstances. */
+    /** Returns the values that identify a measurement: system, layout, durability, kind, size and load. */
     public static Map<String, String> circumstances(Contender contender, Plan plan, Kind kind, int bytes, int load) {
         final Map<String, String> values = circumstances(contender, plan, kind.name().toLowerCase(Locale.ROOT));
         values.put("bytes", String.valueOf(bytes));
@@ -29,7 +29,7 @@ public record Cell(Map<String, String> values) {
         return values;
     }
 
-    /** The same between hosts, for a plan of one system. */
+    /** Returns the values that identify a trial of the plan's first system on {@code link}. */
     public static Map<String, String> circumstances(Plan plan, Trial trial, Link link) {
         final Map<String, String> values = circumstances(plan.systems().getFirst(), plan, trial.toString());
         values.put("link", link.name());
@@ -46,14 +46,14 @@ public record Cell(Map<String, String> values) {
         return values;
     }
 
-    /** From figures by their names. */
+    /** Returns a cell of {@code circumstances} and {@code figures}, which are rounded to three decimals. */
     public static Cell of(Map<String, String> circumstances, Map<String, Double> figures) {
         final Map<String, String> values = new LinkedHashMap<>(circumstances);
         figures.forEach((name, figure) -> number(values, name, figure));
         return new Cell(values);
     }
 
-    /** From what was measured between two samples of the machine. */
+    /** Returns the rate, latencies and CPU use between two samples. {@code otherCpuNs} is that of node processes. */
     public static Cell of(Map<String, String> circumstances, Histogram latencies, Machine before, Machine after,
                           long otherCpuNs) {
         final Map<String, String> values = new LinkedHashMap<>(circumstances);
@@ -74,17 +74,17 @@ public record Cell(Map<String, String> values) {
         return new Cell(values);
     }
 
-    /** A time of a single event. */
+    /** Returns a cell with the duration of a single event. */
     public static Cell of(Map<String, String> circumstances, double milliseconds) {
         return of(circumstances, Map.of("ms", milliseconds));
     }
 
-    /** What idle processes used, in percent of a core. */
+    /** Returns a cell with the CPU use of idle processes, in percent of a core. */
     public static Cell ofIdle(Map<String, String> circumstances, double percent) {
         return of(circumstances, Map.of("percent", percent));
     }
 
-    /** And how long the stages of an operation took, of several nodes that tell of one, the last. */
+    /** Returns a copy with each stage's p50 and p99 added. The last report of a stage wins. */
     public Cell with(List<RaftStatus.Stage> stages) {
         final Map<String, String> all = new LinkedHashMap<>(values);
         for (RaftStatus.Stage stage : stages) {
@@ -94,7 +94,7 @@ public record Cell(Map<String, String> values) {
         return new Cell(all);
     }
 
-    /** And these figures. */
+    /** Returns a copy with {@code figures} added. */
     public Cell with(Map<String, Double> figures) {
         return of(values, figures);
     }

@@ -28,8 +28,8 @@ public record Tails(Timeline timeline, List<Incident> incidents) {
     }
 
     /**
-     * Names a figure of the incidents of one cause: {@code Count}, {@code Ms} or {@code LongestMs}. For a moment, the
-     * last is the longest latency around it.
+     * Names a figure of the incidents of one cause: {@code Count}, {@code Ms} or {@code LongestMs}. For a cause
+     * without a duration, {@code LongestMs} is the longest latency around its incidents.
      */
     static String name(Cause cause, String figure) {
         return cause.name().toLowerCase(Locale.ROOT) + figure;

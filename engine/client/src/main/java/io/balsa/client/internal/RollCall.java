@@ -15,8 +15,8 @@ import io.balsa.client.wire.RollCallEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Lists the requests that a client waits for at a port or, as the answer, those that the port works on. A request takes
- * about one byte.
+ * Encodes a keep-alive for pending requests. A client lists the requests that it waits for at a port, and the port
+ * answers with those that it is working on. Each listed request takes about one byte.
  */
 final class RollCall {
     /** The operation. It needs no right, since it tells a client only of its own requests. */

@@ -254,7 +254,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         };
     }
 
-    /** Lets something happen later, beside the scripts: what it costs is no thread of its own. It must not wait. */
+    /** Schedules {@code action} after {@code ns} of simulated time. It has no thread of its own, so must not block. */
     public void after(long ns, Runnable action) {
         world.schedule().after(ns, action);
     }
@@ -263,7 +263,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         return world;
     }
 
-    /** To wait for more than time. */
+    /** Returns the scheduler of the scripts, through which a script waits for events other than a delay. */
     public Scripts scripts() {
         return scripts;
     }
@@ -321,7 +321,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         nodes.get(server).turnClock(ms);
     }
 
-    /** What clocks that are right show, in milliseconds since 1970. */
+    /** Returns the true simulated time, in milliseconds since 1970. */
     public long wallClock() {
         return world.wallClock();
     }
@@ -349,7 +349,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         return new State(status.term(), status.role() == Role.LEADER);
     }
 
-    /** Everything a server says of itself; empty when it is down. */
+    /** Returns the status of {@code server}, or nothing while it is down. */
     public Optional<RaftStatus> status(int server) {
         return nodes.get(server).process().map(process -> process.agent().status());
     }
@@ -399,7 +399,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         nodes.get(server).crash("crashes");
     }
 
-    /** Stops it in good order, its links cut. */
+    /** Cuts the links of {@code server}, and shuts it down cleanly. */
     public void stop(int server) {
         disconnect(server);
         nodes.get(server).stop("stops in good order");
@@ -415,7 +415,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         nodes.get(server).disk().slowDownVotes(forceMs * 1_000_000);
     }
 
-    /** Its next processes are told, or not, to go on with the longest log that is left. */
+    /** Sets whether later starts of {@code server} recover unsafely, and go on with the longest log that is left. */
     public void tellToRecoverUnsafely(int server, boolean told) {
         nodes.get(server).disk().recoverUnsafely(told);
     }
@@ -519,17 +519,17 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
         return network;
     }
 
-    /** A violation as it was found, even if a node or a script has wrapped it. */
+    /** Returns the original violation, even if a node or a script has wrapped it in {@code broken}. */
     public Throwable firstOf(Throwable broken) {
         return world.firstOf(broken);
     }
 
-    /** Of every frame sent and when: equal for equal runs. */
+    /** Returns a hash of every frame sent and its time. Equal runs have equal fingerprints. */
     public long fingerprint() {
         return world.fingerprint();
     }
 
-    /** The last events in words, if they were kept. */
+    /** Returns the most recent events as text, if the group is transcribed. */
     public String transcript() {
         return transcript.toString();
     }
@@ -549,7 +549,7 @@ public final class SimLab<R> implements LabGroup, SimWorld.Story<R>, AutoCloseab
             .orElseThrow(() -> new IllegalStateException("this run is not recorded: make it with transcribed = true"));
     }
 
-    /** A line of the test's own in the transcript. */
+    /** Adds the line {@code what} to the transcript, as an event of {@code server}. */
     public void note(int server, String what) {
         world.note(server, what);
     }
