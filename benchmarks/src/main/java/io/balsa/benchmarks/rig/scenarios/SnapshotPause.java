@@ -52,7 +52,9 @@ public final class SnapshotPause {
     private final int accounts;
 
     /** Says whether the state is a persistent map, or a map that is copied for each snapshot. */
-    public enum Form { PERSISTENT, COPIED }
+    public enum Form {
+        PERSISTENT, COPIED
+    }
 
     private record Row(String commands, Histogram took) {
     }
