@@ -114,8 +114,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Returns a view of this member that validates each command with the guard {@code first}. If the guard refuses a
-     * command, the view's call throws the guard's {@link IllegalArgumentException} and has no effect. This object is
-     * unchanged; if it has a guard already, the view runs that guard after {@code first}.
+     * command, the view's call that proposes, offers or submits it throws the guard's {@link IllegalArgumentException}
+     * and has no effect. This object is unchanged; if it has a guard already, the view runs that guard after
+     * {@code first}.
      *
      * @hidden
      */
@@ -657,7 +658,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Stops this member gracefully, while the rest of the group keeps serving. The member rejects new commands as
      * {@code STOPPED}, waits for the outcomes of pending ones, transfers leadership if it leads, and then calls
-     * {@link #close}. Reads are answered until then. It also stops if {@code timeout} passes, the thread is
+     * {@link #close}. Reads are answered until then. It closes all the same if {@code timeout} passes, the thread is
      * interrupted, or no other member can lead.
      *
      * @param timeout how long the waiting and the hand-over may take together
@@ -831,9 +832,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * Stops the node at once, answers all pending requests as {@code STOPPED}, and closes storage and transport. See
      * {@link #stop} for a graceful stop.
      *
-     * <p>If the state machine is in a slow call, this method logs that and waits for the call last, so that nothing of
-     * the node runs afterwards. A call of the state machine or of a completion is interrupted after ten seconds, and
-     * abandoned after ten more.
+     * <p>If the state machine is in a slow call, this method logs a warning and still does all that. It waits for the
+     * call last, so that nothing of the node runs afterwards. A call of the state machine or of a completion is
+     * interrupted after ten seconds, and abandoned after ten more.
      *
      * <p>When the node's own state machine or completion calls this method, it returns at once. In a shutdown hook it
      * does not wait for the thread that called {@link System#exit}. When another group of the same host calls it, it

@@ -4,13 +4,14 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Bounds the memory of sessions. With too many sessions, the least recently used one expires. With too many cached
- * replies, the session that holds the most expires; once a group has had a {@link CommandStream}, idle sessions go
- * before busy ones in that case too. These two limits travel in the entry that opens a session: those of the last
- * opener count on all members.
+ * replies, the session that holds the most expires; once a group has had a {@link CommandStream}, idle sessions usually
+ * go before busy ones in that case too, as this package's Javadoc describes. These two limits travel in
+ * the entry that opens a session: those of the last opener count on all members.
  *
  * <p>Each member bounds the bytes of replies by its own limit, from its start on. Beyond it the member drops the bytes
- * of large and old replies, and their sessions stay open. A caller that waits for a command still gets its reply; a
- * repetition is not applied again, and ends as {@link SubmitOutcome.Cause#REPLY_GONE}.
+ * of large and old replies, and their sessions stay open. A caller that waits in the member's process still gets its
+ * reply; a repetition is not applied again, and ends as {@link SubmitOutcome.Cause#REPLY_GONE}. A remote client repeats
+ * a command whose answer was lost or exceeded the port's memory for that client, so its call can end that way too.
  *
  * <p>The members of a host whose {@code replyBytes} equals the default share that amount. Any other value is the
  * member's own.

@@ -314,7 +314,8 @@ public final class BalsaNode {
     }
 
     /**
-     * Opens the directory and the ports, and starts the member. Closing the returned node releases them.
+     * Opens the directory and the ports, and starts the member. The member takes part when this returns. Closing the
+     * node releases the directory, and the ports unless they are a host's.
      *
      * @throws IllegalArgumentException when the configuration cannot work: nothing was changed
      * @throws RaftException when the member cannot start: one line that says what to do

@@ -363,8 +363,8 @@ public final class HostRunner {
     }
 
     /**
-     * Stops all members, each after its leadership transfer, and then the host. Blocks until that is done, except on a
-     * thread that runs this host's members, which would wait for itself.
+     * Stops all members in parallel, each after its leadership transfer, and then the host. Blocks until that is done,
+     * except on a thread that runs this host's members, which would wait for itself.
      */
     public void stop(Duration timeout) {
         final boolean isFirst;

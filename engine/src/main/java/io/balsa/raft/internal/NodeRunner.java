@@ -370,7 +370,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /**
      * Refuses new commands, lets the pending ones finish, and transfers the leadership, all within {@code timeout}. A
-     * thread that may not wait for the loop only begins the first step.
+     * thread that may not wait for the loop only begins to refuse commands, and returns at once.
      */
     public void withdraw(Duration timeout) {
         expectClose();

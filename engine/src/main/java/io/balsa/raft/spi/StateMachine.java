@@ -46,7 +46,8 @@ public interface StateMachine<R extends @Nullable Object> {
      * Returns a digest of the whole state: equal for equal states, in every process and on every computer, and
      * different, as far as 64 bits go, for different ones. The members compare theirs now and then, at the same index,
      * and one that differs from a majority stops, which exposes nondeterminism. The node calls this method between two
-     * commands. It must be cheap, so update the digest incrementally. {@link StateHash} computes such digests.
+     * commands, under the same rules as {@link #apply}. It must be cheap, so update the digest incrementally.
+     * {@link StateHash} computes such digests.
      *
      * @return the digest, or {@link #NO_HASH}: then the states are not compared
      */
@@ -80,8 +81,9 @@ public interface StateMachine<R extends @Nullable Object> {
 
     /**
      * Returns a view of the present state, which another thread writes while later commands are applied. The node calls
-     * this method between two commands, so it should take constant time: use a persistent collection, or copy on write.
-     * The view must include everything that affects replies, such as a table of what clients have executed.
+     * this method between two commands, under the same rules as {@link #apply}. Commands wait for it, so it should take
+     * constant time: use a persistent collection, or copy on write. The view must include everything that affects
+     * replies, such as a table of what clients have executed.
      *
      * @return the view, or empty: then no snapshots are taken, and the log only grows
      */

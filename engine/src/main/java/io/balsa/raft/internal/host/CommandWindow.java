@@ -75,7 +75,7 @@ public final class CommandWindow {
         }
 
         /**
-         * Replaces {@link #take} for a leader that cannot commit: frees its place, and returns true only while no other
+         * Replaces {@link #take} for a leader that cannot commit: frees its place, and returns true only while no
          * leader has had to wait in this period. A refusal brings no wake-up, so the next visit asks again.
          */
         public boolean takeIfUncontended() {

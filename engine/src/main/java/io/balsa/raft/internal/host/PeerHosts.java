@@ -107,7 +107,10 @@ public final class PeerHosts {
         return all.stream().filter(host -> host.id == id).findAny();
     }
 
-    /** Returns the host and increments its reference count, or returns null if the id is unknown. */
+    /**
+     * Returns the host and increments its reference count, or returns null if the id is unknown. The caller must
+     * {@link #release} the host later.
+     */
     synchronized @Nullable PeerHost acquire(int id) {
         for (final PeerHost host : all) {
             if (host.id == id) {

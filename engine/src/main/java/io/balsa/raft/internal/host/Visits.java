@@ -50,12 +50,18 @@ public final class Visits {
         }
     }
 
-    /** Returns when the next visit is due: 0 after a wake-up, and {@link Long#MAX_VALUE} during a visit. */
+    /**
+     * Returns when the next visit is due: 0 after a wake-up, and {@link Long#MAX_VALUE} during a visit. Only the loop
+     * calls it.
+     */
     long dueNs() {
         return isUnderWay ? Long.MAX_VALUE : isCalled.get() ? 0 : dueNs;
     }
 
-    /** Marks a visit as under way if one is due, and returns whether it did. Only the loop calls it. */
+    /**
+     * Marks a visit as under way if one is due, and returns whether it did. Only the loop calls it, or the watcher once
+     * the loop has failed.
+     */
     public boolean begin(long nowNs) {
         if (dueNs() > nowNs) {
             return false;
@@ -70,7 +76,7 @@ public final class Visits {
         return isUnderWay;
     }
 
-    /** Returns whether recent visits were so slow that the next should run on another thread than the loop. */
+    /** Returns whether recent visits were so slow that the one just begun should run off the loop's thread. */
     public boolean isSlow() {
         return debtNs >= SLOW_DEBT_NS;
     }

@@ -120,7 +120,10 @@ public final class Alarm {
         return first != null;
     }
 
-    /** Decrements the reference count. At zero, stops the alarm's thread; later waits set their own timers. */
+    /**
+     * Decrements the reference count. At zero, stops the alarm's thread and waits briefly for it; later waits set their
+     * own timers.
+     */
     public void close() {
         if (users.decrementAndGet() > 0) {
             return;

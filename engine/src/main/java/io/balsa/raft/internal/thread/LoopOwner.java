@@ -36,7 +36,10 @@ public final class LoopOwner {
 
     // ---- the thread that calls the state machine -------------------------------------------------------------------
 
-    /** Announces a batch of calls, and wakes the watcher, which then polls until {@link #endBatch}. */
+    /**
+     * Announces a batch of calls, and wakes the watcher, which then polls until {@link #endBatch}. Only the owner calls
+     * it.
+     */
     public void beginBatch() {
         inBatch = true; // a full fence: the watcher sets resting, and then reads this
         final Thread watching = resting;
@@ -46,7 +49,10 @@ public final class LoopOwner {
         }
     }
 
-    /** Marks the start of a call of the state machine, during which the watcher may take the loop. */
+    /**
+     * Marks the start of a call of the state machine, during which the watcher may take the loop. Only the owner calls
+     * it.
+     */
     public void enter() {
         state.setRelease(++calls);
     }
