@@ -13,7 +13,7 @@ import io.balsa.raft.core.Role;
 
 /** Keeps the last events of a node for the page: those that it reports, and those that readings show. Any thread. */
 final class Events {
-    private static final int MOST = 50;
+    private static final int MAX_NOTES = 50;
 
     /** Says how the page shows an event. */
     enum Kind {
@@ -82,7 +82,7 @@ final class Events {
     }
 
     private void add(Instant at, Kind kind, String text) {
-        History.keep(notes, MOST, new Note(at.toEpochMilli(), kind, text));
+        History.keep(notes, MAX_NOTES, new Note(at.toEpochMilli(), kind, text));
     }
 
     synchronized List<Note> notes() {

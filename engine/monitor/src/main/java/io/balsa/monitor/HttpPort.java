@@ -35,7 +35,7 @@ import io.balsa.raft.spi.GuardedLogger;
  * asks a name server about each client.
  */
 final class HttpPort implements AutoCloseable {
-    static final int MOST = 64;
+    static final int MAX_CONNECTIONS = 64;
 
     private static final int BACKLOG = 128;
     private static final int IDLE_MS = 30_000;
@@ -79,7 +79,7 @@ final class HttpPort implements AutoCloseable {
     }
 
     private synchronized void admit(Socket socket, Routes routes) {
-        if (open.size() == MOST) {
+        if (open.size() == MAX_CONNECTIONS) {
             abandon(open.pollFirstEntry());
         }
         try {

@@ -129,7 +129,7 @@ class MonitorServerTest {
             stalled.release();
             return new LinkedBlockingQueue<Access.Verdict>().take();
         })) {
-            while (clients.size() < HttpPort.MOST) {
+            while (clients.size() < HttpPort.MAX_CONNECTIONS) {
                 clients.add(Watched.connect(http));
                 clients.getLast().getOutputStream()
                     .write(("GET /metrics HTTP/1.1\r\n" + LOCAL + "\r\n\r\n").getBytes(UTF_8));
@@ -147,7 +147,7 @@ class MonitorServerTest {
     void idleConnectionsMakeWayForAProbe() throws IOException {
         final List<Socket> idle = new ArrayList<>();
         try {
-            while (idle.size() < HttpPort.MOST + 10) {
+            while (idle.size() < HttpPort.MAX_CONNECTIONS + 10) {
                 idle.add(Watched.connect(one.http()));
             }
             assertEquals(200, status(one.http(), "GET /live", LOCAL));

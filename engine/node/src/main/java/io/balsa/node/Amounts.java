@@ -18,7 +18,7 @@ public final class Amounts {
     private static final Map<String, Long> MILLIS = Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L);
     private static final long PEBIBYTE = 1L << 50;
     /** Whole hours that a count of nanoseconds can hold: 292 years. */
-    private static final Duration LONGEST = Duration.ofHours(Duration.ofNanos(Long.MAX_VALUE).toHours());
+    private static final Duration MAX_DURATION = Duration.ofHours(Duration.ofNanos(Long.MAX_VALUE).toHours());
 
     private Amounts() {
     }
@@ -39,7 +39,7 @@ public final class Amounts {
      * @throws IllegalArgumentException when it is no time, or more than 292 years; the message says what to write
      */
     public static Duration time(String text) {
-        return time(text, LONGEST);
+        return time(text, MAX_DURATION);
     }
 
     /**

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class LogQueue {
     /** So many lines wait only behind a handler that blocks. */
-    static final int MOST = 1_000;
+    static final int MAX_LINES = 1_000;
     private static final long FLUSH_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final LongConsumer gaps;
@@ -41,7 +41,7 @@ final class LogQueue {
             if (writer == null) {
                 writer = startWriter();
             }
-            if (lines.size() < MOST) {
+            if (lines.size() < MAX_LINES) {
                 queueGap();
                 lines.add(line);
             } else {

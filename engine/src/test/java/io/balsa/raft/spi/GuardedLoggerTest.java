@@ -65,13 +65,13 @@ final class GuardedLoggerTest {
                 released.join();
             });
             assertEquals("blocks", written.take());
-            for (int i = 0; i < LogQueue.MOST + 7; i++) {
+            for (int i = 0; i < LogQueue.MAX_LINES + 7; i++) {
                 final String line = "line " + i;
                 queue.add(() -> written.add(line));
             }
         });
         released.complete(true);
-        for (int i = 0; i < LogQueue.MOST; i++) {
+        for (int i = 0; i < LogQueue.MAX_LINES; i++) {
             assertEquals("line " + i, written.take());
         }
         assertEquals("7 dropped", written.take());

@@ -8,7 +8,7 @@ import io.balsa.kv.data.StreamId;
 
 /** Reads the forms in which commands name the ids of a stream. */
 final class StreamIds {
-    private static final int LONGEST = 127;
+    private static final int MAX_LENGTH = 127;
 
     private StreamIds() {
     }
@@ -71,7 +71,7 @@ final class StreamIds {
     }
 
     private static StreamId read(byte[] word, long missingSequence) {
-        final String text = word.length > LONGEST ? "" : new String(word, US_ASCII);
+        final String text = word.length > MAX_LENGTH ? "" : new String(word, US_ASCII);
         final int dash = text.indexOf('-');
         return dash < 0 ? new StreamId(number(text), missingSequence)
             : new StreamId(number(text.substring(0, dash)), number(text.substring(dash + 1)));

@@ -4,14 +4,14 @@ import java.nio.charset.StandardCharsets;
 
 /** Whole numbers as Redis writes them: no plus sign, no leading zero, no blank, within 64 bits. */
 public final class Decimal {
-    private static final int LONGEST = 20;
+    private static final int MAX_LENGTH = 20;
 
     private Decimal() {
     }
 
     /** Whether {@link #parse} takes it. */
     public static boolean isNumber(byte[] text) {
-        if (text.length == 0 || text.length > LONGEST) {
+        if (text.length == 0 || text.length > MAX_LENGTH) {
             return false;
         }
         final int digits = text[0] == '-' ? 1 : 0;

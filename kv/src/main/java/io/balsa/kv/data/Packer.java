@@ -32,7 +32,7 @@ abstract class Packer<E> {
     /** Makes a sequence whose runs are full. */
     final Sequence<E> sequenceOf(List<E> elements) {
         final List<Object> contents = new ArrayList<>();
-        final ByteBuffer run = ByteBuffer.allocate(elements.size() > 1 ? Run.LONGEST : 0);
+        final ByteBuffer run = ByteBuffer.allocate(elements.size() > 1 ? Run.MAX_BYTES : 0);
         int count = 0;
         for (final E element : elements) {
             final byte[] packed = pack(element);
@@ -76,7 +76,7 @@ abstract class Packer<E> {
         }
         final byte[] first = bytesOf(sequence.contentAt(seam - 1));
         final byte[] second = first == null ? null : bytesOf(sequence.contentAt(seam));
-        if (second == null || first.length + second.length > Run.LONGEST) {
+        if (second == null || first.length + second.length > Run.MAX_BYTES) {
             return sequence;
         }
         final byte[] both = Arrays.copyOf(first, first.length + second.length);

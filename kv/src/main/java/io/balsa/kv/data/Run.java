@@ -11,7 +11,7 @@ import java.util.List;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Run<E>(Packer<E> packer, byte[] bytes, int count) {
     /** A change copies a run, and each run costs 72 bytes beside its elements. */
-    static final int LONGEST = 512;
+    static final int MAX_BYTES = 512;
 
     E get(int index) {
         return at(offset(index));

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /** Reads doubles as C's {@code strtod} does, and writes them as Redis does since 7.2: with the fewest digits. */
 public final class Scores {
     /** The buffer that Redis has for a long double. */
-    private static final int LONGEST = 5 * 1024 - 1;
+    private static final int MAX_LENGTH = 5 * 1024 - 1;
     private static final Pattern DECIMAL = Pattern.compile("(?i)[+-]?(\\d++\\.?\\d*+|\\.\\d++)(e[+-]?\\d++)?");
     private static final Pattern HEXADECIMAL =
         Pattern.compile("(?i)[+-]?0x([\\da-f]++\\.?[\\da-f]*+|\\.[\\da-f]++)(p[+-]?\\d++)?");
@@ -31,7 +31,7 @@ public final class Scores {
 
     /** Returns the nearest double, which may be zero or infinite; NaN when the text is no number. */
     public static double nearest(byte[] text) {
-        if (text.length > LONGEST) {
+        if (text.length > MAX_LENGTH) {
             return Double.NaN;
         }
         final String word = new String(text, US_ASCII);
@@ -48,7 +48,7 @@ public final class Scores {
 
     /** Tells whether the text is a decimal number of any magnitude. */
     public static boolean isDecimal(byte[] text) {
-        return text.length <= LONGEST && DECIMAL.matcher(new String(text, US_ASCII)).matches();
+        return text.length <= MAX_LENGTH && DECIMAL.matcher(new String(text, US_ASCII)).matches();
     }
 
     /** Spells a number other than NaN. Java specifies the digits exactly since 19, so every JDK gives the same. */

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 public record Passwords(int iterations, String salt, List<String> hashes) {
     public static final Passwords NONE = new Passwords(0, "", List.of());
     /** How many passwords a user may have at once. */
-    public static final int MOST = 8;
+    public static final int MAX_PASSWORDS = 8;
     public static final int SALT_BYTES = 16;
     public static final int HASH_BYTES = 32;
     static final int MAX_ITERATIONS = 100_000_000;

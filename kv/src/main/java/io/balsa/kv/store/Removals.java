@@ -13,7 +13,7 @@ import io.balsa.kv.data.Digest;
  * revision. It is part of the replicated state. A watch that is older than this memory counts as broken.
  */
 final class Removals {
-    static final int MOST = 4_096;
+    static final int MAX_KEYS = 4_096;
 
     private record Removal(long keyDigest, long revision) {
         long digest() {
@@ -41,7 +41,7 @@ final class Removals {
     }
 
     private void add(Removal removal) {
-        if (recent.size() == MOST) {
+        if (recent.size() == MAX_KEYS) {
             final Removal oldest = recent.removeFirst();
             sum -= oldest.digest();
             horizon = oldest.revision;
@@ -97,7 +97,7 @@ final class Removals {
     static Removals read(SnapshotInput in) throws IOException {
         final Removals removals = new Removals();
         removals.horizon = in.number();
-        for (int left = in.count("removed keys", MOST); left > 0; left--) {
+        for (int left = in.count("removed keys", MAX_KEYS); left > 0; left--) {
             removals.add(new Removal(in.number(), in.number()));
         }
         return removals;

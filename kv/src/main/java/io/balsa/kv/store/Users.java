@@ -17,7 +17,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 public final class Users {
     /** The users of a store in which they were never changed. They appear in no snapshot and in no digest. */
     public static final Users INITIAL = new Users(0, List.of(User.DEFAULT));
-    public static final int MOST = 4_096;
+    public static final int MAX_USERS = 4_096;
     public static final KvReply.Failure NOAUTH = new KvReply.Failure(KvReply.Code.NOAUTH, "Authentication required.");
 
     private final long version;
@@ -121,7 +121,8 @@ public final class Users {
         change.deleted().forEach(next::remove);
         change.set().forEach(user -> next.put(user.name(), user));
         final boolean canBeRestored =
-            next.size() <= MOST && next.values().stream().mapToLong(User::id).distinct().count() == next.size();
+            next.size() <= MAX_USERS
+                && next.values().stream().mapToLong(User::id).distinct().count() == next.size();
         return canBeRestored ? new Users(version + 1, next.values()) : this;
     }
 

@@ -94,7 +94,7 @@ final class UsersFormat {
         final long version = in.number();
         final List<User> set = users(in, version + 1);
         final List<String> deleted = new ArrayList<>();
-        for (int left = in.count("users", Users.MOST); left > 0; left--) {
+        for (int left = in.count("users", Users.MAX_USERS); left > 0; left--) {
             deleted.add(name(in));
         }
         if (deleted.contains(User.DEFAULT_NAME)) {
@@ -107,7 +107,7 @@ final class UsersFormat {
     private static List<User> users(SnapshotInput in, long highestId) throws IOException {
         final List<User> users = new ArrayList<>();
         final Set<Long> ids = new HashSet<>();
-        for (int left = in.count("users", Users.MOST); left > 0; left--) {
+        for (int left = in.count("users", Users.MAX_USERS); left > 0; left--) {
             final long id = in.number();
             final String name = name(in);
             if (id < 0 || id > highestId || !ids.add(id) || (id == 0) != name.equals(User.DEFAULT_NAME)
@@ -134,7 +134,7 @@ final class UsersFormat {
         final int iterations = in.count("iterations", Passwords.MAX_ITERATIONS);
         final String salt = hex(in, iterations == 0 ? 0 : Passwords.SALT_BYTES);
         final List<String> hashes = new ArrayList<>();
-        for (int left = in.count("passwords", iterations == 0 ? 0 : Passwords.MOST); left > 0; left--) {
+        for (int left = in.count("passwords", iterations == 0 ? 0 : Passwords.MAX_PASSWORDS); left > 0; left--) {
             hashes.add(hex(in, Passwords.HASH_BYTES));
         }
         return new Passwords(iterations, salt, hashes);

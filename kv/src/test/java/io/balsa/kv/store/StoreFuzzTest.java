@@ -146,10 +146,10 @@ class StoreFuzzTest {
     @Test
     void aChangeThatLeavesUsersWhichNoSnapshotCanHoldDoesNothing() {
         final List<User> full = new ArrayList<>(List.of(User.DEFAULT));
-        IntStream.range(1, Users.MOST).forEach(id -> full.add(user(id, "u" + id)));
-        final Users users = new Users(Users.MOST, full);
-        assertSame(users, users.after(new UsersChange(Users.MOST, List.of(users.blank("more")), List.of())));
-        assertSame(users, users.after(new UsersChange(Users.MOST, List.of(user(1, "u2")), List.of())));
+        IntStream.range(1, Users.MAX_USERS).forEach(id -> full.add(user(id, "u" + id)));
+        final Users users = new Users(Users.MAX_USERS, full);
+        assertSame(users, users.after(new UsersChange(Users.MAX_USERS, List.of(users.blank("more")), List.of())));
+        assertSame(users, users.after(new UsersChange(Users.MAX_USERS, List.of(user(1, "u2")), List.of())));
     }
 
     @Test

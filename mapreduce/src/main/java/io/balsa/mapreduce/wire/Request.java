@@ -107,7 +107,7 @@ public sealed interface Request {
     /** An attempt ended with an error, told in one line. */
     record TaskFailed(AttemptId attempt, long worker, String message) implements Command {
         /** Holds the longest trace, and the lines around it. */
-        private static final int LONGEST = 32 << 10;
+        private static final int MAX_LENGTH = 32 << 10;
 
         /** Returns this with a message of a length that a job may keep. */
         public TaskFailed shortened() {
@@ -115,7 +115,7 @@ public sealed interface Request {
         }
 
         private static String cut(String text) {
-            return text.length() <= LONGEST ? text : text.substring(0, LONGEST - 3) + "...";
+            return text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH - 3) + "...";
         }
     }
 

@@ -10,7 +10,7 @@ import io.balsa.raft.spi.RaftException;
 
 /** Queues requests for a snapshot. One freeze answers all that came before it. */
 final class SnapshotRequests {
-    private static final int MOST = 1024;
+    private static final int MAX_REQUESTS = 1024;
     private static final String CLOSED = "the node is closed";
 
     private final Mailbox<CompletableFuture<Long>> arrived = new Mailbox<>(future -> refuse(future, CLOSED));
@@ -20,8 +20,8 @@ final class SnapshotRequests {
     /** Asks for a snapshot of what is applied by now. Any thread; completed on the loop, or here when refused. */
     CompletableFuture<Long> ask() {
         final CompletableFuture<Long> future = new CompletableFuture<>();
-        if (arrived.size() >= MOST) {
-            refuse(future, MOST + " wait for one already");
+        if (arrived.size() >= MAX_REQUESTS) {
+            refuse(future, MAX_REQUESTS + " wait for one already");
             return future;
         }
         arrived.post(future);

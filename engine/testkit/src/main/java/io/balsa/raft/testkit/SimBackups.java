@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 /** Asks followers for snapshots, again and again, and makes views slow to write until the faults end. */
 final class SimBackups<R> implements SimWorkload<R> {
     /** The longest that a view takes, in election timeouts: long enough for its member to fall behind. */
-    private static final int LONGEST = 12;
+    private static final int MAX_TIMEOUTS = 12;
 
     private final SimWorld<R> world;
     private final long timeoutNs;
@@ -37,7 +37,7 @@ final class SimBackups<R> implements SimWorkload<R> {
 
     /** Returns how much longer than usual the view that is frozen now takes to write. */
     long drawViewNs() {
-        return stopped ? 0 : random.nextLong(LONGEST * timeoutNs);
+        return stopped ? 0 : random.nextLong(MAX_TIMEOUTS * timeoutNs);
     }
 
     @Override

@@ -65,8 +65,8 @@ public final class AclCommands {
             case AccessRequest.GetUser get -> Optional.of(
                 users.named(get.name()).map(AclCommands::described).orElse(Response.of(KvReply.Bulk.ABSENT)));
             case AccessRequest.SetUser set -> {
-                require(users.named(set.name()).isPresent() || users.all().size() < Users.MOST,
-                    "there are " + Users.MOST + " users, which is the limit; delete some first");
+                require(users.named(set.name()).isPresent() || users.all().size() < Users.MAX_USERS,
+                    "there are " + Users.MAX_USERS + " users, which is the limit; delete some first");
                 final User user = AclRules.apply(users.named(set.name()).orElse(users.blank(set.name())), set.rules(),
                     node.passwords(), deadlineNs);
                 yield commit(users, new UsersChange(users.version(), List.of(user), List.of()), KvReply.Ok.OK,

@@ -67,8 +67,8 @@ final class AclRules {
         } else {
             throw wrong(rule, "The password you are trying to remove from the user does not exist");
         }
-        if (passwords.hashes().size() > Passwords.MOST) {
-            throw wrong(rule, "A user has at most " + Passwords.MOST + " passwords; remove one first");
+        if (passwords.hashes().size() > Passwords.MAX_PASSWORDS) {
+            throw wrong(rule, "A user has at most " + Passwords.MAX_PASSWORDS + " passwords; remove one first");
         }
     }
 

@@ -95,7 +95,7 @@ public final class PasswordChecks {
         if (!passwords.contains(hash)) {
             return Optional.empty();
         }
-        if (recognised.size() > Users.MOST * Passwords.MOST) {
+        if (recognised.size() > Users.MAX_USERS * Passwords.MAX_PASSWORDS) {
             recognised.clear();
         }
         recognised.put(fast, hash);

@@ -36,7 +36,7 @@ public final class MembersFile {
     private static final String NAME = "members";
     private static final String IDS = ID_LIST + "\n";
     private static final String ADDRESSES = "(?:\\d{1,5}=.*+\n)++";
-    private static final int LONGEST = 1 << 16;
+    private static final int MAX_BYTES = 1 << 16;
 
     private MembersFile() {
     }
@@ -126,7 +126,7 @@ public final class MembersFile {
 
     static String read(Path file, Disk disk) throws IOException {
         try (FileChannel channel = disk.open(file, StandardOpenOption.READ)) {
-            final ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(LONGEST, channel.size()));
+            final ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(MAX_BYTES, channel.size()));
             while (bytes.hasRemaining() && disk.read(channel, bytes, bytes.position()) >= 0) {
                 // until the end of the file
             }

@@ -28,7 +28,7 @@ public final class CommandText {
     private static final byte END = (byte) 0xFF;
     private static final int OPEN = 31;
     /** A typed value has up to 1,000 levels, and the arrays of its optionals and times between them. */
-    private static final int DEEPEST = 2_002;
+    private static final int MAX_DEPTH = 2_002;
 
     private final ByteBuffer in;
     private final StringBuilder text = new StringBuilder();
@@ -106,7 +106,7 @@ public final class CommandText {
     }
 
     private void item(int depth) {
-        require(depth <= DEEPEST);
+        require(depth <= MAX_DEPTH);
         final int first = Byte.toUnsignedInt(in.get());
         final int small = first & OPEN;
         final long argument = argument(small);

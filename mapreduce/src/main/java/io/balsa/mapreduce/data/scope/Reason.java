@@ -9,7 +9,7 @@ import io.balsa.raft.spi.Causes;
 
 /** What an exception says, in one line. */
 public final class Reason {
-    private static final int LONGEST = 300;
+    private static final int MAX_LENGTH = 300;
 
     private Reason() {
     }
@@ -24,6 +24,6 @@ public final class Reason {
         final String message = String.valueOf(thrown.getMessage()).lines().findFirst().orElse("");
         final String line = thrown instanceof IOException || thrown instanceof UncheckedIOException
             ? Causes.of(thrown) : thrown.getClass().getSimpleName() + ": " + message;
-        return line.length() <= LONGEST ? line : line.substring(0, LONGEST) + "...";
+        return line.length() <= MAX_LENGTH ? line : line.substring(0, MAX_LENGTH) + "...";
     }
 }

@@ -30,7 +30,7 @@ public final class Flows {
     private SendFlow initialized;
     private int publications;
     private AtomicCounter mappedBytes;
-    private volatile int longestWanted = TermLengths.LONGEST;
+    private volatile int longestWanted = TermLengths.MAX_LENGTH;
 
     public Flows(Predicate<InetAddress> isOnThisHost, long growthLimit, LogAllocator allocator,
                  TransportThreads threads) {

@@ -11,7 +11,7 @@ import org.agrona.BitUtil;
  */
 public final class TermLengths {
     /** The maximum term buffer length, which fills 1 Gbit/s up to a round trip of 130 ms. */
-    static final int LONGEST = 32 << 20;
+    static final int MAX_LENGTH = 32 << 20;
     /** Twice 1 Gbit/s, since a lost datagram holds the window for a second round trip. */
     private static final long BYTES_PER_SECOND = 250_000_000;
     private static final int MAX_PADDING_BYTES = 72 << 10;
@@ -28,17 +28,17 @@ public final class TermLengths {
     }
 
     /**
-     * Returns the largest length that a path with {@code roundTripNs} can use, or {@link #LONGEST} if that is 0
+     * Returns the largest length that a path with {@code roundTripNs} can use, or {@link #MAX_LENGTH} if that is 0
      * (unknown).
      */
     public static int usable(long roundTripNs) {
-        return roundTripNs == 0 ? LONGEST : holding(
+        return roundTripNs == 0 ? MAX_LENGTH : holding(
             TimeUnit.NANOSECONDS.toMicros(roundTripNs + Report.INTERVAL_NS) * (BYTES_PER_SECOND / 1_000_000));
     }
 
-    /** Returns the smallest length that allows {@code bytes} in flight, but at most {@link #LONGEST}. */
+    /** Returns the smallest length that allows {@code bytes} in flight, but at most {@link #MAX_LENGTH}. */
     public static int holding(long bytes) {
-        return BitUtil.findNextPositivePowerOfTwo(Math.clamp(2 * bytes, 1, LONGEST));
+        return BitUtil.findNextPositivePowerOfTwo(Math.clamp(2 * bytes, 1, MAX_LENGTH));
     }
 
     /**
@@ -51,7 +51,7 @@ public final class TermLengths {
 
     /** Returns the next larger length after {@code term}. The steps are large because each costs a round trip. */
     public static int after(int term) {
-        return Math.min(LONGEST, 8 * term);
+        return Math.min(MAX_LENGTH, 8 * term);
     }
 
     /**
@@ -59,6 +59,6 @@ public final class TermLengths {
      * length.
      */
     public static int fitting(long spareBytes) {
-        return Integer.highestOneBit(Math.clamp(spareBytes / 2 / 3, BufferPlan.CONTROL_TERM, LONGEST));
+        return Integer.highestOneBit(Math.clamp(spareBytes / 2 / 3, BufferPlan.CONTROL_TERM, MAX_LENGTH));
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  */
 final class Jobs {
     /** A client asks after each election timeout, so the job that was asked for least recently is forgotten. */
-    static final int MOST = 64;
+    static final int MAX_JOBS = 64;
 
     private final SequencedMap<Long, Job> jobs = new LinkedHashMap<>();
 
@@ -39,7 +39,7 @@ final class Jobs {
             job = begun(begin.get());
         }
         jobs.putLast(id, job);
-        if (jobs.size() > MOST) {
+        if (jobs.size() > MAX_JOBS) {
             jobs.pollFirstEntry();
         }
         return job.await();

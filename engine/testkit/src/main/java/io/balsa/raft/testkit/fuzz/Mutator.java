@@ -7,7 +7,7 @@ import java.util.Random;
 
 /** Changes inputs where parsers tend to fail: numbers at the ends of their ranges, cuts, repeats and splices. */
 final class Mutator {
-    private static final int LONGEST = 1 << 18;
+    private static final int MAX_BYTES = 1 << 18;
     private static final byte[] NOTHING = {};
 
     /** The specification of this class fixes its algorithm, so a seed gives the same inputs on every JDK. */
@@ -102,7 +102,7 @@ final class Mutator {
 
     /** Repeats a span a few times, and seldom by the thousand, which shows recursion and quadratic copying. */
     private byte[] repeated(byte[] input, int at, int span) {
-        final byte[] bytes = new byte[Math.min(LONGEST, span << random.nextInt(random.nextInt(16) == 0 ? 15 : 4))];
+        final byte[] bytes = new byte[Math.min(MAX_BYTES, span << random.nextInt(random.nextInt(16) == 0 ? 15 : 4))];
         for (int i = 0; i < bytes.length; i++) {
             bytes[i] = input[at + i % span];
         }
