@@ -12,7 +12,7 @@ enum ExpiryForm {
         this.relative = relative;
     }
 
-    /** Returns the expiry for {@link Keyspace#put} of an amount that has to be positive. */
+    /** Parses a positive amount in this form, and returns its expiry; {@code command} is named in errors. */
     long positive(Keyspace keys, byte[] text, String command) {
         final long amount = Words.integer(text);
         if (amount <= 0) {
@@ -21,7 +21,7 @@ enum ExpiryForm {
         return expiry(keys, amount, command);
     }
 
-    /** Returns the expiry for {@link Keyspace#put}. */
+    /** Converts {@code amount} in this form to an expiry for {@link Keyspace#put}. Throws on overflow. */
     long expiry(Keyspace keys, long amount, String command) {
         try {
             final long millis = Math.multiplyExact(amount, unitMillis);
@@ -35,7 +35,7 @@ enum ExpiryForm {
         }
     }
 
-    /** Returns the date of an expiry in this form, rounded to the nearest unit. */
+    /** Converts the date {@code expiresAt} to this form, a TTL or a date, rounded to the nearest unit. */
     long amount(long expiresAt, long now) {
         return Long.divideUnsigned((relative ? expiresAt - now : expiresAt) + unitMillis / 2, unitMillis);
     }

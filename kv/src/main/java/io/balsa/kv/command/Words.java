@@ -21,6 +21,7 @@ final class Words {
         this.next = first;
     }
 
+    /** Returns the number of unread arguments. */
     int left() {
         return arguments.size() - next;
     }
@@ -35,13 +36,14 @@ final class Words {
         return CommandTable.name(next());
     }
 
-    /** Reads the next word if it is this option. */
+    /** Consumes the next word if it is {@code option} in any letter case, and tells whether it did. */
     boolean take(String option) {
         final boolean found = left() > 0 && CommandTable.name(arguments.get(next)).equals(option);
         next += found ? 1 : 0;
         return found;
     }
 
+    /** Reads the next {@code count} words, or throws a syntax error if fewer are left. */
     List<byte[]> several(long count) {
         require(count <= left());
         final int from = next;
@@ -54,7 +56,7 @@ final class Words {
         return several(atLeast(1, next(), "numkeys should be greater than 0"));
     }
 
-    /** Reads the option with which LMPOP and ZMPOP end. */
+    /** Reads the optional {@code COUNT n} with which LMPOP and ZMPOP end. Returns n, or 1 if it is absent. */
     long finalCount() {
         final long count = take("COUNT") ? atLeast(1, next(), "count should be greater than 0") : 1;
         end();
@@ -68,6 +70,7 @@ final class Words {
         return option.equals(second);
     }
 
+    /** Throws a syntax error if any argument is unread. */
     void end() {
         require(left() == 0);
     }
@@ -103,6 +106,7 @@ final class Words {
         return Decimal.parse(text);
     }
 
+    /** Parses an integer. Throws with the message {@code complaint} if it is malformed or below {@code least}. */
     static long atLeast(long least, byte[] text, String complaint) {
         final long number = integer(text, complaint);
         if (number < least) {
@@ -119,11 +123,12 @@ final class Words {
         return number;
     }
 
-    /** Reads a number whose sign can be turned. */
+    /** Parses an integer that can be negated, which excludes {@link Long#MIN_VALUE}. */
     static long negatable(byte[] text) {
         return between(-Long.MAX_VALUE, Long.MAX_VALUE, text);
     }
 
+    /** Parses an integer that must not be negative. */
     static long count(byte[] text) {
         return atLeast(0, text, "value is out of range, must be positive");
     }

@@ -12,20 +12,20 @@ import io.balsa.kv.data.Limits;
  * never from the layout in memory, and a change to any count needs a new level. Not for several threads.
  */
 public final class Work {
-    /** The steps of one transaction or script. */
+    /** The limit on the steps of one transaction or script. */
     public static final long STEPS = 1 << 24;
-    /** The most that one change inside a collection copies of it, whatever its layout. */
+    /** The most bytes that one change inside a collection is charged for copying, whatever the layout. */
     static final int EDIT_BYTES = 2 << 10;
-    /** A node of a tree. */
+    /** The bytes that are charged for one tree node. */
     static final int NODE_BYTES = 32;
     /** The steps of finding one element or key in a tree. */
     static final int LOOKUP_STEPS = 4;
 
     private static final int BYTES_PER_STEP = 64;
-    /** Memory is asked for in pieces of this size, and the first is free. */
+    /** The smallest request to {@code memory}. The first piece of this size needs no request. */
     private static final int PIECE_BYTES = 16 << 10;
 
-    /** Ends all commands of an entry, and undoes them. */
+    /** Reports that a limit is exceeded. All commands of the entry end, and are rolled back. */
     public static final class ExceededException extends CommandException {
         private static final long serialVersionUID = 1L;
 
@@ -34,49 +34,54 @@ public final class Work {
         }
     }
 
-    private final long mostSteps;
-    private final long mostBytes;
-    private final long longestReply;
+    private final long maxSteps;
+    private final long maxBytes;
+    private final long maxReplyBytes;
     private final LongPredicate memory;
     private long steps;
+    /** The bytes that stay charged until the entry ends. */
     private long kept;
+    /** The bytes that stay charged until the current command ends. */
     private long held;
     private long granted = PIECE_BYTES;
     private boolean mayShorten;
 
-    private Work(long mostSteps, long mostBytes, long longestReply, LongPredicate memory) {
-        this.mostSteps = mostSteps;
-        this.mostBytes = mostBytes;
-        this.longestReply = longestReply;
+    private Work(long maxSteps, long maxBytes, long maxReplyBytes, LongPredicate memory) {
+        this.maxSteps = maxSteps;
+        this.maxBytes = maxBytes;
+        this.maxReplyBytes = maxReplyBytes;
         this.memory = memory;
     }
 
-    /** Returns work that never ends a command. */
+    /** Returns a meter without limits on steps and memory. The limit on a reply's size still holds. */
     public static Work unbounded() {
         return ofEntry(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /** Returns the work of a logged command. */
-    public static Work ofEntry(long mostSteps, long mostBytes) {
-        return new Work(mostSteps, mostBytes, Limits.REPLY_BYTES, bytes -> true);
+    /** Returns a meter for a logged command. */
+    public static Work ofEntry(long maxSteps, long maxBytes) {
+        return new Work(maxSteps, maxBytes, Limits.REPLY_BYTES, bytes -> true);
     }
 
-    /** Returns the work of a script, which may read more at once than a client. */
-    public static Work ofScriptRun(long mostSteps, long mostBytes) {
-        return new Work(mostSteps, mostBytes, Long.MAX_VALUE, bytes -> true);
+    /** Returns a meter for a script, whose calls may have longer replies than a client's. */
+    public static Work ofScriptRun(long maxSteps, long maxBytes) {
+        return new Work(maxSteps, maxBytes, Long.MAX_VALUE, bytes -> true);
     }
 
-    /** Returns the work of a read without the log, which asks {@code memory} for each further number of bytes. */
-    public static Work ofRead(long mostBytes, LongPredicate memory) {
-        return new Work(Long.MAX_VALUE, mostBytes, Limits.REPLY_BYTES, memory);
+    /**
+     * Returns a meter without a step limit for a read that bypasses the log. As the read needs more bytes, the meter
+     * asks {@code memory} for them.
+     */
+    public static Work ofRead(long maxBytes, LongPredicate memory) {
+        return new Work(Long.MAX_VALUE, maxBytes, Limits.REPLY_BYTES, memory);
     }
 
-    /** Returns the work of a logged command that runs aside first, and asks for memory as a read does. */
-    public static Work ofTryOut(long mostBytes, LongPredicate memory) {
-        return new Work(STEPS, mostBytes, Limits.REPLY_BYTES, memory);
+    /** Returns a meter for the dry run of a logged command, which asks {@code memory} as {@link #ofRead} does. */
+    public static Work ofTryOut(long maxBytes, LongPredicate memory) {
+        return new Work(STEPS, maxBytes, Limits.REPLY_BYTES, memory);
     }
 
-    /** Lets XREAD answer with what fits. An entry of the log never may: its reply is part of the state. */
+    /** Lets XREAD shorten its reply to fit. A logged command must not, since its reply is part of the state. */
     public void allowShortReply() {
         mayShorten = true;
     }
@@ -87,29 +92,32 @@ public final class Work {
 
     /** Returns the bytes of the longest reply that the command can still build. */
     long replyRoom() {
-        return Math.min(Limits.REPLY_BYTES, mostBytes - kept - held);
+        return Math.min(Limits.REPLY_BYTES, maxBytes - kept - held);
     }
 
-    /** Counts steps; one is a look at one short element. */
+    /** Charges {@code count} steps, and throws beyond the limit. A step is the visit of one short element. */
     public void step(long count) {
         steps += count;
-        if (steps > mostSteps) {
-            throw new ExceededException("the commands would take more than " + mostSteps
+        if (steps > maxSteps) {
+            throw new ExceededException("the commands would take more than " + maxSteps
                 + " steps; nothing was changed. Split them");
         }
     }
 
-    /** Counts a look at an element of so many bytes. */
+    /** Charges the steps for reading an element of {@code bytes}. */
     public void read(long bytes) {
         step(1 + bytes / BYTES_PER_STEP);
     }
 
-    /** Counts memory that the command is about to take until it ends; a negative number gives some back. */
+    /**
+     * Charges {@code bytes} of memory until {@link #endCommand}; a negative number releases memory. Throws an
+     * {@link ExceededException} beyond the limit, or if {@code memory} refuses.
+     */
     public void hold(long bytes) {
         held += bytes;
         final long all = kept + held;
-        if (all > mostBytes) {
-            throw new ExceededException("this needs more than the " + (mostBytes >> 10) + " KiB that the heap has "
+        if (all > maxBytes) {
+            throw new ExceededException("this needs more than the " + (maxBytes >> 10) + " KiB that the heap has "
                 + "for one request; nothing was changed. Do less at a time, delete keys, or give the nodes more heap");
         }
         if (all > granted) {
@@ -121,33 +129,34 @@ public final class Work {
         }
     }
 
-    /** Counts memory that stays until the entry ends, such as the copy of a value whose old version readers see. */
+    /** Charges {@code bytes} until the entry ends, as for the copy of a value whose old version readers see. */
     public void keep(long bytes) {
         kept += bytes;
         hold(0);
     }
 
-    /** Counts what one change copies of a collection with so many parts. */
+    /** Charges, until the entry ends, the bytes that one change copies in a collection of {@code parts} parts. */
     public void keepEdit(int parts) {
         keep(Math.min(EDIT_BYTES, 2L * NODE_BYTES * parts));
     }
 
-    /** Returns the memory that stays until the entry ends. */
+    /** Returns the bytes that stay charged until the entry ends. */
     public long keptBytes() {
         return kept;
     }
 
-    /** Gives back what the last command held. */
+    /** Clears the charges of {@link #hold}. Bytes that {@code memory} has granted remain for the next command. */
     public void endCommand() {
         held = 0;
     }
 
+    /** Tells whether this meter has a memory limit of its own. */
     boolean boundsMemory() {
-        return mostBytes != Long.MAX_VALUE;
+        return maxBytes != Long.MAX_VALUE;
     }
 
     /** Tells whether a reply of so many bytes will be refused, so that building more of it is in vain. */
     boolean isTooLong(long replyBytes) {
-        return replyBytes > longestReply;
+        return replyBytes > maxReplyBytes;
     }
 }

@@ -3,13 +3,14 @@ package io.balsa.kv.data;
 import io.balsa.raft.spi.StateHash;
 
 /**
- * 64-bit digests of what the store holds, the same on every machine. The digest of a collection is the sum of its
- * elements' digests: it does not depend on their order, and one element is exchanged without a look at the others.
+ * Computes 64-bit digests of the store's contents, which are the same on every host. Callers add up the digests of a
+ * collection's elements, so that they can replace one element without reading the others.
  */
 public final class Digest {
     private Digest() {
     }
 
+    /** Combines two numbers or digests into one digest, which depends on their order. */
     public static long of(long a, long b) {
         return StateHash.of(a, b);
     }
@@ -22,11 +23,12 @@ public final class Digest {
         return StateHash.of(text);
     }
 
-    /** One key and its value. */
+    /** Returns the digest of {@code key} together with its {@code value}. */
     public static long of(byte[] key, byte[] value) {
         return of(of(key), of(value));
     }
 
+    /** Returns the digest of the type and the contents of {@code reply}. */
     public static long of(KvReply reply) {
         return switch (reply) {
             case KvReply.Ok ok -> 1;

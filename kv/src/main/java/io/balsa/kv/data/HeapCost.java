@@ -5,23 +5,24 @@ import java.lang.management.ManagementFactory;
 import com.sun.management.HotSpotDiagnosticMXBean;
 
 /**
- * What the parts of the state take on the heap.
+ * Estimates the heap bytes of the parts of the state.
  *
- * @param nodeBytes   of one node of the tree of pairs
- * @param regionBytes of a region of the G1 collector, 0 with another one: an array of more than half a region gets
+ * @param nodeBytes   the size of one node of the tree of keys
+ * @param regionBytes the size of a G1 region, or 0 with another collector; an array of more than half a region gets
  *                    whole regions for itself
  */
 public record HeapCost(int nodeBytes, long regionBytes) {
-    /** Header and length of an array, as of most objects: less with the newest JVMs' options. */
+    /** The size of an array's header, including its length. Compact object headers make it smaller. */
     private static final int ARRAY_HEADER_BYTES = 16;
     private static final int OBJECT_HEADER_BYTES = 12;
     private static final int ALIGNMENT = 8;
-    /** A header, two numbers and four references. */
+    /** The size of a tree node, which has a header, two numbers and four compressed references. */
     private static final int NODE_BYTES = 40;
     private static final int NODE_BYTES_WITH_LONG_REFERENCES = 56;
-    /** Measured: the object, its two arrays, and its places in two tables. */
+    /** The measured size of a session, with its two arrays and its entries in two tables. */
     private static final int SESSION_BYTES = 256;
 
+    /** The costs in this JVM. */
     public static final HeapCost HERE = ofThisJvm();
 
     private static HeapCost ofThisJvm() {
@@ -40,17 +41,19 @@ public record HeapCost(int nodeBytes, long regionBytes) {
         return pair(key.length, value.length);
     }
 
+    /** Returns the heap bytes of a key and a value of these lengths, with their tree node. */
     public long pair(int keyLength, int valueLength) {
         return nodeBytes + array(keyLength) + array(valueLength);
     }
 
+    /** Returns the heap bytes of a byte array of {@code length}, with its header and padding. */
     public long array(int length) {
         final long bytes = (long) ARRAY_HEADER_BYTES + length + ALIGNMENT - 1 & -ALIGNMENT;
         return regionBytes == 0 || bytes <= regionBytes / 2 ? bytes
             : (bytes + regionBytes - 1) / regionBytes * regionBytes;
     }
 
-    /** Returns what an object takes that has so many references, and numbers of so many bytes. */
+    /** Returns the heap bytes of an object with so many {@code references} and {@code numberBytes} of primitives. */
     public long object(int references, int numberBytes) {
         final long referenceBytes = nodeBytes == NODE_BYTES ? Integer.BYTES : Long.BYTES;
         return (OBJECT_HEADER_BYTES + references * referenceBytes + numberBytes + ALIGNMENT - 1) & -ALIGNMENT;
@@ -60,6 +63,7 @@ public record HeapCost(int nodeBytes, long regionBytes) {
         return object(3, 2 * Integer.BYTES);
     }
 
+    /** Returns the heap bytes of {@code count} sessions, without their replies. */
     public static long sessions(int count) {
         return (long) count * SESSION_BYTES;
     }

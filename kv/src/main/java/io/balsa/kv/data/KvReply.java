@@ -175,7 +175,7 @@ public sealed interface KvReply {
         DISKFULL,
         /** The command was not executed, since the state would outgrow the heap of a node. */
         OOM,
-        /** The command was not executed, since no leader took it in time. */
+        /** The command was not executed for a temporary reason, such as that no leader took it in time. */
         UNAVAILABLE,
         /** The command may have been executed, or may yet be. */
         UNKNOWN,

@@ -2,9 +2,9 @@ package io.balsa.kv.resp;
 
 /** Lends memory for requests that are read and not yet answered. A caller is refused instead of waiting. */
 public interface Memory {
-    /** Takes so many bytes, and tells whether they were there. */
+    /** Reserves {@code bytes} without blocking, and tells whether it succeeded. */
     boolean reserve(long bytes);
 
-    /** Gives back what was reserved. */
+    /** Releases {@code bytes} that were reserved. */
     void release(long bytes);
 }

@@ -71,8 +71,8 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
     /**
      * Returns this command with a memory allowance of {@code bytes}, which needs {@link Levels#COUNTED_WORK}. The
      * command then counts its work, and fails if it needs more memory in addition to the state. The members' heaps
-     * differ, so the leader puts the allowance into the entry, as KiB in the upper half of {@code number}. A command
-     * with a short reply and little work is returned unchanged.
+     * differ, so the leader puts the allowance into the entry, as KiB in the upper half of {@code number}. A command of
+     * level 1 other than GET, MGET, DEL and MSET is returned unchanged.
      */
     public Command allowing(long bytes) {
         final long kibibytes = Math.clamp(bytes >> 10, 1, Integer.MAX_VALUE);

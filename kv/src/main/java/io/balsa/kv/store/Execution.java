@@ -109,7 +109,7 @@ sealed class Execution permits ScriptRun {
 
     /**
      * Executes the command in {@code words} if its leading revision conditions hold. Throws an
-     * {@link IllegalStateException} for a command that {@link Needs} refuses.
+     * {@link IllegalStateException} if {@link CommandTable} lacks the command, or its arity is wrong.
      */
     final KvReply call(List<byte[]> words) {
         int first = 0;

@@ -74,7 +74,8 @@ public final class Footprint {
 
     /**
      * Tells whether {@code command} needs more than {@code allowance} bytes in addition to the state, for a group whose
-     * entries cannot carry an allowance yet. A command that names large values or draws random elements gets a dry run.
+     * entries cannot carry an allowance yet. A dry run decides if {@link #mayExceed} holds; otherwise the answer is
+     * false.
      */
     public static boolean exceeds(KvView view, Command command, long allowance) {
         if (!mayExceed(view, command, allowance)) {

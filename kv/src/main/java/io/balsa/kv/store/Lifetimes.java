@@ -33,6 +33,7 @@ public final class Lifetimes {
         }
     }
 
+    /** Tells whether a command, which may have {@code BALSA.IF} prefixes, may start a TTL. */
     private static boolean startsOne(List<byte[]> guarded) {
         final List<byte[]> words = guarded.subList(Needs.afterConditions(guarded), guarded.size());
         return switch (CommandTable.name(words.getFirst())) {

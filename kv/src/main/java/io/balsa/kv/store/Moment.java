@@ -19,7 +19,7 @@ public record Moment(long now, long date) {
         return date != 0;
     }
 
-    /** Returns what TIME shows. */
+    /** Returns the date that TIME shows, in milliseconds since 1970. */
     long shownDate() {
         return hasDate() ? date : now;
     }
@@ -29,16 +29,18 @@ public record Moment(long now, long date) {
         return shownDate() - now;
     }
 
-    /** @throws ArithmeticException when the sum overflows */
+    /** Returns the expiry of a TTL of {@code millis}. Throws an {@link ArithmeticException} on overflow. */
     long expiryAfter(long millis) {
         final long expiry = Math.addExact(now, millis);
         return hasDate() ? Math.max(0, expiry) : expiry;
     }
 
+    /** Returns the expiry that is due at {@code wantedDate}, in milliseconds since 1970. */
     long expiryOn(long wantedDate) {
         return hasDate() ? DATED | Math.max(0, wantedDate) : wantedDate;
     }
 
+    /** Tells whether {@code expiry} is measured against {@code date}, rather than against {@code now}. */
     boolean isDated(long expiry) {
         return expiry < 0 && hasDate();
     }
@@ -47,17 +49,17 @@ public record Moment(long now, long date) {
         return isDated(expiry) ? (expiry & ~DATED) <= date : expiry <= now;
     }
 
-    /** Returns the value of {@code now} at which an expiry is due, if the date keeps its distance. */
+    /** Returns the value of {@code now} at which {@code expiry} is due, if both clocks advance equally. */
     long dueAt(long expiry) {
         return isDated(expiry) ? shifted(expiry & ~DATED, -dateAhead()) : expiry;
     }
 
-    /** Returns the date at which an expiry is due, likewise. */
+    /** Returns the date at which {@code expiry} is due, if both clocks advance equally. */
     long dateOf(long expiry) {
         return isDated(expiry) ? expiry & ~DATED : shifted(expiry, dateAhead());
     }
 
-    /** Adds to a time, which neither becomes {@link Keyspace#NEVER} nor ceases to be it. */
+    /** Returns {@code time + millis}, capped below {@link Keyspace#NEVER}. That value itself stays unchanged. */
     static long shifted(long time, long millis) {
         if (time == Keyspace.NEVER) {
             return time;

@@ -14,23 +14,23 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.raft.spi.Levels;
 
-/** Finds what a command above level 1 needs to be run. The bits stand in its log entry. */
+/** Computes the flags that say what a command above level 1 needs to run. They are stored in its log entry. */
 public final class Needs {
     public static final long READ_RIGHT = 1;
     public static final long WRITE_RIGHT = 2;
-    /** Room on the heap. */
+    /** The command may grow the state, and so needs free heap. */
     public static final long MEMORY = 4;
-    /** The present time, which only the log brings. */
+    /** The command needs the current cluster time, and so goes through the log. */
     public static final long TIME = 8;
-    /** A {@link ScriptRun} at the leader. */
+    /** The command needs a {@link ScriptRun} at the leader. */
     public static final long LEADER_RUN = 16;
-    /** Work or a reply that may grow with the state. */
+    /** The command's work or reply may grow with the state. */
     public static final long EFFORT = 32;
 
-    /** Runs a command only while a key has a revision; both follow this name. */
+    /** The prefix of {@code BALSA.IF key revision command...}, which runs the command only at that revision. */
     static final String IF = "BALSA.IF";
     static final int IF_WORDS = 3;
-    /** Pops of up to so many elements may follow each other in a batch. */
+    /** A pop of more elements than this gets {@link #EFFORT}, and so ends its batch. */
     private static final int FEW = 64;
     private static final Set<String> OF_SCRIPTS = Set.of("EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO", "SCRIPT");
 
@@ -47,7 +47,7 @@ public final class Needs {
     }
 
     /**
-     * Returns the bits of a command.
+     * Validates a command, and returns its flags.
      *
      * @throws CommandException when it is unknown, has too few or too many words, or a key that is too long
      */
@@ -62,6 +62,7 @@ public final class Needs {
         return spec == null ? Levels.STORE_TYPES : Math.max(Levels.STORE_TYPES, spec.level());
     }
 
+    /** Returns the position of the command's name after all {@link #IF} prefixes. Throws if no name follows them. */
     static int afterConditions(List<byte[]> words) {
         int first = 0;
         while (CommandTable.name(words.get(first)).equals(IF)) {
@@ -73,6 +74,7 @@ public final class Needs {
         return first;
     }
 
+    /** Validates a command without {@link #IF} prefixes, and returns its flags. */
     private static long ofOne(List<byte[]> words) {
         final String name = CommandTable.name(words.getFirst());
         if (isOfScripts(name)) {
@@ -96,13 +98,13 @@ public final class Needs {
             | (spec.effort() != Effort.LOOKS_UP || takesMany(spec, words) ? EFFORT : 0);
     }
 
-    /** A pop that takes a count has it as its last word. */
+    /** Tells whether the command is a pop whose last word, taken as its count, is a number above {@link #FEW}. */
     private static boolean takesMany(CommandSpec spec, List<byte[]> words) {
         return spec.name().contains("POP") && words.size() > 2 && Decimal.isNumber(words.getLast())
             && Decimal.parse(words.getLast()) > FEW;
     }
 
-    /** Refuses a key that is too long, with TOOLARGE. */
+    /** Throws a {@link CommandException} with TOOLARGE if {@code key} is too long. */
     public static void checkKey(byte[] key) {
         if (key.length > Limits.KEY_BYTES) {
             throw new CommandException(new KvReply.Failure(KvReply.Code.TOOLARGE, "a key of " + key.length
@@ -110,6 +112,7 @@ public final class Needs {
         }
     }
 
+    /** Returns the exception for a wrong number of arguments to the command {@code name}. */
     public static CommandException arity(String name) {
         return new CommandException("wrong number of arguments for '" + name.toLowerCase(Locale.ROOT) + "' command");
     }

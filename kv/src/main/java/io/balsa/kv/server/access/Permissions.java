@@ -135,8 +135,8 @@ public final class Permissions {
     }
 
     /**
-     * Returns a refusal if the caller lacks {@code right}, or else null. A forwarding node always passes: it may know
-     * newer users than this node, so the check at execution decides.
+     * Returns a refusal if the caller lacks {@code right}, or else null. A connection that has proved the cluster key
+     * always passes: a forwarding node may know newer users than this node, so the check at execution decides.
      */
     private KvReply.Failure unless(Users users, Right right) {
         return provedKey || users.allows(caller, right) ? null : users.refusal(caller, right, command());

@@ -9,18 +9,18 @@ import io.balsa.kv.resp.ProtocolException;
 import org.agrona.BufferUtil;
 
 /**
- * Keeps what a client sends while its connection is busy. The bytes lie outside the heap, which is shared out among the
- * state and the requests being served. For the one thread that has the connection.
+ * Buffers what a client sends while its connection is busy. All chunks but the first are off the heap, which is needed
+ * for the state and the requests being served. Only the thread that has the connection may call this class.
  */
 final class ReadAhead {
     private static final int CHUNK_BYTES = 64 << 10;
-    /** The first chunk is small, on the heap and not counted: mostly it only shows that nothing has come. */
+    /** The first chunk is small, on the heap and outside the budget, since it usually stays empty. */
     private static final int PROBE_BYTES = 1 << 10;
-    /** After an overflow, one call drops this much before the caller has its turn again. */
+    /** After an overflow, {@link #fill} returns once it has discarded this many bytes. */
     private static final int DROPPED_BYTES = 4 << 20;
 
     private final ClientBudget.Account budget;
-    /** Each stands ready to be read from. */
+    /** The buffered input, oldest first. A chunk's unread bytes lie between its position and its limit. */
     private final ArrayDeque<ByteBuffer> chunks = new ArrayDeque<>(1);
     private long received;
     private boolean ended;
@@ -31,7 +31,10 @@ final class ReadAhead {
         this.budget = budget;
     }
 
-    /** Takes all that has come, without waiting. Returns false when the budget is used up. */
+    /**
+     * Buffers all available input without blocking, or discards input after an {@link #overflow}. Returns false if the
+     * budget has no room for another chunk.
+     */
     boolean fill(ReadableByteChannel channel) throws IOException {
         int dropped = 0;
         while (!ended && dropped < DROPPED_BYTES) {
@@ -54,6 +57,7 @@ final class ReadAhead {
         return true;
     }
 
+    /** Appends an empty chunk. Returns false if the budget refuses it. */
     private boolean addChunk() {
         if (chunks.isEmpty()) {
             chunks.add(ByteBuffer.allocate(overflowed ? CHUNK_BYTES : PROBE_BYTES).limit(0));
@@ -65,7 +69,7 @@ final class ReadAhead {
         return true;
     }
 
-    /** Counts the bytes that have come. */
+    /** Returns the total bytes that {@link #fill} has read, including discarded ones. */
     long received() {
         return received;
     }
@@ -75,7 +79,7 @@ final class ReadAhead {
         return !chunks.isEmpty() && chunks.getLast().isDirect();
     }
 
-    /** Tells whether the client has closed its side. */
+    /** Tells whether {@link #fill} has reached the end of the client's input. */
     boolean hasEnded() {
         return ended;
     }
@@ -85,7 +89,10 @@ final class ReadAhead {
         return overflowed || (!chunks.isEmpty() && chunks.getFirst().hasRemaining());
     }
 
-    /** Moves the oldest bytes, and returns how many. */
+    /**
+     * Moves bytes of the oldest chunk to {@code into}, and returns their count. Throws after an {@link #overflow}. Call
+     * it only if {@link #hasInput} is true.
+     */
     int take(ByteBuffer into) throws ProtocolException {
         if (overflowed) {
             throw new ProtocolException("the pipeline is too long: this node keeps " + (budget.total() >> 20)
@@ -101,12 +108,13 @@ final class ReadAhead {
         return length;
     }
 
-    /** Drops what is kept and all that follows, so that the client can finish sending and read the reason. */
+    /** Discards the buffered and all later input, so that the client can finish sending and read the error. */
     void overflow() {
         clear();
         overflowed = true;
     }
 
+    /** Frees all chunks, and ends an {@link #overflow}. */
     void clear() {
         overflowed = false;
         while (!chunks.isEmpty()) {

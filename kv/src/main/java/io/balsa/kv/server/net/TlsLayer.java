@@ -13,23 +13,23 @@ import javax.net.ssl.SSLException;
 import io.balsa.kv.resp.Connector;
 
 /**
- * Encrypts and decrypts the bytes of one client. Only the handshake waits; renegotiation is refused. For the one thread
- * that has the connection.
+ * Encrypts and decrypts the bytes of one client, and refuses renegotiation. Only the handshake waits for input; a write
+ * blocks if {@link Wire#send} does. Only the thread that has the connection may call this class.
  */
 final class TlsLayer {
     /** Carries the bytes beneath TLS. */
     interface Wire {
         boolean isOpen();
 
-        /** Takes what has come, without waiting: how much, or -1 at the end. */
+        /** Reads available bytes without blocking. Returns their count, or -1 at the end of input. */
         int receive(ByteBuffer into) throws IOException;
 
-        /** Waits until there is something to read, the socket is closed, or the time is up. Off the loop's thread. */
+        /** Blocks until input arrives, the socket closes or the deadline passes. Not for the loop's thread. */
         void awaitInput(long deadlineNs);
 
         void send(ByteBuffer data) throws IOException;
 
-        /** Tells whether the client must take something before more is written. */
+        /** Tells whether output is buffered because the kernel did not take it. */
         boolean isCongested();
     }
 
@@ -38,7 +38,7 @@ final class TlsLayer {
     private final SSLEngine engine;
     private final Wire socket;
     private final ByteBuffer nothing = ByteBuffer.allocate(0);
-    /** These two stand ready to be read from. */
+    /** The input that is not yet decrypted. Between calls, it and {@code decrypted} are flipped for reading. */
     private final ByteBuffer received;
     private final ByteBuffer decrypted;
     private final ByteBuffer encrypted;
@@ -52,7 +52,10 @@ final class TlsLayer {
         encrypted = ByteBuffer.allocate(recordBytes);
     }
 
-    /** Makes the handshake; {@code computing} runs its costly steps. Off the loop's thread. */
+    /**
+     * Performs the handshake, whose costly steps {@code computing} runs. It blocks, so the loop's thread must not call
+     * it. A client that does not speak TLS gets a plain RESP error before this method throws.
+     */
     void handshake(SlowWork computing, long deadlineNs) throws IOException, TimeoutException {
         awaitBytes(deadlineNs);
         if (received.get(0) != HANDSHAKE_RECORD) {
@@ -72,14 +75,14 @@ final class TlsLayer {
         }
     }
 
-    /** Returns false when the handshake is complete. */
+    /** Performs the next step of the handshake. Returns false if the handshake was complete already. */
     private boolean step(SlowWork computing, long deadlineNs) throws IOException, TimeoutException {
         switch (engine.getHandshakeStatus()) {
             case NEED_TASK -> {
                 if (!computing.run(this::compute, deadlineNs)) {
                     throw new EOFException();
                 }
-                encrypt(nothing); // throws what the task has found
+                encrypt(nothing); // throws if the delegated task has failed
             }
             case NEED_WRAP -> encrypt(nothing);
             case NEED_UNWRAP, NEED_UNWRAP_AGAIN -> {
@@ -94,6 +97,7 @@ final class TlsLayer {
         return true;
     }
 
+    /** Runs one delegated task of {@code engine}. Returns false, without running it, if the socket is closed. */
     private boolean compute() {
         if (!socket.isOpen()) {
             return false;
@@ -102,6 +106,7 @@ final class TlsLayer {
         return true;
     }
 
+    /** Blocks until more bytes are in {@code received}. Throws at the end of input or at the deadline. */
     private void awaitBytes(long deadlineNs) throws IOException, TimeoutException {
         for (int length = receive(); length <= 0; length = receive()) {
             if (length < 0) {
@@ -120,8 +125,9 @@ final class TlsLayer {
     }
 
     /**
-     * Takes what has come: how much, or -1 at the end. Whole records stay behind only when {@code into} is filled. The
-     * caller must then read again, since the selector knows nothing of them.
+     * Decrypts available input without waiting for more. Returns the byte count, which may be 0, or -1 at the end of
+     * input. If {@code into} is filled, the caller must read again, since the selector does not report input that is
+     * buffered here.
      */
     int read(byte[] into) throws IOException {
         int length = 0;
@@ -146,7 +152,10 @@ final class TlsLayer {
         return length == 0 && ended ? -1 : length;
     }
 
-    /** TLS 1.3 lets a client ask for new keys at any time. */
+    /**
+     * Answers a TLS 1.3 key update if one is pending. Throws if the client renegotiates, or if an answer is due while
+     * the socket is congested.
+     */
     private void answerControlMessage() throws IOException {
         final SSLEngineResult.HandshakeStatus status = engine.getHandshakeStatus();
         if (status == SSLEngineResult.HandshakeStatus.NOT_HANDSHAKING || engine.isInboundDone()) {
@@ -158,6 +167,7 @@ final class TlsLayer {
         encrypt(nothing);
     }
 
+    /** Encrypts and sends all of {@code data}. */
     void write(ByteBuffer data) throws IOException {
         while (data.hasRemaining()) {
             if (!encrypt(data)) {
@@ -166,7 +176,7 @@ final class TlsLayer {
         }
     }
 
-    /** Tells the client that nothing follows. */
+    /** Sends {@code close_notify} or a pending alert, and ignores a failure to do so. The socket stays open. */
     void close() {
         engine.closeOutbound();
         try {
@@ -179,6 +189,7 @@ final class TlsLayer {
         }
     }
 
+    /** Appends available input to {@code received}. Returns the byte count, or -1 at the end of input. */
     private int receive() throws IOException {
         if (received.remaining() == received.capacity()) {
             throw new SSLException("a record is longer than TLS allows");
@@ -190,7 +201,7 @@ final class TlsLayer {
         }
     }
 
-    /** Returns false when no whole record has come. */
+    /** Decrypts one record into {@code decrypted}. Returns false if none was consumed, as when it is incomplete. */
     private boolean decrypt() throws SSLException {
         if (!received.hasRemaining()) {
             return false;
@@ -202,7 +213,7 @@ final class TlsLayer {
         }
     }
 
-    /** Sends one record; returns false when there was none to send. */
+    /** Encrypts and sends the next part of {@code data}, or a control message. Returns false if nothing was sent. */
     private boolean encrypt(ByteBuffer data) throws IOException {
         final SSLEngineResult result = engine.wrap(data, encrypted.clear());
         if (result.getStatus() == SSLEngineResult.Status.BUFFER_OVERFLOW) {

@@ -22,7 +22,10 @@ final class Settlement {
         return clock.toSystemNs(clock.nowNs() + TIMEOUT_NS);
     }
 
-    /** Copies the refusal at {@code position} to the later writes, since a session executes its numbers in order. */
+    /**
+     * Copies the refusal at {@code position} to the later unanswered writes that this member has numbered, since a
+     * session executes its numbers in order.
+     */
     static void refuseAfter(List<Slot> slots, int position) {
         for (final Slot later : slots.subList(position + 1, slots.size())) {
             if (later.isNumberedHere()) {

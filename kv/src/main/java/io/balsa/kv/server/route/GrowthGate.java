@@ -83,7 +83,7 @@ public final class GrowthGate {
         }
     }
 
-    /** Records that the store is full, and returns the OOM error for a refused write. */
+    /** Reports a refused write to {@code fullness}, and returns its OOM error. */
     public KvReply.Failure refusal() {
         fullness.update(machine.heapBytes(), limit(), true, System.nanoTime());
         return new KvReply.Failure(KvReply.Code.OOM, "command not allowed: the state takes "

@@ -89,7 +89,10 @@ public final class LevelGate {
         }
     }
 
-    /** Waits until level {@code needed} is committed and returns null, or returns an error that names {@code what}. */
+    /**
+     * Waits until level {@code needed} is committed and returns null. Otherwise returns a final error that names
+     * {@code what} if the group lacks an upgrade, or else a temporary error.
+     */
     public KvReply.Failure await(String what, int needed, long deadlineNs) {
         return refusal(what, needed, awaitLevel(needed, deadlineNs));
     }

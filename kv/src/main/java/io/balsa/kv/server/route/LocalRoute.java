@@ -63,8 +63,8 @@ public final class LocalRoute implements Route {
     }
 
     /**
-     * Sets the caller of later calls. While the store has no users, a holder of the cluster key is logged as anonymous,
-     * so that programs of level 1 can read the log.
+     * Sets the caller of later calls. Until the users are first changed, a holder of the cluster key is logged as
+     * anonymous, so that programs of level 1 can read the log.
      */
     @Override
     public void actFor(Caller next) {

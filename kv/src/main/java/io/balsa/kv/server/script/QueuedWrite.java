@@ -28,8 +28,9 @@ final class QueuedWrite extends ReplicaCall {
     boolean hasWaited;
     /** The next write of its round, while that waits for this one. The order's lock guards it and those below. */
     QueuedWrite next;
+    /** Whether the {@link WriteOrder} has dealt with this write, so that its successor may proceed. */
     boolean hasPassed;
-    /** What the round may still take; used up by a refusal, which nothing may overtake. */
+    /** The round's remaining byte budget. A refusal sets it to 0, so that no later write overtakes the refused one. */
     long roundBytes = ROUND_BYTES;
     private final AtomicBoolean isClaimed = new AtomicBoolean();
 
@@ -46,7 +47,7 @@ final class QueuedWrite extends ReplicaCall {
         return result instanceof Result.Answered(KvReply reply) && reply.equals(Effects.OUTDATED);
     }
 
-    /** Takes the write for the log, unless its caller has given up. */
+    /** Claims this write, to propose or to cancel it. Returns false if it was claimed already. */
     boolean claim() {
         return !isClaimed.getAndSet(true);
     }
@@ -56,11 +57,12 @@ final class QueuedWrite extends ReplicaCall {
         isClaimed.set(false);
     }
 
+    /** Tells whether this write is claimed, which before its proposal means that its caller has given up. */
     boolean isGivenUp() {
         return isClaimed.get();
     }
 
-    /** Passes on the result of the entry. The pipeline submits an outdated script again, with all behind it. */
+    /** Completes this write with {@code result}. Outdated effects become a refusal that the pipeline retries. */
     void take(Result result) {
         complete(isOutdated(result) ? new Result.Refused(Effects.OUTDATED, true) : result);
     }

@@ -25,7 +25,10 @@ final class WriteOrder {
     private boolean holds;
     private volatile boolean isActive;
 
-    /** Creates an inactive order; {@code onSettled} runs whenever the outcome of a listed entry becomes known. */
+    /**
+     * Creates an inactive order; {@code onSettled} runs after the outcome of each listed entry that was not refused at
+     * once.
+     */
     WriteOrder(LocalRoute local, InFlight inFlight, LongSupplier clockNs, Runnable onSettled) {
         this.local = local;
         this.inFlight = inFlight;
