@@ -160,6 +160,7 @@ public final class ClientPort implements AutoCloseable {
             return answer(node.raft(), query, function);
         }
 
+        /** Returns the settings that all groups share, so that {@link ClientPort#add} can refuse a change of them. */
         private List<Object> settings() {
             return List.of(keys, bufferDirectory, maxBufferBytes);
         }
@@ -235,6 +236,7 @@ public final class ClientPort implements AutoCloseable {
         more.groups().forEach(this::serve);
     }
 
+    /** Serves {@code next} in place of an earlier node of its group. Only a hosted member is dropped when it ends. */
     @SuppressWarnings("FutureReturnValueIgnored") // the action only tidies up
     private void serve(Served next) {
         synchronized (served) {

@@ -44,7 +44,10 @@ public record GroupMembers(int leader, long term, String clusterId, Durability d
         /** The member holds the log without a vote. */
         LEARNER;
 
-        /** Returns whether the group's majority depends on such a member. */
+        /**
+         * Returns whether such a member was a voter before any change under way: {@link #VOTER} or {@link #LEAVING}. It
+         * is false for {@link #JOINING}, even in the joint phase, when that member counts towards the new majority.
+         */
         public boolean votes() {
             return this == VOTER || this == LEAVING;
         }

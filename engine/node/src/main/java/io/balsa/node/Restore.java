@@ -52,7 +52,8 @@ public final class Restore {
      * Describes what a restored group begins with.
      *
      * @param clusterId of the new group, for {@link BalsaNode#clusterId}
-     * @param index the last entry that the state covers; the new log begins after it
+     * @param index the new number of the last entry that the state covers; the new log begins after it. It lies far
+     *     above the backup's index, so that new sessions do not get the ids of the old group's
      * @param term that entry's term
      * @param founding the random number that was drawn when the first members were restored; see
      *     {@link Restore#founding}

@@ -28,7 +28,7 @@ public final class CommandEncoder {
         return buffer;
     }
 
-    /** Sets the caller that later commands name. */
+    /** Sets the caller that {@link #open}, {@link #close} and {@link #execute} name from now on. */
     public void actFor(Caller next) {
         caller = next;
     }
@@ -39,7 +39,7 @@ public final class CommandEncoder {
             : asUser.wrapAndApplyHeader(buffer, 0, header).user(caller.user()).password(caller.password()).limit();
     }
 
-    /** Encodes a change of users, and returns its length. */
+    /** Encodes a change of users, without the prefix that names the caller, and returns its length. */
     public int change(UsersChange change) {
         final byte[] bytes = change.bytes();
         return new ChangeUsersEncoder().wrapAndApplyHeader(buffer, 0, header).putChange(bytes, 0, bytes.length).limit();
@@ -57,7 +57,11 @@ public final class CommandEncoder {
         return close.limit();
     }
 
-    /** Encodes {@code command} as number {@code sequence} of session {@code client}, and returns the encoded length. */
+    /**
+     * Encodes {@code command} as number {@code sequence} of session {@code client}, and returns the encoded length.
+     *
+     * @param acknowledged the client has the replies up to and including this number, so the store may drop them
+     */
     public int execute(long client, long sequence, long acknowledged, Command command) {
         if (buffer.capacity() > KEPT_BYTES) {
             // One large value must not cost its connection that much memory for good.

@@ -2,7 +2,10 @@ package io.balsa.raft.internal.apply;
 
 import java.util.Arrays;
 
-/** Estimates from the latest looks how long each one delays those behind it. It belongs to the loop. */
+/**
+ * Estimates how long a {@link Look}, a read-only function that runs between two commands, delays the looks behind it.
+ * The estimate comes from the latest ones. It belongs to the loop.
+ */
 final class LookTimes {
     private static final int KEPT = 16;
 

@@ -33,6 +33,7 @@ public final class TimedCall<R> extends ApplyCall<R> {
         }
     }
 
+    /** Returns true for time and session entries, which reach the state machine although they are no plain commands. */
     @Override
     boolean isFor(byte entryKind) {
         return entryKind == RaftLog.TIME || super.isFor(entryKind);

@@ -21,9 +21,9 @@ import io.balsa.kv.store.Caller;
  * Sends the short rounds of many clients to the leader together. A sender thread writes all waiting rounds to one
  * connection, as one shared batch, and hands out the answers. Rounds that come meanwhile go with the next shared batch.
  *
- * <p>Each call keeps its client's session and number, and a shared batch serves one user. Reads are sent apart from
- * writes, so they wait for no commit. Retries are left to the client's pipeline, on a connection of its own. For any
- * thread.
+ * <p>Each call keeps its client's session and number, and a shared batch serves one user. Read-only rounds are sent
+ * apart from those that write, so they wait for no commit. Retries are left to the client's pipeline, on a connection
+ * of its own. For any thread.
  */
 final class ForwardBatcher {
     /** The usual limit on senders for each {@link Kind}. More would shorten the wait, but send smaller batches. */
@@ -60,7 +60,7 @@ final class ForwardBatcher {
         (sender, full) -> Thread.ofVirtual().name("resp-forward").start(sender));
     private final Map<Kind, RoundQueue> queues = new HashMap<>();
     private volatile boolean hasNewRounds;
-    /** The latest of the clients' deadlines. Each client enforces its own. */
+    /** The deadline of the round that was added last, which a new batch takes. Each client enforces its own. */
     private volatile long deadlineNs;
 
     /** Makes the batcher; {@code leader} opens a route to the leader by a deadline. */

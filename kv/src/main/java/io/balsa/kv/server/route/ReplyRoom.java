@@ -49,7 +49,8 @@ public final class ReplyRoom {
     }
 
     /**
-     * Runs {@code read} within the budget and returns its result, or a refusal for lack of memory.
+     * Calls {@link #endExpecting}, then runs {@code read} within the budget. Returns its result, or a refusal for lack
+     * of memory.
      *
      * @param read asks its argument for memory as it goes. It may run again, and must hold no view between runs
      */
@@ -152,7 +153,10 @@ public final class ReplyRoom {
         return held > 0;
     }
 
-    /** Reserves memory for a reply that the leader has begun to send, and tells whether it succeeded. */
+    /**
+     * Reserves memory for a reply that the leader has begun to send, and tells whether it succeeded. It may block or
+     * fail only while nothing is held for that reply. After that it overdraws the budget, as {@link #cover} does.
+     */
     public boolean receive(long bytes) {
         if (held == 0) {
             return await(bytes);

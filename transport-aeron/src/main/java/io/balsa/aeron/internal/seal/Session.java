@@ -112,7 +112,11 @@ final class Session {
         return outgoing.position(0).limit(length + Envelope.OVERHEAD);
     }
 
-    /** Authenticates {@code received} and decrypts it in place. Returns empty on success, or the reason to drop it. */
+    /**
+     * Authenticates the datagram between 0 and the position of {@code received}, and decrypts it in place. Returns
+     * empty on success, or the reason to drop it. Even an authentic one is dropped if it is a replay, if the key is
+     * revoked or does not cover its stream, or once {@link #isGivenUp} is true.
+     */
     Optional<DropReason> open(ByteBuffer received) {
         final int length = received.position();
         if (length < Envelope.OVERHEAD || isGivenUp()) {
