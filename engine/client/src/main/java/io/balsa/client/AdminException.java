@@ -20,7 +20,10 @@ public final class AdminException extends ClientException {
         this.refusal = refusal;
     }
 
-    /** Returns whether the key lacks the right, or the ports serve another group; {@link #kind} tells more. */
+    /**
+     * Returns whether the call was refused for any reason, such as a wrong request, a key that lacks the right, or
+     * ports that serve another group; {@link #kind} tells more.
+     */
     public boolean isRefusal() {
         return refusal;
     }

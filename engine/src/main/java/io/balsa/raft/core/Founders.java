@@ -24,11 +24,13 @@ record Founders(int... voters) implements Configuration {
         return false;
     }
 
+    /** Accepts every storage id, since none is listed for a founder. */
     @Override
     public boolean isStoreOf(int server, long storeId) {
         return true;
     }
 
+    /** Returns this configuration, as {@link #settled} does, since it describes no change. */
     @Override
     public Configuration joint() {
         return this;

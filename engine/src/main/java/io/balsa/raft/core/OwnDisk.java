@@ -39,8 +39,8 @@ final class OwnDisk {
     }
 
     /**
-     * Records whether unforced entries have used up the log's memory. This applies if entries count before they are
-     * forced.
+     * Records whether unforced entries have used up the log's memory. While they have, the disk counts as making no
+     * progress, even if the persisted index rises. This applies if entries count before they are forced.
      */
     void fallBehind(boolean isBehind) {
         busy = isBehind;
@@ -51,7 +51,10 @@ final class OwnDisk {
         leadsSinceNs = nowNs;
     }
 
-    /** Checks the disk's progress. Call it in every cycle. */
+    /**
+     * Restarts the stall timer if the persisted index has changed or is the last index, unless the disk is behind (see
+     * {@link #fallBehind}). Call it in every cycle.
+     */
     void poll(long nowNs) {
         if (!busy && (log.persistedIndex() != persistedIndex || log.persistedIndex() == log.lastIndex())) {
             persistedIndex = log.persistedIndex();

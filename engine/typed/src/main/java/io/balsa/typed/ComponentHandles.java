@@ -29,8 +29,8 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
     }
 
     /**
-     * Returns a handle {@code (CborInput) type}, which reads the value if its name comes next, or else gives the absent
-     * one.
+     * Returns a handle {@code (CborInput) type}, which reads the value if its name comes next and is buffered already,
+     * or else gives the absent one.
      */
     MethodHandle reader() throws ReflectiveOperationException {
         final String method = switch (widened().getName()) {
@@ -116,7 +116,10 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         }
     }
 
-    /** Reads this component if its name comes next. Like the other readers, it otherwise returns the absent value. */
+    /**
+     * Reads this component if its name comes next and is buffered already. Like the other readers, it otherwise returns
+     * the absent value.
+     */
     long readInteger(CborInput in) {
         if (!in.skipBuffered(name)) {
             return 0;
@@ -173,6 +176,7 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         return Double.compare(remade, given) == 0;
     }
 
+    /** Compares by content, as {@link Differences#first} does. An empty optional matches a null {@code given}. */
     boolean isSame(@Nullable Object remade, @Nullable Object given) {
         return remade == given || Differences.first(given, remade, "") == null;
     }

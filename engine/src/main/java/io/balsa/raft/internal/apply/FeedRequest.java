@@ -45,7 +45,10 @@ final class FeedRequest {
         return index > from.index();
     }
 
-    /** Answers with what is gathered. A consumer hears {@code Gone} only once it has all entries before that place. */
+    /**
+     * Answers with what is gathered; {@code origin} becomes the {@code clusterId} of the batch's position. A consumer
+     * hears {@code Gone} only once it has all entries before that place.
+     */
     void finish(long origin) {
         final Feed<byte[]> answer = gone != null && !hasMoved() ? new Feed.Gone<>(gone)
             : new Feed.Batch<>(entries, new Feed.Position(origin, index, term));
@@ -54,6 +57,7 @@ final class FeedRequest {
         NodeThread.leaveUserCode();
     }
 
+    /** Fails {@code outcome} with a {@link RaftException} that gives {@code reason}. */
     void refuse(String reason) {
         outcome.completeExceptionally(new RaftException("no feed after entry " + from.index() + ": " + reason));
     }

@@ -59,11 +59,13 @@ public class RealDisk implements Disk {
         }
     }
 
+    /** Faults the pages in for writing, and returns false if the system has no call for that. */
     @Override
     public boolean mapPages(FileChannel channel, long mapping, int from, int to) throws IOException {
         return linux && ChronicleLibrary.mapPages(mapping, from, to);
     }
 
+    /** Returns true on Linux if a seccomp filter may forbid {@link #isCached} to query the page cache. */
     @Override
     public boolean isCacheHidden() {
         return linux && !CallFilter.IS_ABSENT;
@@ -84,6 +86,7 @@ public class RealDisk implements Disk {
         ChronicleLibrary.loadPages(mapping, from, to);
     }
 
+    /** Returns whether the file has one hard link and this process does not map it; false without native allocation. */
     @Override
     public boolean isUnshared(Path file) throws IOException {
         return linux && FileSpace.canAllocate() && FileSpace.isUnshared(file);

@@ -38,6 +38,7 @@ final class RunWriter {
     private final NanoClock clock;
     private final Consumer<IOException> onRefusal;
     private final Consumer<IOException> onError;
+    /** The length of a run's datagrams. It grows when {@link #send} is given a longer one. */
     private int fullLength;
     /** The gathered datagrams. It is null until the first run, which most sockets of a follower never have. */
     private ByteBuffer run;
@@ -162,6 +163,10 @@ final class RunWriter {
         return Result.SENT;
     }
 
+    /**
+     * Ignores an unreachable port. While the option is set, any other failure except a missing route is a suspected
+     * refusal, and clears the option. The rest go to {@code onError}.
+     */
     private void onFailure(IOException failure) {
         suspectedRefusal = null;
         if (failure instanceof PortUnreachableException) {
