@@ -1,6 +1,11 @@
 package io.balsa.raft.core;
 
-/** Implements the rules for leaders: accepts commands and reads, replicates, commits, and decides when to step down. */
+/**
+ * Implements the rules for leaders: accepts commands and reads, replicates, commits, and decides when to step down.
+ *
+ * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. A <i>round</i> is the number by which an
+ * answer shows when its AppendEntries was sent (see {@code Rounds}).
+ */
 final class Leadership {
     private final RaftState state;
     private final LogTerms log;
@@ -80,7 +85,10 @@ final class Leadership {
         return removedNs != 0 && nowNs - removedNs >= 2 * settings.electionTimeoutNs();
     }
 
-    /** Ends a cycle: advances membership changes and leadership transfers, replicates, and confirms reads. */
+    /**
+     * Ends a cycle: advances membership changes and leadership transfers, replicates, and confirms reads. It starts a
+     * transfer by itself once this leader's removal is committed, or a voter of higher priority is due.
+     */
     void onTime(long nowNs) {
         reconfiguration.onTime(nowNs);
         if (removedNs == 0 && reconfiguration.isRemoved()) {
@@ -110,6 +118,7 @@ final class Leadership {
         return reconfiguration.waitsForRoom() ? nowNs : replication.dueNs(nowNs);
     }
 
+    /** Brings the next heartbeats forward. They leave in {@code onTime}. */
     void hastenHeartbeats() {
         replication.hastenHeartbeats();
     }
@@ -187,7 +196,10 @@ final class Leadership {
         return Math.max(state.commitIndex, firstIndexOfTerm);
     }
 
-    /** Handles a successful answer to AppendEntries, which may extend the lease and advance the commit index. */
+    /**
+     * Handles a successful answer to AppendEntries, which may extend the lease and advance the commit index. A peer
+     * that answers with {@code voter} false counts toward no majority.
+     */
     void onAppendSuccess(int row, long round, long matchIndex, long verifiedIndex, boolean voter, long nowNs) {
         final boolean countsAgain = onStanding(row, voter, verifiedIndex, nowNs);
         rounds.onEcho(row, round);
@@ -197,7 +209,10 @@ final class Leadership {
         }
     }
 
-    /** Handles a follower's rejection of {@code prevLogIndex}. */
+    /**
+     * Handles a follower's rejection of {@code prevLogIndex}. The rejection still counts as an echo of {@code round},
+     * but extends no lease.
+     */
     void onAppendRejection(int row, long round, long prevLogIndex, long lastLogIndex, TermRuns runs, boolean voter,
                            long nowNs) {
         onStanding(row, voter, lastLogIndex, nowNs);

@@ -6,6 +6,9 @@ import java.util.Arrays;
  * Says until when no later term can have a leader, so that this one may read without a round (thesis §6.4.1). A
  * follower that echoes a round has made a {@link VotePromise} after that round began. The lease ends nine tenths of the
  * promised length after the newest round that a majority has echoed; the last tenth is for clocks of different rates.
+ *
+ * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. {@code Rounds} numbers each round of
+ * messages by the time of its start.
  */
 final class Lease implements Rows.Table {
     static final long NONE = Long.MIN_VALUE;
@@ -79,7 +82,8 @@ final class Lease implements Rows.Table {
 
     /**
      * Appends a no-op after a failed hand-over, unless another entry has followed. The server that was called campaigns
-     * only with the log of that moment, so it cannot win once a later entry is committed.
+     * only with the log of that moment, so it cannot win once a later entry is committed. It does nothing if leases are
+     * off or the log lacks room.
      */
     void recover() {
         if (calledIndex == log.lastIndex() && group.leaseNs() > 0 && effects.mayAppendNoOp()) {
@@ -93,7 +97,11 @@ final class Lease implements Rows.Table {
         droppedRound = rounds.current();
     }
 
-    /** Returns when the lease ends, or {@link #NONE}. */
+    /**
+     * Returns when the lease ends, which may be in the past. Returns {@code NONE} if leases are off, if no majority has
+     * promised under the newest configuration and since the last {@code drop}, or if no entry after the last TimeoutNow
+     * is committed.
+     */
     long endNs() {
         final boolean isCurrent = configurationIndex == group.newestIndex() || electorate.others() == 0;
         if (group.leaseNs() == 0 || !isCurrent || state.commitIndex <= calledIndex) {

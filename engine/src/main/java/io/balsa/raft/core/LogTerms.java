@@ -33,7 +33,10 @@ public final class LogTerms {
         resetTo(index, term);
     }
 
-    /** Adds a run of durable entries of one term. Call it in index order, before the core starts. */
+    /**
+     * Adds a run of durable entries of one term. Call it in index order, before the core starts. Throws
+     * {@code SafetyViolation} if the run is empty, does not directly follow the last entry, or has a lower term.
+     */
     public void recovered(long term, long firstIndex, long lastIndexOfRun) {
         if (firstIndex != lastIndex + 1 || lastIndexOfRun < firstIndex || term < lastTerm()) {
             throw new SafetyViolation("recovered log has run " + firstIndex + ".." + lastIndexOfRun + " of term " + term
@@ -45,7 +48,8 @@ public final class LogTerms {
 
     /**
      * Reconciles the log with the durable snapshot that ends at {@code (index, term)}. Call it after
-     * {@link #recovered}. A log without that entry is left from an interrupted installation, and is discarded.
+     * {@link #recovered}. A log without that entry is left from an interrupted installation, and is discarded. Throws
+     * {@code SafetyViolation} if the snapshot ends before the base.
      *
      * @return true if the entries were discarded; the caller must then reset the stored log too
      */
@@ -87,12 +91,14 @@ public final class LogTerms {
         return index >= baseIndex() && index <= lastIndex && termAt(index) == term;
     }
 
+    /** Returns the term at {@code index}, which must lie between the base and the last entry, inclusive. */
     long termAt(long index) {
         assert baseIndex() <= index && index <= lastIndex
             : index + " is not in the log " + baseIndex() + ".." + lastIndex;
         return runTerm[runOf(index)];
     }
 
+    /** Adds {@code count} entries of {@code term}, which are not persisted yet. */
     void append(long term, long count) {
         assert term >= lastTerm() : "terms never fall along the log: " + lastTerm() + " then " + term;
         if (term != lastTerm() || runs == 1) { // the base's own run ends with it
@@ -106,6 +112,10 @@ public final class LogTerms {
         lastIndex += count;
     }
 
+    /**
+     * Removes the entries from {@code index} on, which must be above the base, and caps {@code persistedIndex} at the
+     * new end.
+     */
     void truncateFrom(long index) {
         assert baseIndex() < index && index <= lastIndex;
         lastIndex = index - 1;
@@ -115,7 +125,10 @@ public final class LogTerms {
         persistedIndex = Math.min(persistedIndex, lastIndex);
     }
 
-    /** Forgets what is before {@code index}, which becomes the base. */
+    /**
+     * Forgets what is before {@code index}, which becomes the base. An index at or below the present base changes
+     * nothing.
+     */
     void compactTo(long index) {
         if (index <= baseIndex()) {
             return;
@@ -200,6 +213,7 @@ public final class LogTerms {
         return run == runs - 1 ? lastIndex : runFirst[run + 1] - 1;
     }
 
+    /** Returns the number of the run that holds {@code index}, or 0 for an index below the base. */
     private int runOf(long index) {
         int low = 0;
         int high = runs - 1;

@@ -5,6 +5,8 @@ import java.util.Arrays;
 /**
  * Figure 2, "Volatile state on leaders", one row per other server, and how each is being replicated to:
  * <em>probing</em> for the last common entry with one message at a time, or <em>streaming</em> without waiting.
+ *
+ * <p>A row is the index that {@code Rows} gives a peer in all arrays and masks.
  */
 final class Peers implements Rows.Table {
     /** The value of {@link #lossIndex} until the peer has said whether it is a voter. */
@@ -36,6 +38,7 @@ final class Peers implements Rows.Table {
     final long[] stalledNs = new long[Rows.MAX];
     /** When entries, or an empty message in their place, were last sent. */
     final long[] sentNs = new long[Rows.MAX];
+    /** The time from which the interval to the peer's next heartbeat counts. */
     final long[] heartbeatNs = new long[Rows.MAX];
     /** When the peer last answered in this term; before its first answer, when this server began to lead it. */
     final long[] heardNs = new long[Rows.MAX];
@@ -87,6 +90,7 @@ final class Peers implements Rows.Table {
         return rows.id(row);
     }
 
+    /** Returns the longest round-trip time among {@code followerRows}, or 0 if none is known. */
     long longestRoundTripNs() {
         long longestNs = 0;
         for (int row = 0; row < count(); row++) {
@@ -97,7 +101,8 @@ final class Peers implements Rows.Table {
 
     /**
      * Resets all rows after an election: {@code nextIndex} is just past the leader's log, and {@code matchIndex} is 0
-     * (Figure 2).
+     * (Figure 2). Every peer starts out probed, counted as a voter, and heard at {@code nowNs}. What was known of its
+     * loss, readiness, applied index and round trip is kept.
      *
      * @param longAgoNs a time so far back that the first probes are due at once
      */
@@ -117,7 +122,10 @@ final class Peers implements Rows.Table {
         Arrays.fill(toldIndex, 0);
     }
 
-    /** Initializes the row of a follower that was added after this leader's election. */
+    /**
+     * Initializes the row of a follower that was added after this leader's election. {@code longAgoNs} is so far back
+     * that its probe and heartbeat are due at once.
+     */
     void meet(int row, long leaderLastIndex, long nowNs, long longAgoNs) {
         nextIndex[row] = leaderLastIndex + 1;
         probedIndex[row] = leaderLastIndex + 1;

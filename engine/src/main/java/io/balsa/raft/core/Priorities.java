@@ -8,6 +8,8 @@ import java.util.Arrays;
  *
  * <p>Each attempt doubles the wait for that voter, up to five minutes, until this server has seen it lead for ten
  * timeouts. So a favourite that cannot win, or falls as soon as it leads, pauses the group less and less often.
+ *
+ * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
 final class Priorities implements Rows.Table {
     private static final int TIMEOUTS = 10;
@@ -48,7 +50,10 @@ final class Priorities implements Rows.Table {
         Arrays.fill(readySinceNs, NOT_READY);
     }
 
-    /** Returns the row of the voter that should lead now, or -1. A leader asks in every cycle. */
+    /**
+     * Returns the row of the voter that should lead now, or -1. A leader asks in every cycle. The call also samples
+     * whether each preferred voter is ready: it says so, counts as a voter, and keeps pace with the log.
+     */
     int due(long nowNs) {
         if (watchedRows != group.preferredRows()) {
             watchedRows = group.preferredRows();

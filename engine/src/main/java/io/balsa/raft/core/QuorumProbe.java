@@ -6,9 +6,15 @@ package io.balsa.raft.core;
  *
  * <p>A server is present if it has just echoed a round that began after the quorum probe did, holds the log as it was
  * then, and has room for more. What a new leader assumes of its peers is no evidence.
+ *
+ * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. A <i>round</i> is the send time that an
+ * AppendEntries carries and its answer echoes.
  */
 final class QuorumProbe {
-    /** How a quorum probe stands. Each result but {@link #OPEN} ends it. */
+    /**
+     * Tells how a quorum probe stands: {@code OPEN} while it waits, {@code PRESENT} once both majorities are there, and
+     * {@code ABSENT} if one is missing after an election timeout and a round trip.
+     */
     enum Result {
         OPEN, PRESENT, ABSENT
     }
@@ -22,6 +28,7 @@ final class QuorumProbe {
     private final Rounds rounds;
     private final long timeoutNs;
     private final long heartbeatNs;
+    /** The first round whose echo counts for the probe, or {@code NONE} if no probe is under way. */
     private long ticket = NONE;
     private long neededIndex;
     private long deadlineNs;
@@ -72,6 +79,10 @@ final class QuorumProbe {
         return present ? Result.PRESENT : Result.ABSENT;
     }
 
+    /**
+     * Returns whether most of {@code servers} are present. This server always is, and so are newcomers unless
+     * {@code needsNewcomers} is set.
+     */
     private boolean isMajority(int[] servers, Configuration wanted, boolean needsNewcomers, long nowNs) {
         int present = 0;
         for (final int server : servers) {
@@ -82,6 +93,10 @@ final class QuorumProbe {
         return present > servers.length / 2;
     }
 
+    /**
+     * Returns whether the peer is present, as the class comment defines it. It must also count as a voter, unless it is
+     * a newcomer.
+     */
     private boolean isPresent(int row, boolean isNewcomer, long nowNs) {
         // Rounds are named by this leader's clock. An early answer does not last while the probe waits for others.
         final long oldestRound = Math.max(ticket, nowNs - 2 * (heartbeatNs + peers.roundTripNs[row]));

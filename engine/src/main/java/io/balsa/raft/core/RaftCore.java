@@ -10,6 +10,9 @@ import java.util.random.RandomGenerator;
  * <p>One thread at a time. Every input carries the time, in nanoseconds of one monotonic clock that starts at 0 or
  * above: rounds are named by it. A driver passes all inputs of a cycle and then calls {@link #onTime} once: answers and
  * entries leave there, so that one message stands for everything that arrived together.
+ *
+ * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. The parameters {@code from} and
+ * {@code server} are ids. A <i>round</i> is the send time that an AppendEntries carries and its answer echoes.
  */
 public final class RaftCore {
     /** {@link #propose} and {@link #requestRead} return this on a server that does not lead. */
@@ -162,6 +165,7 @@ public final class RaftCore {
             ? election.leaderIsGoneNs() : Long.MAX_VALUE;
     }
 
+    /** Returns whether this server has the right to vote, and its place in the group lets it campaign. */
     private boolean mayLead() {
         return state.voter && group.mayLead();
     }
@@ -235,7 +239,8 @@ public final class RaftCore {
     }
 
     /**
-     * Assigns the next index of the leader's log to a command. The caller appends the command's bytes there.
+     * Assigns the next index of the leader's log to a command. The caller appends the command's bytes there. A leader
+     * that is leaving assigns one too, so check {@code takesCommands} first.
      *
      * @return its index, or {@link #NOT_LEADER}
      */
@@ -325,7 +330,10 @@ public final class RaftCore {
         end();
     }
 
-    /** Handles TimeoutNow: a voter campaigns at once if its log ends where the leader's does (thesis §3.10). */
+    /**
+     * Handles TimeoutNow: a voter campaigns at once if its log ends where the leader's does (thesis §3.10). The call is
+     * ignored unless {@code from} is the known leader of the current term.
+     */
     public void onTimeoutNow(int from, long term, long lastLogIndex, long lastLogTerm, long nowNs) {
         begin();
         if (term == state.currentTerm && from == state.leaderId && mayLead() && group.isVoter()
@@ -345,7 +353,10 @@ public final class RaftCore {
         end();
     }
 
-    /** Handles an AppendEntries RPC, or a heartbeat. A rejection leaves at once, and a success in {@link #onTime}. */
+    /**
+     * Handles an AppendEntries RPC, or a heartbeat. A rejection leaves at once, and a success in {@link #onTime}. A
+     * message from another founding of the group gets no answer; see {@code isOfAnotherFounding}.
+     */
     public void onAppendEntries(int from, long term, long round, long prevLogIndex, long prevLogTerm,
                                 long leaderCommit, EntryBatch entries, long nowNs) {
         if (isOfAnotherFounding(term)) {
@@ -403,7 +414,8 @@ public final class RaftCore {
     }
 
     /**
-     * Handles the term and the sender of an InstallSnapshot RPC (Figure 13). The caller stores the bytes.
+     * Handles the term and the sender of an InstallSnapshot RPC (Figure 13). The caller stores the bytes. Unless the
+     * message is stale or from another founding, this server follows {@code from} and restarts its election timer.
      *
      * @return whether {@code from} leads the current term; otherwise the caller must discard the bytes
      */
@@ -493,7 +505,10 @@ public final class RaftCore {
         rights.onTermOf(from, term);
     }
 
-    /** Records a member's last entry, whether it votes, and whether it waits for {@link UnsafeRecovery}. */
+    /**
+     * Records a member's last entry, whether it votes, and whether it waits for {@link UnsafeRecovery}. The last
+     * missing report may begin that recovery.
+     */
     public void onMember(int from, long lastLogIndex, long lastLogTerm, boolean votes, boolean recovers) {
         begin();
         rights.onMember(from, lastLogIndex, lastLogTerm, votes, recovers);
@@ -517,10 +532,12 @@ public final class RaftCore {
         end();
     }
 
+    /** Tells {@code Invariants} that an input begins. */
     private void begin() {
         invariants.beginInput();
     }
 
+    /** Checks the invariants after an input. */
     private void end() {
         invariants.endInput();
     }
@@ -553,6 +570,7 @@ public final class RaftCore {
         return state.voter;
     }
 
+    /** Returns the id of the server that has this server's vote in the current term, or -1. */
     public int votedFor() {
         return state.votedFor;
     }
@@ -580,6 +598,7 @@ public final class RaftCore {
         return log.persistedIndex();
     }
 
+    /** Returns the term at {@code index}, which must be in the log or directly before its first entry. */
     public long termAt(long index) {
         return log.termAt(index);
     }

@@ -9,6 +9,8 @@ package io.balsa.raft.core;
  * the leader learns of the loss, if the leader's term is at least that of all others. It is safe once both it and a
  * majority without it hold that entry. Each candidate that it voted for has reached the term of that vote, so the
  * others' terms bound its votes: it never votes in those terms again.
+ *
+ * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
 final class Readmission implements Rows.Table {
     private final RaftState state;
@@ -47,7 +49,10 @@ final class Readmission implements Rows.Table {
         return pending;
     }
 
-    /** Returns whether this server still waits to hear the term of the member in {@code row}. */
+    /**
+     * Returns whether this server still waits to hear the term of the member in {@code row}. Only a waiting server that
+     * lost its vote does, and only for voters.
+     */
     boolean awaitsTermOf(int row) {
         return pending && forgotVotes && (unheardRows() & 1L << row) != 0;
     }
@@ -85,11 +90,15 @@ final class Readmission implements Rows.Table {
         return highest;
     }
 
+    /** Returns the mask of the other voters whose terms have not been reported yet. */
     private long unheardRows() {
         return electorate.others() & ~heardRows;
     }
 
-    /** Makes this server a voter. It may have voted in this term before, so that vote counts as spent. */
+    /**
+     * Ends the wait and makes this server a voter, in memory only. If it lost its vote, its vote in the current term
+     * counts as spent.
+     */
     void complete() {
         pending = false;
         vote();

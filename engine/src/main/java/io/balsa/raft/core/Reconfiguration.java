@@ -15,6 +15,8 @@ import java.util.Arrays;
  *
  * {@link CatchUp} says who is close. A server that lost its promises is never close, since it could not vote.
  * {@link QuorumProbe} says whether both majorities are there.
+ *
+ * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
 final class Reconfiguration implements Rows.Table {
     private final RaftState state;
@@ -63,7 +65,10 @@ final class Reconfiguration implements Rows.Table {
         newStore[row] = storeId;
     }
 
-    /** Stops telling this peer of its removal: it now has other storage, whose log may be of another founding. */
+    /**
+     * Stops telling this peer of its removal: it now has other storage, whose log may be of another founding. It does
+     * nothing for a peer that is still a member.
+     */
     void onOtherDirectory(int row) {
         if (!group.isMember(row)) {
             stopTelling(row);
@@ -95,7 +100,10 @@ final class Reconfiguration implements Rows.Table {
 
     /**
      * Appends {@code wanted}, or at once its joint phase if it only removes voters. A change of the voters is given as
-     * {@link Configuration#next}, and must pass a {@link QuorumProbe} first.
+     * {@link Configuration#next}, and must pass a {@link QuorumProbe} first. While that probe is open, the caller must
+     * repeat the call in every cycle. The result is {@code AT_RISK} if the probe fails, and {@code NOT_NOW} if it is
+     * open, {@code isPossible} is false or the log lacks room. Throws {@code SafetyViolation} if {@code wanted} alters
+     * the present voters directly or is joint already.
      *
      * @return the index of the entry, or {@link Administration#NOT_NOW} or {@link Administration#AT_RISK}
      */
@@ -168,6 +176,9 @@ final class Reconfiguration implements Rows.Table {
         }
     }
 
+    /**
+     * Appends the joint form of {@code learning} if the log has room, and then suspends CheckQuorum for one timeout.
+     */
     private void beginJointPhase(Configuration learning, long nowNs) {
         if (append(learning.joint()) != Administration.NOT_NOW) {
             rounds.awaitNewVoters(nowNs);
@@ -218,6 +229,7 @@ final class Reconfiguration implements Rows.Table {
         }
     }
 
+    /** Stops replicating to the removed peer in {@code row}. */
     private void stopTelling(int row) {
         peers.followerRows &= ~(1L << row);
         toldAfterRound[row] = Long.MAX_VALUE; // it may be added and removed again

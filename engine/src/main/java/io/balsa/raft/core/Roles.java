@@ -56,7 +56,7 @@ final class Roles {
 
     /**
      * Follows {@code leaderId}, restarts the election timer and renews the vote promise. Each AppendEntries and
-     * InstallSnapshot of the leader leads here.
+     * InstallSnapshot of the leader leads here. Throws {@code SafetyViolation} if this server leads the same term.
      */
     void becomeFollowerOf(int leaderId, long nowNs) {
         if (state.is(Role.LEADER)) {
@@ -88,7 +88,8 @@ final class Roles {
 
     /**
      * Starts a pre-vote or an election after the election timeout, if the vote promise and the voting rights allow it.
-     * Hearing a leader ends a campaign, so the promise is checked only here.
+     * Hearing a leader ends a campaign, so the promise is checked only here. A refusal by the voting rights restarts
+     * the election timer.
      */
     void campaign(long nowNs) {
         if (promise.holds()) {
@@ -109,7 +110,8 @@ final class Roles {
     }
 
     /**
-     * Enters the next term, persists this server's vote for itself, and requests the other votes.
+     * Enters the next term, persists this server's vote for itself, and requests the other votes. A sole voter becomes
+     * leader at once.
      *
      * @param handOver whether the leader has asked for this election
      */
@@ -124,6 +126,7 @@ final class Roles {
         }
     }
 
+    /** Ends the election, reports the new role, and runs {@code Leadership.begin}, which contacts the followers. */
     void becomeLeader(long nowNs) {
         state.follow(state.selfId);
         election.end();
@@ -131,6 +134,7 @@ final class Roles {
         leadership.begin(nowNs);
     }
 
+    /** Sets the role and calls {@code Effects.roleChanged}, even if the role is the same as before. */
     private void become(Role role) {
         state.role = role;
         effects.roleChanged(role, state.currentTerm, state.leaderId);

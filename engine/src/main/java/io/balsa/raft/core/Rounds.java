@@ -10,6 +10,8 @@ import java.util.Arrays;
  * <p>Two rules use rounds. CheckQuorum (thesis §6.2): a leader that no majority has echoed for an election timeout
  * steps down. ReadIndex (thesis §6.4): a read is confirmed by a majority's echo of a round that began after the read
  * was asked; one round confirms every read that came before it.
+ *
+ * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
 final class Rounds implements Rows.Table {
     private final Peers peers;
@@ -66,13 +68,20 @@ final class Rounds implements Rows.Table {
         return lastTicket > current;
     }
 
+    /**
+     * Records that the peer has answered {@code round}. An older echo, or one of a round that has not begun, is
+     * ignored.
+     */
     void onEcho(int row, long round) {
         if (round <= current) {
             echoed[row] = Math.max(echoed[row], round);
         }
     }
 
-    /** Returns the newest round that this peer has answered. */
+    /**
+     * Returns the newest round that this peer has answered. The election counts as an answer; see
+     * {@code resetForNewTerm}.
+     */
     long echoed(int row) {
         return echoed[row];
     }
@@ -90,6 +99,9 @@ final class Rounds implements Rows.Table {
         return true;
     }
 
+    /**
+     * Returns the round up to which the tickets of reads are confirmed. Within a term it rises only while reads wait.
+     */
     long confirmed() {
         return confirmed;
     }
@@ -107,7 +119,10 @@ final class Rounds implements Rows.Table {
         return electorate.reached(echoed, peers.counts, current) >= sinceNs - peers.longestRoundTripNs();
     }
 
-    /** Returns whether no majority has echoed a round of the last election timeout, allowing for round trips. */
+    /**
+     * Returns whether no majority has echoed a round of the last election timeout, allowing for round trips. It is
+     * false during the timeout that {@code awaitNewVoters} grants.
+     */
     boolean quorumIsLost(long nowNs) {
         if (nowNs < graceEndNs) {
             return false;

@@ -49,15 +49,20 @@ public final class Rows {
         return id.length;
     }
 
+    /** Returns whether no peer has {@code row}, which must be below {@code count()}. */
     public boolean isFree(int row) {
         return id[row] == FREE;
     }
 
+    /** Returns the id of the peer in {@code row}, or -1 if the row is free. The row must be below {@code count()}. */
     public int id(int row) {
         return id[row];
     }
 
-    /** Returns the row of this peer, or -1 if it has none. */
+    /**
+     * Returns the row of this peer, or -1 if it has none. {@code serverId} must not be -1, which would match a free
+     * row.
+     */
     public int rowOf(int serverId) {
         for (int row = 0; row < id.length; row++) {
             if (id[row] == serverId) {
@@ -72,6 +77,7 @@ public final class Rows {
         return firstFree() < MAX;
     }
 
+    /** Returns the lowest free row, which is {@code count()} if there is no gap. */
     private int firstFree() {
         int row = 0;
         while (row < id.length && !isFree(row)) {
@@ -82,7 +88,7 @@ public final class Rows {
 
     /**
      * Assigns a row to {@code serverId} and returns it. If none is free, first evicts a peer whose id {@code mayGo}
-     * accepts.
+     * accepts. Throws if there is still no room, or that server has a row already.
      */
     int give(int serverId, IntPredicate mayGo) {
         for (int row = 0; row < id.length && !haveRoom(); row++) {
@@ -95,6 +101,7 @@ public final class Rows {
 
     /**
      * Assigns the first free row to {@code serverId} and returns it. Throws if that peer has a row, or none is free.
+     * The row is cleared in all tables.
      */
     public int give(int serverId) {
         final int row = firstFree();

@@ -10,6 +10,8 @@ package io.balsa.raft.core;
  * therefore waits for the last entry of all others, including voters that only another member's configuration lists:
  * they may have joined later and hold the most. It then votes and campaigns only for logs that cover the best one. It
  * is durably a voter once its own log does, since the check of §5.4.1 then has the same effect.
+ *
+ * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
 final class UnsafeRecovery implements Rows.Table {
     private final Electorate electorate;
@@ -52,13 +54,19 @@ final class UnsafeRecovery implements Rows.Table {
         recoveringRows = itRecovers ? recoveringRows | bit : recoveringRows & ~bit;
     }
 
-    /** Records the voters of a member's configuration, and whether it has others that lack a row here. */
+    /**
+     * Records the voters of a member's configuration, and whether it has others that lack a row here. The mask
+     * {@code voterRows} adds to all earlier reports, while {@code andStrangers} replaces this member's last one.
+     */
     void onVoters(int row, long voterRows, boolean andStrangers) {
         namedRows |= voterRows;
         namingStrangersRows = andStrangers ? namingStrangersRows | 1L << row : namingStrangersRows & ~(1L << row);
     }
 
-    /** Returns whether that member's handshake is still missing. */
+    /**
+     * Returns whether a requested recovery that is not under way still waits for the peer in {@code row}; see
+     * {@code silentRows}.
+     */
     boolean awaits(int row) {
         return asked && !open && (silentRows() & 1L << row) != 0;
     }
@@ -72,13 +80,17 @@ final class UnsafeRecovery implements Rows.Table {
 
     /**
      * Returns whether the requested recovery may begin: all voters have reported, and those that still vote are no
-     * majority. A majority would elect a leader, which readmits this server safely.
+     * majority. A majority would elect a leader, which readmits this server safely. It is also false while the recovery
+     * is under way, or a member lists a voter that has no row here.
      */
     boolean isDue() {
         return asked && !open && silentRows() == 0 && namingStrangersRows == 0 && !electorate.isMajority(votingRows);
     }
 
-    /** Starts to vote, for logs that cover both its own and all reported ones. */
+    /**
+     * Opens the recovery, and fixes the best log for {@code admits}: the most up-to-date of this server's and all
+     * reported ones. The caller grants the right to vote.
+     */
     void begin(long ownLastIndex, long ownLastTerm) {
         open = true;
         bestIndex = ownLastIndex;

@@ -25,7 +25,10 @@ final class Voting {
 
     /**
      * Answers a request for a vote or a pre-vote. With Pre-Vote on, a server whose leader is alive ignores a request
-     * for a real vote in a newer term, except in a leadership transfer.
+     * for a real vote in a newer term, except in a leadership transfer. A new term or vote is durable before the answer
+     * leaves. A newcomer may vote if {@code admitted} is set, which means that the candidate lists its storage id as a
+     * voter's, and becomes a voter by a real vote. {@code handOver} marks a transfer, in which a real vote also
+     * overrides the {@code VotePromise}.
      */
     void onRequestVote(int from, long term, long lastLogIndex, long lastLogTerm, boolean preVote, boolean admitted,
                        boolean handOver, long nowNs) {
@@ -73,7 +76,11 @@ final class Voting {
         return true;
     }
 
-    /** Counts a granted vote or pre-vote, and becomes leader or candidate once a majority has granted. */
+    /**
+     * Counts a granted vote or pre-vote, and becomes leader or candidate once a majority has granted. Any answer with a
+     * newer term, except a granted pre-vote, makes this server a follower. A pre-candidate may still win by late votes
+     * of its current term.
+     */
     void onVote(int from, long term, boolean granted, boolean preVote, long nowNs) {
         if (preVote && granted) {
             // A granted pre-vote names the term asked about, which nobody is in yet.

@@ -36,7 +36,8 @@ final class VotingRights {
     }
 
     /**
-     * Returns whether this server may vote for a candidate with this last entry.
+     * Returns whether this server may vote for a candidate with this last entry. It must be a voter, or a newcomer that
+     * is admitted. The entry matters only in an unsafe recovery; the caller compares it with this server's log.
      *
      * @param admitted whether the candidate's configuration lists this storage id as a voter's
      */
@@ -44,7 +45,7 @@ final class VotingRights {
         return (state.voter || joining && admitted) && unsafeRecovery.admits(lastLogIndex, lastLogTerm);
     }
 
-    /** Makes this newcomer a voter. */
+    /** Makes this newcomer a voter, and stores that durably with its term and vote. */
     void join() {
         joining = false;
         state.voter = true;
@@ -73,7 +74,8 @@ final class VotingRights {
 
     /**
      * Returns whether this server, if it is a voter, may campaign with its log. Its own vote too counts only with the
-     * listed storage id.
+     * listed storage id. A server that was started for an unsafe recovery is exempt from that, but its log must cover
+     * the best reported one.
      */
     boolean mayCampaign() {
         if (!recovers && !group.isOwnStore(storeId)) {
@@ -90,7 +92,10 @@ final class VotingRights {
         }
     }
 
-    /** Records a member's last entry, whether it votes, and whether it waits for {@link UnsafeRecovery}. */
+    /**
+     * Records a member's last entry, whether it votes, and whether it waits for {@link UnsafeRecovery}. Begins that
+     * recovery if it is now due. A sender that {@code Rows} does not know is ignored.
+     */
     void onMember(int from, long lastLogIndex, long lastLogTerm, boolean votes, boolean recovers) {
         final int row = rows.rowOf(from);
         if (row >= 0) {
@@ -116,6 +121,10 @@ final class VotingRights {
         return readmission.awaitsTermOf(row) || (!state.voter && unsafeRecovery.awaits(row));
     }
 
+    /**
+     * Begins an unsafe recovery if it is due, which makes this server a voter in memory. A server that lost its vote
+     * also persists its term and vote.
+     */
     private void voteUnsafelyIfDue() {
         if (!state.voter && unsafeRecovery.isDue()) {
             unsafeRecovery.begin(log.lastIndex(), log.lastTerm());
@@ -126,7 +135,8 @@ final class VotingRights {
     }
 
     /**
-     * Makes this server a voter if its joining or its unsafe recovery is complete. The core calls it in every cycle.
+     * Makes this server a voter if its joining or its unsafe recovery is complete. The core calls it in every cycle. It
+     * also withdraws a voter's request to be named once its storage id is listed.
      */
     void poll() {
         if (joining) {
@@ -149,7 +159,7 @@ final class VotingRights {
 
     /**
      * Handles the leader's readmission. Once {@link Readmission} allows it, this server becomes a voter, or first asks
-     * to have its storage id listed.
+     * to have its storage id listed. A notice whose index lies before the newest configuration is ignored.
      *
      * @param confirmedIndex the index that this server must hold to vote again
      * @param heldIndex the index up to which this server durably holds the leader's log

@@ -22,7 +22,11 @@ final class BatchInterval {
         this.intervalNs = intervalNs;
     }
 
-    /** Holds or releases the entries since the last batch. It is called in each cycle, before the core sends. */
+    /**
+     * Holds or releases the entries since the last batch. It is called in each cycle, before the core sends. It limits
+     * what the core streams; the caller keeps the log's batch open while {@code isHolding} is true. An interval of 0
+     * holds nothing.
+     */
     void poll(long nowNs) {
         if (intervalNs == 0) {
             return;

@@ -36,6 +36,8 @@ import io.balsa.raft.spi.Storage;
  * which step 8 collects the result of such a call begins no other call. So each step runs once between two slow calls,
  * while the state machine is idle: step 4 needs that for timers and a new leader's first command, and step 9 for the
  * session table.
+ *
+ * <p>A <i>look</i> is a read-only function that runs between two commands. A <i>level</i> is the group's feature level.
  */
 public final class DutyCycle {
     /**
@@ -148,7 +150,10 @@ public final class DutyCycle {
         return work;
     }
 
-    /** Gives the parts this cycle's time and applied index, and runs the transport. Returns the work count. */
+    /**
+     * Gives the parts this cycle's time and applied index, and runs the transport. Returns the work count. It also
+     * tells the outbox whether this member is ready to lead, which it is not during an orderly stop.
+     */
     private int beginCycle(long nowNs) {
         parts.nowNs = nowNs;
         parts.events.at(nowNs);
@@ -351,7 +356,8 @@ public final class DutyCycle {
 
     /**
      * Stores whether the configuration entry that names this directory's storage id is committed. A crash loses the
-     * commit index, so without this record a replaced directory could conclude that the entry was truncated.
+     * commit index, so without this record a replaced directory could conclude that the entry was truncated. It also
+     * tells the core what is stored.
      */
     private void keepNaming() {
         final boolean isToBeKept = core.belonging().isNamingToBeKept();
@@ -410,6 +416,10 @@ public final class DutyCycle {
         return Math.min(interval.restNs(parts.nowNs), restOfPartsNs(parts.nowNs));
     }
 
+    /**
+     * Returns the time until the first part is due, but at least {@code BUSY_NS}. It is exactly that while a membership
+     * change, a transfer, a wait for a level or a deferred frame is pending.
+     */
     private long restOfPartsNs(long nowNs) {
         if (parts.changes.areWaitedFor() || parts.handOvers.areWaitedFor() || parts.levels.areWaitedFor()
             || peers.deferred.areWaiting()) {
@@ -438,7 +448,7 @@ public final class DutyCycle {
 
     /**
      * Answers all callers, and closes the transport, the state and the storage on the calling thread. Later calls do
-     * nothing.
+     * nothing. It also calls {@code keepCommitted}.
      */
     public void close() {
         if (closed) {

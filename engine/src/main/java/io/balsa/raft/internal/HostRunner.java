@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Runs a {@link HostLoop} on a pooled thread, and monitors it from a watcher thread. A <i>visit</i> is one duty cycle
  * of one member. A visit that blocks or runs long keeps its thread, and the loop is <i>passed on</i> to another thread.
  * A failure in a visit stops that member; a failure of the transport stops all members.
+ *
+ * <p>A <i>turn</i> is one pass of the loop over the transport and the members that are due.
  */
 @NullMarked
 public final class HostRunner {
@@ -134,7 +136,12 @@ public final class HostRunner {
         }
     }
 
-    /** Starts a member, which closes its storage at its end. After a failure the storage is still the caller's. */
+    /**
+     * Starts a member, which closes its storage at its end. After a failure the storage is still the caller's.
+     * {@code addresses} is used only for peers that the transport does not know yet. With
+     * {@code followsSnapshotLength}, the log between two snapshots is at least as long as the earlier one. Throws as
+     * {@code requirePlaceFor} does.
+     */
     public <R> NodeRunner<R> add(RaftConfig config, boolean followsSnapshotLength, Storage storage,
                                  Map<Integer, String> addresses, StateMachine<R> stateMachine) {
         final Visits visits = loop.newVisits();
@@ -162,7 +169,10 @@ public final class HostRunner {
         }
     }
 
-    /** Ends the member of this generation or an earlier one, if one runs, and waits until its files are closed. */
+    /**
+     * Ends the member of this generation or an earlier one, if one runs, and waits until its files are closed. Throws
+     * if the host is closed, if the caller would wait for itself, or if the member does not end in time.
+     */
     public void endForDeletion(GroupId id) {
         final String refusal = "group " + id.name() + " is not deleted: ";
         if (closing) {
@@ -188,7 +198,10 @@ public final class HostRunner {
         loop.groupIds().addDeleted(id);
     }
 
-    /** Runs turns until the host ends, or until this thread loses the loop. */
+    /**
+     * Runs turns until the host ends, or until this thread loses the loop. Anything thrown is kept in {@code failure}
+     * and ends the loop for good.
+     */
     private void drive() {
         try {
             final Visitor visitor = new Visitor();
@@ -313,7 +326,10 @@ public final class HostRunner {
         return passesInRow >= (member != null && member.isInUserCode() ? 2 : PASSES_IN_ENGINE);
     }
 
-    /** Sleeps until a visit begins or {@code latestNs} has come, and then for the interval between two polls. */
+    /**
+     * Sleeps for the interval between two polls. If there is nothing to watch, it first sleeps until a visit begins or
+     * {@code latestNs} has come.
+     */
     private void awaitPoll(long latestNs) {
         watcherRests = true; // A visit that the reads below miss sees this flag, and unparks the watcher.
         if (memberOnLoop == null && besideLoop.isEmpty() && !visitsAllBesideLoop && !loopHasEnded) {
@@ -326,7 +342,7 @@ public final class HostRunner {
         }
     }
 
-    /** Checks each member whose visit is under way for a slow call of its state machine. */
+    /** Checks each member whose visit is under way for a slow call of its state machine. See {@code watchCallOf}. */
     private void watchVisits() {
         final PooledNodeRunner<?> onLoop = memberOnLoop;
         if (onLoop != null && !besideLoop.containsKey(onLoop)) {
@@ -344,12 +360,14 @@ public final class HostRunner {
         besideLoop.computeIfPresent(member, (key, same) -> key.visits().isUnderWay() && !key.ended ? same : null);
     }
 
+    /** Ends the member's visit if it is stuck in a slow call, and wakes the loop so that further visits can run. */
     private void watchCallOf(PooledNodeRunner<?> member) {
         if (member.takeFromSlowCall(nowNs())) {
             idle.wake();
         }
     }
 
+    /** Fails all members if the loop has failed, and starts the visits that shut them down on pooled threads. */
     private void endMembersAfterFailure() {
         final Throwable thrown = failure;
         if (thrown != null) { // there is no loop any more
@@ -364,7 +382,8 @@ public final class HostRunner {
 
     /**
      * Stops all members in parallel, each after its leadership transfer, and then the host. Blocks until that is done,
-     * except on a thread that runs this host's members, which would wait for itself.
+     * except on a thread that runs this host's members, which would wait for itself. Only the first call's
+     * {@code timeout} counts, and closing may take longer than that.
      */
     public void stop(Duration timeout) {
         final boolean isFirst;
@@ -383,6 +402,7 @@ public final class HostRunner {
         }
     }
 
+    /** Stops the members, then the loop, the watcher and the pools, and completes {@code closed}. */
     private void stopAll(Duration timeout) {
         try {
             loop.refuseLeaderships();

@@ -38,6 +38,7 @@ public final class HostedCycle {
     /** Is true while the member leads and its majority is silent, so that a place would only hold up other groups. */
     private boolean lacksMajority;
 
+    /** Creates the cycle, and makes the member's proposals depend on a place in the host's command window. */
     public HostedCycle(Wiring<?> parts, DutyCycle cycle, HostLoop<?> loop, Visits visits) {
         this.cycle = cycle;
         this.visits = visits;
@@ -53,7 +54,8 @@ public final class HostedCycle {
     }
 
     /**
-     * Runs one cycle.
+     * Runs one cycle. Afterwards it updates the member's place in the window, and computes the rest that
+     * {@code endVisit} schedules.
      *
      * @param hostNs   the time on the host's clock
      * @param memberNs the time on the member's clock
@@ -83,7 +85,10 @@ public final class HostedCycle {
         return true;
     }
 
-    /** Ends the visit and schedules the next one, after a {@link #run} that returned true. */
+    /**
+     * Ends the visit and schedules the next one, after a {@link #run} that returned true. A follower that knows its
+     * leader may rest past the next beat; any other member is visited by then.
+     */
     public void endVisit() {
         if (core.role() != Role.FOLLOWER || core.leaderId() < 0) {
             visits.end(begunNs, restNs, nextBeatNs);

@@ -163,6 +163,11 @@ public final class Inbox implements Transport.FrameHandler {
         return dropped;
     }
 
+    /**
+     * Checks one frame and passes it to the part that handles it. A handshake may add an unknown sender as a peer. A
+     * frame that is dropped for its sender's incarnation, storage or founding is answered with a handshake, within a
+     * rate limit.
+     */
     @Override
     public void onFrame(DirectBuffer buffer, int offset, int length) {
         if (length < ENVELOPE_END) {
@@ -304,6 +309,10 @@ public final class Inbox implements Transport.FrameHandler {
         };
     }
 
+    /**
+     * Hands the current frame, which has passed {@code wrapAndCheck}, to its part. {@code end} is the offset just past
+     * the frame. A granted vote is ignored unless the sender's credentials count.
+     */
     private void dispatch(DirectBuffer buffer, int offset, int end) {
         switch (header.templateId()) {
             case AppendEntriesDecoder.TEMPLATE_ID -> onAppendEntries(buffer, offset, end);
@@ -391,6 +400,7 @@ public final class Inbox implements Transport.FrameHandler {
             && requestVote.admits() == storage.identity().storeId();
     }
 
+    /** Passes a chunk of a snapshot to {@code receiver}, or drops the frame if the chunk reaches past {@code end}. */
     private void onInstallSnapshot(DirectBuffer buffer, int end) {
         final int bytesOffset = installSnapshot.limit() + InstallSnapshotDecoder.bytesHeaderLength();
         final int length = bytesOffset <= end ? installSnapshot.bytesLength() : -1;
@@ -411,7 +421,10 @@ public final class Inbox implements Transport.FrameHandler {
         }
     }
 
-    /** Validates and decodes an AppendEntries, and then defers it or passes it to the core. */
+    /**
+     * Validates and decodes an AppendEntries, and then defers it or passes it to the core. One malformed entry drops
+     * the whole frame. Before the core sees it, the leader's durable index and the agreed state hash are recorded.
+     */
     private void onAppendEntries(DirectBuffer buffer, int offset, int end) {
         received.clear(buffer);
         if (appendEntries.limit() + AppendEntriesDecoder.EntriesDecoder.HEADER_SIZE > end) {
@@ -502,6 +515,11 @@ public final class Inbox implements Transport.FrameHandler {
         return heartbeats;
     }
 
+    /**
+     * Passes a follower's answer to the meters and the core, with its disk state, applied index and readiness, and
+     * reports a voter's state hash to {@code checks}. Drops the answer if its runs are malformed, or if it brings a
+     * newer term from a sender that claims to vote with an unlisted storage id.
+     */
     private void onAppendResult(int end) {
         final boolean isForeignTerm = appendResult.term() > core.currentTerm()
             && appendResult.voter() == BooleanType.YES && credentials.isUnnamed(row);
@@ -553,6 +571,7 @@ public final class Inbox implements Transport.FrameHandler {
         private final long[] firstIndex = new long[MAX_RUNS];
         private int count;
 
+        /** Replaces the content with the last {@code MAX_RUNS} runs of {@code group}, or all if there are fewer. */
         void read(AppendResultDecoder.RunsDecoder group) {
             count = 0;
             for (int older = group.count() - MAX_RUNS; older > 0; older--) {

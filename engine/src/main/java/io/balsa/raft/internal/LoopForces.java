@@ -78,6 +78,8 @@ final class LoopForces {
 
     /**
      * Decides and returns whether the log's batch stays open for {@link #force}. Rethrows an earlier force's failure.
+     * The batch stays open only if forces are allowed, the member is idle, no read came lately, no slow call or force
+     * is under way, the log expects a quick force, and no overlap is due (see {@code MAX_DELAY_NS}).
      *
      * @param isIdle whether the member has little to apply, and expects nothing before the force ends
      */
@@ -101,7 +103,7 @@ final class LoopForces {
     }
 
     /**
-     * Forces the batch at the end of a cycle.
+     * Forces the batch at the end of a cycle. A failure is kept, and thrown by the next {@code plan}.
      *
      * @return false when the loop was taken meanwhile: the calling thread must not touch the node any more
      */

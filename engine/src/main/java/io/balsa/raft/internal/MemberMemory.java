@@ -10,6 +10,9 @@ import io.balsa.raft.spi.Shrinkable;
 /**
  * Keeps a hosted member within the budgets of its host. After each cycle it counts the member's grown buffers, and
  * gives them back if the member is idle or the host has recalled them. Only the loop thread uses it.
+ *
+ * <p>The <i>tail</i> is the memory in which the log keeps its newest entries. The host <i>recalls</i> a share of a
+ * budget when it wants that memory back.
  */
 final class MemberMemory {
     /** A member is idle after this long without an entry or a read. */
@@ -41,6 +44,10 @@ final class MemberMemory {
     private long tailUnrecalledNs;
     private long ringUnrecalledNs;
 
+    /**
+     * Makes the member's parts borrow from the budgets of {@code host}. If {@code proposalBytes} exceeds
+     * {@code MAX_SHARED_PROPOSAL_BYTES}, its tail, proposals and forwarded entries stay outside these budgets.
+     */
     MemberMemory(Wiring<?> parts, MemoryShares.Source host) {
         this.parts = parts;
         this.host = host;
@@ -72,7 +79,8 @@ final class MemberMemory {
 
     /**
      * Reports the member's buffers to the host's budgets, and shrinks those that are idle or recalled. It is called at
-     * the end of each cycle.
+     * the end of each cycle. It also drops the bytes of sessions' replies whose memory other members need, and once in
+     * {@code STALL_NS} abandons entries whose parts have stalled.
      */
     void poll(long nowNs) {
         final long applied = parts.state.applier.appliedIndex();
@@ -103,7 +111,10 @@ final class MemberMemory {
         }
     }
 
-    /** Returns true once in {@link #IDLE_NS} for as long as {@code newActivity} stays the same. */
+    /**
+     * Returns true once in {@link #IDLE_NS} for as long as {@code newActivity} stays the same. It also updates
+     * {@code isIdle}.
+     */
     private boolean isReleaseDue(long newActivity, long nowNs) {
         if (newActivity == activity && nowNs - activeNs < IDLE_NS) {
             return false;
@@ -115,7 +126,9 @@ final class MemberMemory {
     }
 
     /**
-     * Gives the tail back when that is due. A log that has begun to drain goes on with it, also if the recall ends.
+     * Gives the tail back when that is due. A log that has begun to drain goes on with it, also if the recall ends. It
+     * is due if {@code releasesAll} is set, or if it is recalled and either is done or has been recalled for
+     * {@code RECALL_NS}. The last case makes the log drain.
      *
      * @param isDone whether the borrowed tail has taken entries, and all are applied
      */
@@ -162,6 +175,7 @@ final class MemberMemory {
         }
     }
 
+    /** Reports the grown bytes of all {@code copies} to the host's budget. */
     private void countCopies() {
         long bytes = 0;
         for (int i = 0; i < copies.size(); i++) {

@@ -32,7 +32,13 @@ import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.VoteStore;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Carries out the core's decisions on the log, the vote store, the transport and the applier. */
+/**
+ * Carries out the core's decisions on the log, the vote store, the transport and the applier.
+ *
+ * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. A peer's <i>window</i> bounds the bytes of
+ * entries in flight to it. A peer is <i>known</i> once a handshake has told its incarnation, unless it has recovered
+ * less than it promised.
+ */
 final class NodeEffects implements Effects, Rows.Table {
     private final RaftLog log;
     private final VoteStore votes;
@@ -89,6 +95,7 @@ final class NodeEffects implements Effects, Rows.Table {
         reads = waitingForRead;
     }
 
+    /** Forces term and vote to disk, and publishes the term. A host's shared loop first moves to another thread. */
     @Override
     public void persistVote(long currentTerm, int votedFor) {
         NodeThread.leaveSharedLoop();
@@ -96,6 +103,10 @@ final class NodeEffects implements Effects, Rows.Table {
         leadership.onTerm(currentTerm);
     }
 
+    /**
+     * Stores durably that this member votes, and tells the peers by new handshakes. A host's shared loop first moves to
+     * another thread.
+     */
     @Override
     public void promote(long currentTerm, int votedFor) {
         NodeThread.leaveSharedLoop();
@@ -109,6 +120,10 @@ final class NodeEffects implements Effects, Rows.Table {
         outbox.readmission(links.rowOf(to), term, confirmedIndex);
     }
 
+    /**
+     * Appends {@code entries} from position {@code from} on, the first at {@code index}. They must be
+     * {@code ReceivedEntries}.
+     */
     @Override
     public void append(long index, EntryBatch entries, int from) {
         final ReceivedEntries received = (ReceivedEntries) entries;
@@ -140,6 +155,7 @@ final class NodeEffects implements Effects, Rows.Table {
         AppendCheck.requireAt(index, log.append(term, RaftLog.CONFIGURATION, new UnsafeBuffer(bytes), 0, bytes.length));
     }
 
+    /** Passes the newest configuration to the peers' credentials and addresses. */
     @Override
     public void configured(long index, Configuration configuration) {
         final Members before = newest;
@@ -160,6 +176,7 @@ final class NodeEffects implements Effects, Rows.Table {
         log.reset(index, term);
     }
 
+    /** Lets {@code sender} go on with a snapshot. Does nothing until the peer and its feature level are known. */
     @Override
     public void sendSnapshot(int to, long term, long nextIndex, long nowNs) {
         final int row = links.rowOf(to);
@@ -183,6 +200,9 @@ final class NodeEffects implements Effects, Rows.Table {
         outbox.timeoutNow(links.rowOf(to), term, lastLogIndex, lastLogTerm);
     }
 
+    /**
+     * Requests a vote, and names the storage id that is listed for that voter. Does nothing until the peer is known.
+     */
     @Override
     public void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote,
                                 boolean handOver) {
@@ -198,6 +218,11 @@ final class NodeEffects implements Effects, Rows.Table {
         outbox.vote(links.rowOf(to), term, granted, preVote);
     }
 
+    /**
+     * Sends one message, and returns the last index that it covers. Returns {@code NOT_CONNECTED} without a connection,
+     * or while the peer or its feature level is unknown. Returns {@code NOT_NOW} if the window has no room for entries,
+     * or the transport refuses the message.
+     */
     @Override
     public long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm,
                                   long leaderCommit, long matchIndex, long lastIndex) {
@@ -230,6 +255,10 @@ final class NodeEffects implements Effects, Rows.Table {
         return outbox.undeliveredBytes(links.rowOf(to), Transport.APPEND) > 0;
     }
 
+    /**
+     * Sends a heartbeat, and tells the snapshot sender that the peer holds {@code prevLogIndex}. Does nothing until the
+     * peer is known.
+     */
     @Override
     public void sendHeartbeat(int to, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         final int row = links.rowOf(to);
@@ -250,6 +279,7 @@ final class NodeEffects implements Effects, Rows.Table {
         outbox.appendRejection(links.rowOf(to), term, round, prevLogIndex, lastLogIndex, runs);
     }
 
+    /** Publishes the commit index and passes it to the applier, which applies the entries later. */
     @Override
     public void commitTo(long index) {
         stages.committed(index);
@@ -269,7 +299,7 @@ final class NodeEffects implements Effects, Rows.Table {
 
     /**
      * Publishes the new role, and stops sending snapshots. Unless this node now leads, the callers that depend on its
-     * leadership are answered at once.
+     * leadership are answered at once. A new leader counts the election and empties all windows.
      */
     @Override
     public void roleChanged(Role role, long term, int leaderId) {

@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets callers wait for a member's loop, and ends the member. A subclass runs the duty cycle: on threads of its own, or
  * on those of a host.
+ *
+ * <p>A <i>completion</i> is a caller's callback that receives an outcome.
  */
 @NullMarked
 public abstract class NodeRunner<R extends @Nullable Object> {
@@ -119,7 +121,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** Returns the group's name if the member runs on a host. */
     public abstract Optional<String> hostedGroup();
 
-    /** Returns a view that tells whether the group was deleted, or has another cluster id on another host. */
+    /**
+     * Returns a view that tells whether the group was deleted, or has another cluster id on another host. Without a
+     * host it is {@code GroupFate.UNKNOWN}.
+     */
     public GroupFate fate() {
         return GroupFate.UNKNOWN;
     }
@@ -151,6 +156,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** Waits until the futures of a member that has ended are complete. */
     abstract void awaitFutures(long timeoutNs);
 
+    /** Runs {@code task} on a snapshot thread, and wakes the loop afterwards. */
     private void runOffLoop(Runnable task) {
         offLoop().execute(() -> {
             task.run();
@@ -158,7 +164,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         });
     }
 
-    /** Publishes a fresh status, and metrics, if a caller has asked for them. The loop calls it after each cycle. */
+    /**
+     * Publishes a fresh status, and metrics, if a caller has asked for them. The loop calls it after each cycle. Such a
+     * request also ends a pause between the log's forces.
+     */
     final void answerStatus() {
         final long asked = statusAsked.get();
         if (asked > statusAnswered) {
@@ -215,7 +224,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /**
      * Starts {@code answers} on another thread. Returns a step that waits for that thread, and interrupts it after
-     * {@code ANSWERS_NS}.
+     * {@code ANSWERS_NS}. If the thread could not start, the step runs {@code answers} itself.
      */
     Runnable answerBeside(Runnable answers) {
         final NodeThread beside = new NodeThread(threadOwner(), name + "-answers", answers);
@@ -244,7 +253,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         }
     }
 
-    /** Logs {@code thrown} as a reason why the member stops. The status keeps the first such reason. */
+    /**
+     * Logs {@code thrown} as a reason why the member stops. The status keeps the first such reason. A repeat of the
+     * last reason is not logged.
+     */
     final void recordFailure(Throwable thrown) {
         final Stop stop = Stop.because(thrown);
         cycle.keepReason(stop.reason());
@@ -304,7 +316,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /**
      * Wakes the loop and waits for {@code outcome}. After a timeout or an interrupt, cancels it and returns the value
-     * of {@code otherwise}.
+     * of {@code otherwise}. The interrupt flag stays set. If {@code outcome} fails, its cause is thrown unwrapped.
      */
     public <T extends @Nullable Object> T await(CompletableFuture<T> outcome, Duration timeout, Supplier<T> otherwise) {
         wake();
@@ -338,7 +350,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         return !NodeThread.isOf(threadOwner());
     }
 
-    /** Asks the loop for a fresh status. Returns the last known one after a second, or if the caller cannot wait. */
+    /**
+     * Asks the loop for a fresh status. Returns the last known one after a second, or if the caller cannot wait. A
+     * member that has ended returns its final status at once.
+     */
     public RaftStatus status() {
         final long asked = statusAsked.incrementAndGet();
         wake();
@@ -352,6 +367,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         return status;
     }
 
+    /** Asks the loop for fresh metrics. It waits, and falls back to the last known ones, as {@code status()} does. */
     public RaftMetrics metrics() {
         metricsAsked = true;
         status();
@@ -382,7 +398,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         }
     }
 
-    /** Transfers the leadership, and retries until {@code deadlineNs} while another member may still take it. */
+    /**
+     * Transfers the leadership, and retries until {@code deadlineNs} while another member may still take it. The
+     * deadline is by {@code System.nanoTime}. Missing it logs a warning.
+     */
     private void stopLeading(long deadlineNs) {
         boolean again = true;
         while (again && parts.leadership.get().leads()) {
@@ -410,7 +429,8 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /**
      * Shuts the member down, and waits for that if {@link #mayWait}. Interrupts user code after {@code timeoutNs}, and
-     * gives up with a warning after twice that time.
+     * gives up with a warning after twice that time. Once the member has ended, it waits up to three more seconds for
+     * listeners and futures.
      */
     public void close(long timeoutNs) {
         beginClose(); // before anything that needs memory
@@ -442,7 +462,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         }
     }
 
-    /** Waits up to {@code timeoutNs} in all, and returns the nodes that it waited for in vain. */
+    /**
+     * Waits up to {@code timeoutNs} in all, and returns the nodes that it waited for in vain. A node that the calling
+     * thread may not wait for is skipped, and is not returned.
+     */
     private static List<NodeRunner<?>> stillRunningAfter(long timeoutNs, List<? extends NodeRunner<?>> nodes) {
         final long deadlineNs = System.nanoTime() + timeoutNs;
         final List<NodeRunner<?>> late = new ArrayList<>();
@@ -460,7 +483,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
             + ", which has not come back from " + stays.place() + "; the rest follows when that returns"));
     }
 
-    /** Waits until the member has ended and its threads have left it. Returns false at {@code deadlineNs}. */
+    /**
+     * Waits until the member has ended and its threads have left it. Returns false at {@code deadlineNs}. It may shut
+     * the member down itself; see {@code endInPlaceOfLoop}.
+     */
     private boolean haveEnded(long deadlineNs) {
         boolean over;
         do {

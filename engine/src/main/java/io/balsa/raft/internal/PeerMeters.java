@@ -11,7 +11,10 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.snapshot.SnapshotSender;
 import io.balsa.raft.spi.DurationRecorder;
 
-/** Measures the leader and the followers by their messages. Only the loop thread uses it. */
+/**
+ * Measures the leader and the followers by their messages. Only the loop thread uses it, except for
+ * {@code contactNs()}. A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
+ */
 final class PeerMeters implements Rows.Table {
     private final RaftCore core;
     private final Row[] followers = new Row[Rows.MAX];
@@ -37,7 +40,10 @@ final class PeerMeters implements Rows.Table {
         followers[row] = new Row();
     }
 
-    /** Notes an AppendEntries that the core has handled. */
+    /**
+     * Notes an AppendEntries that the core has handled. It counts as contact with the leader, whose commit index is
+     * {@code commitIndex}, only if {@code term} is current.
+     */
     void onAppend(long term, long commitIndex, long nowNs) {
         if (term == core.currentTerm()) {
             leaderTerm = term;
@@ -46,7 +52,11 @@ final class PeerMeters implements Rows.Table {
         }
     }
 
-    /** Notes a follower's answer. The round that it echoes is the leader's clock at the time of sending. */
+    /**
+     * Notes a follower's answer. The round that it echoes is the leader's clock at the time of sending. The answer is
+     * ignored unless this member leads {@code term}. A rejection counts as a backtrack, and only the first success of a
+     * newer round gives a round-trip time.
+     */
     void onResult(int row, long term, long round, boolean success, boolean diskFull, long nowNs) {
         if (term != core.currentTerm() || core.role() != Role.LEADER) {
             return;
@@ -62,7 +72,10 @@ final class PeerMeters implements Rows.Table {
         }
     }
 
-    /** Returns the time that has passed since this member last heard a leader or led; 0 while it leads. */
+    /**
+     * Returns the time that has passed since this member last heard a leader or led; 0 while it leads. A former leader
+     * counts from the last answer of a follower.
+     */
     long leaderContactNs(long nowNs) {
         return core.role() == Role.LEADER ? 0 : nowNs - leaderHeardNs;
     }
@@ -78,7 +91,8 @@ final class PeerMeters implements Rows.Table {
     }
 
     /**
-     * Returns the highest commit index known from a leader, or nothing while no leader of the current term is heard.
+     * Returns the highest commit index known from a leader, or nothing while no leader of the current term is heard. A
+     * leader always has a value, and the value is at least this member's own commit index.
      */
     OptionalLong leaderCommitIndex() {
         final boolean known = core.role() == Role.LEADER

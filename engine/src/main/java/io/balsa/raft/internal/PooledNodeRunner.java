@@ -31,7 +31,11 @@ import io.balsa.raft.spi.Threads;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one member on the pooled threads of a {@link HostRunner}, one duty cycle in each <i>visit</i>. */
+/**
+ * Runs one member on the pooled threads of a {@link HostRunner}, one duty cycle in each <i>visit</i>.
+ *
+ * <p>The <i>watcher</i> is the host's thread that checks for slow visits.
+ */
 @NullMarked
 final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> implements HostedMember {
     private static final long POLL_NS = 5_000_000;
@@ -126,7 +130,11 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         }
     }
 
-    /** Runs one duty cycle. Returns false if the member was closed meanwhile, and the caller must shut it down. */
+    /**
+     * Runs one duty cycle. Returns false if the member was closed meanwhile, and the caller must shut it down.
+     * Otherwise the visit is over: this method has answered requests for the status and scheduled the next visit, or
+     * the watcher has ended the visit during a slow call.
+     */
     private boolean runCycle(@Nullable NodeThread self) {
         final long begunNs = host.clock.getAsLong();
         final boolean mayCall = !parts.loopOwner.isAway();
@@ -201,7 +209,10 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         warnings.pollCompletions(thread != null && watchedCall == LoopOwner.FREE && thread.isInUserCode(), thread);
     }
 
-    /** Makes the member stop at its next visit, with the host's failure as the reason. */
+    /**
+     * Makes the member stop at its next visit, with the host's failure as the reason. A member that is stopping already
+     * is only woken.
+     */
     void fail(Throwable ofHost) {
         if (running) {
             failure = ofHost;
@@ -225,11 +236,16 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return parts.leadership.get();
     }
 
+    /** Returns the newest configuration as of the last cycle, which may be uncommitted. */
     @Override
     public Membership membership() {
         return members.membership();
     }
 
+    /**
+     * Asks for a leadership transfer to {@code to}. While an earlier request waits, it asks nothing and answers
+     * {@code HandOvers.PENDING} at once.
+     */
     @Override
     public CompletableFuture<Optional<String>> handOver(int to) {
         if (parts.handOvers.areWaitedFor()) { // a member that stands still takes none
@@ -297,11 +313,13 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return host.pools;
     }
 
+    /** Returns true on any thread that runs this host's members. */
     @Override
     boolean holdsUpLoop() {
         return !mayWait();
     }
 
+    /** Runs {@code answers} on the host's pool, in place of a new thread. */
     @Override
     Runnable answerBeside(Runnable answers) {
         final SideTask task = new SideTask(answers);
@@ -320,6 +338,10 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         hostedCycle.close();
     }
 
+    /**
+     * Waits up to {@code POLL_NS}, and returns whether the member has ended and all its remaining threads are exiting
+     * the JVM.
+     */
     @Override
     boolean awaitThreads() {
         if (!ended || !threads().isEmpty()) {

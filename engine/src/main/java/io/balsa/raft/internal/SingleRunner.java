@@ -75,7 +75,8 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     }
 
     /**
-     * Starts a node, or closes storage and transport.
+     * Starts a node, and returns what {@code facade} makes of it. If the start fails, it closes storage and transport,
+     * and rethrows.
      *
      * @param clock  gives the nanoseconds for the timers of Raft
      * @param facade makes what the caller gets, before any thread runs
@@ -103,6 +104,10 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         });
     }
 
+    /**
+     * Starts the vote thread, the watcher and the loop. With a {@code factory}, which makes the last two, the loop
+     * never forces the log itself, and the snapshot threads start at once and stay.
+     */
     private void startThreads(Optional<ThreadFactory> factory) {
         votes.start();
         try {
@@ -141,7 +146,8 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
      * Takes the loop from a call of the state machine that has lasted for half a heartbeat interval: a leader that
      * waited for it would be silent and soon deposed, a follower would neither vote nor acknowledge. Polls twice as
      * often, so that the silence ends before a heartbeat is missed. One poll proves nothing: the whole process may have
-     * been paused since the last.
+     * been paused since the last. It takes the loop from a stalled force in the same way, and logs pending warnings at
+     * each poll.
      *
      * @return whether the calling thread is the loop now; false: the node has ended
      */
@@ -179,7 +185,8 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
 
     /**
      * Starts a new watcher in place of the thread that is {@code stalled} in a force, since the state machine goes on
-     * meanwhile. The stalled thread ends after its force, and closing the log waits for that.
+     * meanwhile. The stalled thread ends after its force, and closing the log waits for that. If no thread can be
+     * started, the member fails.
      */
     private void replace(NodeThread stalled) {
         stalled.thread().setName(name + "-force");
@@ -197,7 +204,10 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         }
     }
 
-    /** Runs duty cycles. Returns true when this thread is to watch now, false when it is to end. */
+    /**
+     * Runs duty cycles. Returns true when this thread is to watch now, false when it is to end. After a close or a
+     * failure, it shuts the member down before it returns.
+     */
     private boolean drive() {
         @Nullable
         Throwable failure = null;
@@ -293,6 +303,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         second.interrupt();
     }
 
+    /** Closes the threads that complete the futures, and waits up to {@code timeoutNs} for them. */
     @Override
     void awaitFutures(long timeoutNs) {
         futures.close(timeoutNs);

@@ -49,9 +49,11 @@ public final class Wiring<R> {
     // The parts that the facades call.
     public final Proposals<R> proposals;
     public final Reads reads;
+    /** Holds the looks, which are read-only functions that run between two commands. */
     public final Looks looks;
     public final Feeds feeds;
     public final Changes changes;
+    /** Holds the callers that wait for the group to reach a feature level. */
     public final LevelWaits levels;
     public final HandOvers handOvers;
     public final Snapshots snapshots;
@@ -143,8 +145,8 @@ public final class Wiring<R> {
     }
 
     /**
-     * Starts a linearizable read. Its future completes on the loop, as seen once this member has applied all that was
-     * committed before the call.
+     * Starts a linearizable read. Its future completes on the loop. A successful outcome means that this member has
+     * applied all that was committed before the call.
      */
     private CompletableFuture<LookOutcome<Boolean>> awaitCommitted() {
         return looks.ask(() -> true, Reading.ANYWHERE, proposals);
@@ -152,7 +154,8 @@ public final class Wiring<R> {
 
     /**
      * Returns whether this member's commit index has reached the leader's. A new leader knows the commit index only
-     * once it has committed an entry of its term.
+     * once it has committed an entry of its term. So with {@code noOpPerTerm}, the last committed entry must be of the
+     * current term. It is false while no leader is heard.
      */
     private boolean isCaughtUp() {
         return core.commitIndex() >= inbox.meters().leaderCommitIndex().orElse(Long.MAX_VALUE)
@@ -176,7 +179,10 @@ public final class Wiring<R> {
         return sessions.submissions;
     }
 
-    /** Opens the newest snapshot, if there is one. Any thread may call it, and blocks on the disk. */
+    /**
+     * Opens the newest snapshot, if there is one. Any thread may call it, and blocks on the disk. A snapshot that
+     * stores no members is given the founders.
+     */
     public Optional<OpenSnapshot> openSnapshot() {
         return storage.snapshots().newest().map(snapshot -> new OpenSnapshot(storage.identity().clusterId(), snapshot,
             storage.snapshots().membersOf(snapshot)
@@ -184,13 +190,19 @@ public final class Wiring<R> {
             storage.snapshots().open(snapshot)));
     }
 
-    /** Opens a stream of ordered commands. Any thread may call it. */
+    /**
+     * Opens a stream of ordered commands. Any thread may call it. Throws {@code IllegalStateException} if the state
+     * machine has no sessions.
+     */
     public StreamAgent<R> openStream() {
         submissions(); // refuses a machine without sessions
         return sessions.streams.open();
     }
 
-    /** Returns how many commands a stream may have under way. Any thread may call it. */
+    /**
+     * Returns how many commands a stream may have under way. Any thread may call it. Throws
+     * {@code IllegalStateException} if the state machine has no sessions.
+     */
     public int streamWindow() {
         submissions(); // refuses a machine without sessions
         return sessions.streams.window();

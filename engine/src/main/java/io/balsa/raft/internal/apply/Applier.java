@@ -30,6 +30,9 @@ import io.balsa.raft.spi.Timed;
  * no other thread. During a slow call another thread may take over the loop (see {@link LoopOwner}). That call is then
  * <em>away</em>, and nothing is applied until it is back. The next call waits one more cycle, so that every part of the
  * loop finds the state machine at rest between the two.
+ *
+ * <p>A <i>look</i> is a read-only function that runs between two commands. A <i>freeze</i> takes a view of the state
+ * for a snapshot, and a <i>checkpoint</i> commits a state on disk. A <i>level</i> is the group's feature level.
  */
 public final class Applier<R> implements Shrinkable {
     /** {@link #doWork} returns this if the calling thread has lost the loop, and must not touch the node any more. */
@@ -150,7 +153,10 @@ public final class Applier<R> implements Shrinkable {
         commitIndex = index;
     }
 
-    /** Schedules a restore from the durable {@code snapshot}, which {@link #doWork} runs before any further command. */
+    /**
+     * Schedules a restore from the durable {@code snapshot}, which {@link #doWork} runs before any further command. It
+     * replaces a restore that is still waiting, and raises the commit index to the snapshot's.
+     */
     public void restore(Snapshot snapshot) {
         toRestore = snapshot;
         commitIndex = Math.max(commitIndex, snapshot.index());
@@ -200,6 +206,7 @@ public final class Applier<R> implements Shrinkable {
         return entries.grownBytes();
     }
 
+    /** Shrinks the buffer of entries, unless a call is away and may still read it. */
     @Override
     public void shrink() {
         if (entries.grownBytes() > 0 && !isAway()) {
@@ -214,7 +221,8 @@ public final class Applier<R> implements Shrinkable {
 
     /**
      * Applies committed entries and makes the other calls that are due, until the cycle's budget is spent. It takes at
-     * least one step if any is due. While a call is away, it only checks for that call's result.
+     * least one step if any is due. While a call is away, it only checks for that call's result. It throws
+     * {@code RaftException} if a call other than a look has failed.
      *
      * @return the number of steps taken, or {@link #LOOP_IS_GONE}
      */
@@ -256,6 +264,10 @@ public final class Applier<R> implements Shrinkable {
         wakeups.flush();
     }
 
+    /**
+     * Returns whether an entry or another call is due. A restore of a state on disk holds up everything until no force
+     * and no snapshot write is running.
+     */
     private boolean hasWork() {
         if (checkpoints != null && toRestore != null) { // it clears what a force or a view still uses
             return !checkpoints.isForcing() && !snapshots.isWriting();
@@ -263,6 +275,7 @@ public final class Applier<R> implements Shrinkable {
         return appliedIndex < commitIndex || isOtherCallDue();
     }
 
+    /** Returns whether a freeze, a look or a checkpoint is due. */
     private boolean isOtherCallDue() {
         return snapshots.isDue() || looks.areDue(appliedIndex < commitIndex)
             || (checkpoints != null && checkpoints.isDue());
@@ -270,7 +283,8 @@ public final class Applier<R> implements Shrinkable {
 
     /**
      * Runs the first that is due of a restore, a checkpoint, a freeze, a {@link Look} and a run of entries. Returns the
-     * number of steps taken, or {@link #LOOP_IS_GONE}.
+     * number of steps taken, or {@link #LOOP_IS_GONE}. A state on disk that has changes gets a checkpoint before a
+     * freeze.
      */
     private int callNext() {
         if (toRestore != null) {
@@ -392,6 +406,10 @@ public final class Applier<R> implements Shrinkable {
         isInCall = false;
     }
 
+    /**
+     * Records the entry as applied, reports its state hash if one was due, and answers its caller. Throws
+     * {@code RaftException} if the call failed.
+     */
     private void finishApply() {
         if (call.failure != null) {
             final boolean lacksMemory = call.failure instanceof OutOfMemoryError; // any thread may have taken it
@@ -428,6 +446,7 @@ public final class Applier<R> implements Shrinkable {
         }
     }
 
+    /** Queues the checkpoint's force without starting it. Throws {@code RaftException} if the call failed. */
     private void finishCheckpoint() {
         if (call.failure != null) {
             throw new RaftException("the state after entry " + call.index + " could not be committed ("
@@ -439,7 +458,8 @@ public final class Applier<R> implements Shrinkable {
 
     /**
      * Ends the use of a state on disk, on the calling thread: waits for its force, and after a clean run commits and
-     * forces it once more, so that the next start replays nothing.
+     * forces it once more, so that the next start replays nothing. That last step is left out after a failed force,
+     * during a call, and while a restore is pending. For a state in memory, the method does nothing.
      */
     public void close(boolean isClean) {
         if (checkpoints == null || !checkpoints.stop() || !isClean || isInCall || toRestore != null) {
@@ -453,6 +473,7 @@ public final class Applier<R> implements Shrinkable {
         checkpoints.forceLast();
     }
 
+    /** Hands the frozen view to {@code snapshots}. Throws {@code RaftException} if the call failed. */
     private void finishFreeze() {
         if (call.failure != null) {
             throw new RaftException("the state machine threw in freeze after entry " + call.index
@@ -463,6 +484,10 @@ public final class Applier<R> implements Shrinkable {
         call.view = Optional.empty(); // or it would keep the whole state alive
     }
 
+    /**
+     * Moves the applied index to the snapshot's, and tells the checkpoints and submissions. Throws
+     * {@code RaftException} if the restore failed or its state hash contradicts the snapshot's.
+     */
     private void finishRestore() {
         if (call.failure instanceof RaftException said) {
             throw said;
@@ -495,6 +520,7 @@ public final class Applier<R> implements Shrinkable {
         }
     }
 
+    /** Gives the look its result or failure, and records its duration. */
     private void finishLook() {
         final Look<?> look = call.look;
         call.look = null; // or it would keep what the function returned
@@ -502,6 +528,10 @@ public final class Applier<R> implements Shrinkable {
         look.finish(call.index, call.failure);
     }
 
+    /**
+     * Counts a slow call. It becomes {@code warningToLog} only if {@code seen} is set, and it is the first or took over
+     * twice as long as the last one reported.
+     */
     private void countSlow(long tookNs, boolean seen) {
         if (FlightEvents.areWanted()) {
             FlightEvents.SlowApply.report(call.kind.name(), call.index, tookNs);
@@ -513,7 +543,10 @@ public final class Applier<R> implements Shrinkable {
         }
     }
 
-    /** Publishes the call that is away as a slow call, once it has lasted {@code STUCK * slowNs}. */
+    /**
+     * Publishes the call that is away as a slow call, once it has lasted {@code STUCK * slowNs}. A restore is exempt,
+     * and so is any call while the last warning is still that of a stuck one.
+     */
     private void checkStuck() {
         final long soFarNs = clock.getAsLong() - call.startedNs;
         if (soFarNs > STUCK * slowNs && call.kind != ApplyCall.Kind.RESTORE
@@ -535,7 +568,10 @@ public final class Applier<R> implements Shrinkable {
         return loopOwner.isAway() && !loopOwner.isBack() ? call.index : 0;
     }
 
-    /** Returns how often and how long the state machine kept the loop waiting, the call under way included. */
+    /**
+     * Returns how often and how long the state machine kept the loop waiting, the call under way included. Only slow
+     * calls count, and the duration is that of the slowest, in milliseconds.
+     */
     public RaftStatus.SlowApplies status() {
         final boolean counts = loopOwner.isAway() && call.kind != ApplyCall.Kind.RESTORE;
         final long soFarNs = counts ? clock.getAsLong() - call.startedNs : 0;

@@ -29,7 +29,10 @@ import io.balsa.raft.spi.Storage;
  * thread, which may touch nothing else. At other times it belongs to the owner of the loop; see {@link LoopOwner}.
  */
 public class ApplyCall<R> {
-    /** What the state machine is called for. */
+    /**
+     * Tells what the state machine is called for. {@code FREEZE} takes a view for a snapshot, {@code LOOK} runs a
+     * read-only function, and {@code CHECKPOINT} commits a state on disk.
+     */
     public enum Kind { APPLY, FREEZE, RESTORE, LOOK, CHECKPOINT }
 
     private static final System.Logger LOGGER = GuardedLogger.of(StateMachine.class);
@@ -46,7 +49,7 @@ public class ApplyCall<R> {
     Kind kind = Kind.APPLY;
     long index;
     long term;
-    /** The level as of {@link #index}. */
+    /** The group's feature level as of {@code index}. */
     int level = Levels.FIRST;
     boolean appliesCommand;
     /** Whether the program has named this entry, so that its command is kept from the state machine. */
@@ -153,7 +156,7 @@ public class ApplyCall<R> {
 
     /**
      * Makes the prepared call. Anything thrown is stored in {@link #failure}, since only the loop's owner can act on
-     * it.
+     * it. If {@code level} has changed, the state machine is told first. Only {@code APPLY} reads {@code entries}.
      */
     void run(CommittedEntries entries) {
         NodeThread.enterUserCode();
@@ -186,6 +189,10 @@ public class ApplyCall<R> {
         NodeThread.leaveUserCode();
     }
 
+    /**
+     * Restores the state from {@code snapshot}, after clearing a state on disk, and sets {@code stateHash} and
+     * {@code contradictsSnapshot}. If the state machine declares losses, a differing hash only logs a warning.
+     */
     private void restore() throws IOException {
         final Optional<String> losses;
         try (InputStream state = snapshots.open(snapshot)) {
@@ -205,7 +212,10 @@ public class ApplyCall<R> {
         }
     }
 
-    /** Returns one line that describes the current entry's command, or an empty string if it has none. */
+    /**
+     * Returns one line that describes the current entry's command, or an empty string if it has none. If the state
+     * machine throws while describing it, the line gives only its length.
+     */
     private String describe(CommittedEntries entries) {
         if (!appliesCommand && !(entries.kind() == RaftLog.SESSION
             && sessionEntry.wrap(entries.buffer(), entries.offset(), entries.length()).isWellFormed()
@@ -239,6 +249,10 @@ public class ApplyCall<R> {
         // A state machine without time has nothing to cache.
     }
 
+    /**
+     * Applies a session entry and sets {@code answer}. A malformed entry is skipped. For any other, a state machine
+     * without sessions causes an {@code IllegalStateException}.
+     */
     private void applyInSession(SessionEntry entry) {
         if (!entry.isWellFormed()) {
             return; // on all members alike
@@ -251,6 +265,10 @@ public class ApplyCall<R> {
         answer = sessions.apply(index, term, entry, passesOver);
     }
 
+    /**
+     * Applies the current entry by its kind, and then computes {@code stateHash} if that is due. A command that is
+     * passed over is logged instead of being run.
+     */
     private void apply(CommittedEntries entries) {
         if (passesOver) {
             warnOfPassingOver(entries);
@@ -270,6 +288,7 @@ public class ApplyCall<R> {
         }
     }
 
+    /** Logs that the current entry is passed over, unless it holds no command. */
     private void warnOfPassingOver(CommittedEntries entries) {
         final String command = describe(entries);
         if (!command.isEmpty()) {

@@ -10,7 +10,12 @@ import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StorageException;
 
-/** Decides when a state on disk is committed, and runs its forces beside the loop. It belongs to the loop. */
+/**
+ * Decides when a state on disk is committed, and runs its forces beside the loop. It belongs to the loop.
+ *
+ * <p>A <i>checkpoint</i> is such a commit, and its <i>mark</i> names the last entry that it covers. A <i>force</i>
+ * makes it durable.
+ */
 public final class Checkpoints {
     /** Bounds the open transaction, and what a restart replays. */
     private static final long MAX_BYTES = 16 << 20;
@@ -75,6 +80,7 @@ public final class Checkpoints {
         isOverdue = nowNs - unchangedNs >= MAX_NS;
     }
 
+    /** Returns whether an entry was applied, or the state restored, since the last checkpoint. */
     boolean hasChanges() {
         return bytes > 0;
     }
@@ -83,11 +89,15 @@ public final class Checkpoints {
         return bytes >= everyBytes || isOverdue;
     }
 
+    /** Returns whether a force was started whose result has not reached the loop yet. */
     boolean isForcing() {
         return isForcing;
     }
 
-    /** Records a checkpoint after the entry {@code index}. Its {@code force} replaces any that has not begun. */
+    /**
+     * Records a checkpoint after the entry {@code index}. Its {@code force} replaces any that has not begun. It
+     * restarts the count of bytes and time, and starts no force.
+     */
     void committed(long index, OnDisk.Force force) {
         bytes = 0;
         unchangedNs = polledNs;
@@ -96,7 +106,10 @@ public final class Checkpoints {
         newest = waiting;
     }
 
-    /** Starts the waiting force outside the loop, unless another one is running. */
+    /**
+     * Starts the waiting force outside the loop, unless another one is running. When it ends, the loop tells
+     * {@code onForced} and starts the next one. A failure is thrown on the loop, as a {@code StorageException}.
+     */
     void forceNext() {
         if (isForcing || waiting == null) {
             return;
@@ -133,7 +146,10 @@ public final class Checkpoints {
         }
     }
 
-    /** Waits for a running force and lets no other begin. Returns whether all forces have succeeded. */
+    /**
+     * Waits for a running force and lets no other begin. Returns whether all forces have succeeded. A second call
+     * returns false.
+     */
     boolean stop() {
         disk.lock();
         try {
@@ -147,6 +163,7 @@ public final class Checkpoints {
 
     /**
      * Forces the newest checkpoint on the calling thread, unless that was done. {@link #stop} must have returned true.
+     * It does not tell {@code onForced}.
      */
     void forceLast() {
         if (isForcing || waiting != null) {

@@ -10,7 +10,11 @@ import java.util.TreeMap;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.internal.peer.Links;
 
-/** Compares a leader's wall clock with those of its followers and with the group's date, for metrics and warnings. */
+/**
+ * Compares a leader's wall clock with those of its followers and with the group's date, for metrics and warnings.
+ *
+ * <p>The <i>group's date</i> is the time that the state machine is told, which warnings call cluster time.
+ */
 public final class ClockWatch {
     /**
      * A clock counts as wrong once it differs by more than {@code WRONG_MS}, and until it is within {@code RIGHT_MS}
@@ -28,6 +32,10 @@ public final class ClockWatch {
     private long dateAheadMs = Clocks.UNKNOWN;
     private volatile String warningToLog;
 
+    /**
+     * Creates the watch. {@code countsLifetimes} describes the state machine, and only selects the advice in the
+     * warning.
+     */
     ClockWatch(Clocks clocks, boolean countsLifetimes) {
         cureOfTimeAhead = countsLifetimes ? "upgrade the group (member upgrade)"
             : "timers wait until the clocks reach it, unless the state machine counts lifetimes (Timed)";
@@ -41,7 +49,8 @@ public final class ClockWatch {
     }
 
     /**
-     * Compares the followers' clocks and the group's date with this node's clock, and updates the warning.
+     * Compares the followers' clocks and the group's date with this node's clock, and updates the warning. The text is
+     * renewed only when a further clock or the date turns wrong, and cleared once all are right.
      *
      * @param dateAheadMs how far the group's date is ahead of this node's clock, or {@link Clocks#UNKNOWN}
      */
@@ -62,6 +71,10 @@ public final class ClockWatch {
         }
     }
 
+    /**
+     * Returns whether the offset exceeds {@code WRONG_MS}, or {@code RIGHT_MS} if {@code wasWrong} is set. An unknown
+     * offset keeps the earlier verdict.
+     */
     private static boolean isWrong(long aheadMs, boolean wasWrong) {
         return aheadMs == Clocks.UNKNOWN ? wasWrong : Math.abs(aheadMs) > (wasWrong ? RIGHT_MS : WRONG_MS);
     }
@@ -84,6 +97,7 @@ public final class ClockWatch {
         return Math.abs(aheadMs) + (aheadMs > 0 ? " ms ahead" : " ms behind");
     }
 
+    /** Returns by node id how many milliseconds each peer's clock is ahead. Unknown clocks are left out. */
     private Map<Integer, Long> offsets() {
         final SortedMap<Integer, Long> offsets = new TreeMap<>();
         for (int row = 0; row < links.rows().count(); row++) {

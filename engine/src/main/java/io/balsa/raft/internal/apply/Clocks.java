@@ -13,6 +13,8 @@ import io.balsa.raft.spi.Timed;
  * Works out the time that the clocks of a majority have reached, and the time that they have not passed: the true date
  * lies between the two while most clocks are right. Followers tell the leader what their clocks show at each heartbeat
  * interval. A reading counts for an election timeout: an older one may be of a clock that was wrong.
+ *
+ * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
 public final class Clocks implements Rows.Table {
     /** Stands for an unknown time. {@link #agreedMs} returns it if too few clocks are known. */
@@ -120,7 +122,8 @@ public final class Clocks implements Rows.Table {
 
     /**
      * Returns the greatest time that the clocks of a majority have reached, or {@link #UNKNOWN}. A peer's clock is
-     * taken to go on after its reading, but not for long: the clock that measures this may jump.
+     * taken to go on after its reading, but not for long: the clock that measures this may jump. The call also expires
+     * old readings and refreshes {@code shownMs}.
      */
     long agreedMs() {
         for (int row = 0; row < links.rows().count(); row++) {
@@ -131,11 +134,15 @@ public final class Clocks implements Rows.Table {
         return core.reached(shownMs, isKnown, machine.ownClock());
     }
 
+    /** Returns whether the peer's last reading arrived within an election timeout. */
     private boolean isFresh(int row) {
         return isKnown[row] && nowNs() - heardNs[row] < timeoutNs;
     }
 
-    /** Returns the most that a peer's clock shows, or {@link #UNKNOWN} before it was heard for an election timeout. */
+    /**
+     * Returns the highest estimate of what the peer's clock shows now. Returns {@code UNKNOWN} until the peer has been
+     * heard for an election timeout, and once its last reading has expired.
+     */
     private long mostMs(int row) {
         return !isFresh(row) || wasAheadMs[row] == UNKNOWN ? UNKNOWN
             : Math.max(wasAheadMs[row], mostAheadMs[row]) + nowNs() / NS_PER_MS;
@@ -147,7 +154,10 @@ public final class Clocks implements Rows.Table {
         return mostMs == UNKNOWN ? UNKNOWN : mostMs - ownMs();
     }
 
-    /** Returns the least time that the clocks of a majority have not passed, or {@link #UNBOUNDED}. */
+    /**
+     * Returns the least time that the clocks of a majority have not passed, or {@link #UNBOUNDED}. The time includes a
+     * margin of {@code ROUNDING_MS}, and a peer counts only while {@code mostMs} knows it.
+     */
     long latestMs() {
         for (int row = 0; row < links.rows().count(); row++) {
             final long mostMs = mostMs(row);
@@ -160,7 +170,7 @@ public final class Clocks implements Rows.Table {
 
     /**
      * Returns whether the true date may be over an election timeout ahead of both {@code writtenMs} and
-     * {@link #agreedMs}.
+     * {@link #agreedMs}. It is also true if too few clocks are known.
      */
     boolean lags(long writtenMs) {
         final long timeMs = Math.max(writtenMs, agreedMs());
