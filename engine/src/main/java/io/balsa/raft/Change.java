@@ -45,8 +45,9 @@ public sealed interface Change {
     }
 
     /**
-     * Raises the group to the leader's newest level, in one step; older programs then refuse its data. Every member
-     * must answer and know that level. A new group does this by itself. All other changes need {@link Levels#MEMBERS}.
+     * Raises the group to the leader's newest feature level, in one step; older programs then refuse its data. Every
+     * member must answer and know that level. A new group does this by itself. All other changes need
+     * {@link Levels#MEMBERS}.
      */
     record Upgrade() implements Change {
     }
@@ -86,7 +87,10 @@ public sealed interface Change {
         return new Upgrade();
     }
 
-    /** Returns whether the members are as this change wants them, and nothing is under way. */
+    /**
+     * Returns whether the members are as this change wants them. {@code Add}, {@code Replace}, {@code Remove} and
+     * {@code Cancel} also require that no change of voters is under way. Only {@code Move} compares the address.
+     */
     default boolean isDone(Membership now) {
         final boolean settled = now.members().stream().noneMatch(member -> member.voted() || member.willVote());
         return switch (this) {
@@ -102,9 +106,11 @@ public sealed interface Change {
     }
 
     /**
-     * Returns the next membership on the way to this change.
+     * Returns the next membership on the way to this change. A change of voters only marks the future voters with
+     * {@code willVote}; the leader takes the later steps.
      *
-     * @param now the current membership; a change under way is abandoned
+     * @param now the current membership; a change under way is abandoned, except by {@code Move}, {@code Upgrade} and
+     *     the removal of a member without a vote
      * @throws IllegalArgumentException when this change is invalid for {@code now}; the message says why
      */
     default Membership from(Membership now) {
@@ -135,6 +141,7 @@ public sealed interface Change {
         };
     }
 
+    /** Returns whether {@code member} has no vote before, during or after the change under way. */
     private static boolean isLearner(Member member) {
         return !member.votes() && !member.voted() && !member.willVote();
     }
@@ -150,6 +157,10 @@ public sealed interface Change {
             + now.members().stream().map(Member::id).toList()));
     }
 
+    /**
+     * Drops a member without a vote at once. A voter stays listed, and is left out of the future voters. Throws if it
+     * is the only voter.
+     */
     private static Membership removed(Membership now, Member leaving) {
         if (leaving.votes()) {
             if (now.members().stream().filter(Member::votes).count() == 1) {
@@ -161,6 +172,9 @@ public sealed interface Change {
         return now.withMembers(now.members().stream().filter(member -> member != leaving).toList());
     }
 
+    /**
+     * Applies {@code withoutNewcomers}, then adds {@code id} as a learner, or sets its address if it is still listed.
+     */
     private static Membership joined(Membership now, int id, String address) {
         final Membership before = withoutNewcomers(now);
         if (before.find(id).isPresent()) {
@@ -171,12 +185,16 @@ public sealed interface Change {
         return now.withMembers(members);
     }
 
-    /** Sets {@code willVote} for the target voters: the current voters, plus {@code joining}, minus {@code leaving}. */
+    /**
+     * Sets {@code willVote} for the target voters: the current voters, plus {@code joining}, minus {@code leaving}. It
+     * clears {@code voted} for all members.
+     */
     private static Membership voting(Membership now, Optional<Integer> joining, Optional<Integer> leaving) {
         return changed(now, member -> member.with(member.votes(), false, joining.filter(id -> id == member.id())
             .isPresent() || member.votes() && leaving.filter(id -> id == member.id()).isEmpty()));
     }
 
+    /** Drops the members that wait for a vote, and clears {@code voted} and {@code willVote} for the others. */
     private static Membership withoutNewcomers(Membership now) {
         return now.withMembers(now.members().stream().filter(member -> member.votes() || !member.willVote())
             .map(member -> member.with(member.votes(), false, false)).toList());

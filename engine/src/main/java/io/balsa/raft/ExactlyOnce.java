@@ -36,6 +36,7 @@ public final class ExactlyOnce {
      *
      * @param machine may be {@link Timed}
      * @param replies stores replies for repeated commands; it is never given null
+     * @throws IllegalArgumentException when {@code machine} is itself a result of this method
      */
     public static <R> StateMachine<R> of(StateMachine<R> machine, Codec<R> replies, SessionLimits limits) {
         if (machine instanceof SessionMachine) {

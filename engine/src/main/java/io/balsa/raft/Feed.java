@@ -73,13 +73,19 @@ public sealed interface Feed<C> {
             }
         }
 
-        /** Returns the position after an index, such as that of a {@link LookOutcome.Seen} or of a backup. */
+        /**
+         * Returns the position after an index, such as that of a {@link LookOutcome.Seen} or of a backup. Its cluster
+         * id and term are 0, so it matches any history.
+         */
         public static Position after(long index) {
             return new Position(0, index, 0);
         }
     }
 
-    /** Represents one command or time entry that the state machine was given. Level changes are not in the feed. */
+    /**
+     * Represents one command or time entry that the state machine was given. Changes of the group's feature level are
+     * not in the feed.
+     */
     sealed interface Entry<C> {
         /**
          * Returns the entry's index in the log. Indexes rise, and leave out the entries that the state machine did not

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Says what came of a {@link RaftNode#look(java.util.function.Supplier, Reading, java.time.Duration) look} at the
- * state.
+ * state. A look is a read-only function that runs between two commands.
  *
  * @param <T> the function's result
  */
@@ -23,7 +23,10 @@ public sealed interface LookOutcome<T extends @Nullable Object> {
     record NotReadable<T extends @Nullable Object>(Outcome.Reason reason, int leaderHint) implements LookOutcome<T> {
     }
 
-    /** The caller's time ran out before the answer. The function is still running, or never will. */
+    /**
+     * The caller's time ran out, or its thread was interrupted, before the answer. The function is still running, or
+     * never will.
+     */
     record TimedOut<T extends @Nullable Object>() implements LookOutcome<T> {
     }
 }

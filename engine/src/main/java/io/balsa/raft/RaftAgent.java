@@ -60,6 +60,7 @@ public final class RaftAgent<R> {
         this(parts, new DutyCycle(parts));
     }
 
+    /** Wraps the existing {@code parts} and {@code cycle} of a member, and recovers nothing. */
     RaftAgent(Wiring<R> parts, DutyCycle cycle) {
         this.parts = parts;
         this.cycle = cycle;
@@ -112,7 +113,8 @@ public final class RaftAgent<R> {
 
     /**
      * Submits consecutive commands of a remote stream once, and leaves retries to that stream. See
-     * {@link RaftNode#submitInOrder}. Any thread; each completes as {@link #submit(byte[], Duration)} does.
+     * {@link RaftNode#submitInOrder}. Any thread; each completes as {@link #submit(byte[], Duration)} does. The list
+     * ends with the first command that is rejected at once; later ones are not submitted.
      *
      * @hidden
      */

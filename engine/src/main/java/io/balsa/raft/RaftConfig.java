@@ -72,7 +72,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
                          long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
                          Duration diskStallTimeout, String advertise, boolean unsafeRecovery,
                          boolean thrifty, Set<EntryId> passedOver, Duration batchInterval) {
-    /** Checks each value against its bounds. */
+    /** Checks each value against its bounds. It keeps unmodifiable copies of {@code members} and {@code passedOver}. */
     public RaftConfig {
         passedOver = Set.copyOf(passedOver);
         members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
@@ -383,7 +383,10 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return this;
         }
 
-        /** Sets after how many bytes of entries a snapshot is taken; 256 MiB by default, and 0 for only on request. */
+        /**
+         * Sets after how many bytes of entries a snapshot is taken; 256 MiB by default, and 0 for only on request. On a
+         * host, the call also stops that distance from growing with the length of the snapshots.
+         */
         public Builder snapshotEveryBytes(long snapshotEveryBytes) {
             this.snapshotEveryBytes = snapshotEveryBytes;
             followsSnapshotLength = false;

@@ -46,7 +46,7 @@ public sealed interface RaftEvent {
     }
 
     /**
-     * The committed members have changed: their ids, roles, addresses or level.
+     * The committed members have changed: their ids, roles, addresses or feature level.
      *
      * @param index of the entry that names them; 0 for the founders
      */

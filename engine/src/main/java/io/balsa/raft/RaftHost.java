@@ -83,7 +83,8 @@ public final class RaftHost {
 
     /**
      * Configures {@code raft} to take a snapshot after {@code minBytes} of log, or after as many bytes as the last
-     * snapshot has, whichever is more.
+     * snapshot has, whichever is more. The built configuration holds only {@code minBytes}, so pass the result of
+     * {@code followsSnapshotLength} to {@code start}.
      */
     public static void setDefaultSnapshotDistance(RaftConfig.Builder raft, long minBytes) {
         raft.snapshotEveryBytes(minBytes);
@@ -114,7 +115,8 @@ public final class RaftHost {
     }
 
     /**
-     * Starts a member. The member closes {@code storage} when it stops or fails to start.
+     * Starts a member. The member closes {@code storage} when it stops or fails to start. Its distance between
+     * snapshots is fixed, even after {@code setDefaultSnapshotDistance}.
      *
      * @param storage its log must report progress: see {@link io.balsa.raft.spi.RaftLog#onProgress}
      * @param addresses of the members, for those whose hosts are unknown here

@@ -54,7 +54,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread may call a node; blocking calls are made for virtual threads. All consensus work happens in the node's
  * <em>loop</em>, which one platform thread runs at a time. A standalone node starts and owns two threads for it: while
  * one is held in a slow call of the state machine, the other takes the loop over. A member on a {@code BalsaHost}
- * shares the loop and the threads of that host.
+ * shares the loop and the threads of that host. Calls that wait for an outcome throw {@code IllegalStateException} if a
+ * state machine or completion of this node or its host makes them.
  *
  * @param <R> the state machine's result
  */
@@ -131,7 +132,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * Passes a copy of {@code command} through the guard, if there is one, and returns the bytes to log. An oversized
      * command skips the guard, so that it is rejected later as {@code TOO_LARGE}.
      *
-     * @param leastLevel the level that the group is certain to have when the command is logged
+     * @param leastLevel the feature level that the group is certain to have when the command is logged
      */
     private byte[] admitted(byte[] command, int leastLevel) {
         return guard == null || command.length > config().maxCommandBytes() ? command
@@ -174,7 +175,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Proposes a command at the leader without waiting or allocating. The command's bytes are copied before this
      * returns. Commands offered by one thread enter the log in the order offered; after one was rejected a later one
-     * may still be accepted. The outcome goes to {@code completion}, which is called only if the command is accepted.
+     * may still be accepted. The outcome goes to {@code completion}, which is called only if the command is accepted. A
+     * follower accepts it too, and reports {@code NOT_LEADER} there. A view from {@code guardedBy} does allocate, and
+     * throws if its guard refuses the command.
      *
      * @return {@link #ACCEPTED}, {@link #OVERLOADED}, {@link #TOO_LARGE} or {@link #STOPPED}
      */
@@ -185,6 +188,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return code;
     }
 
+    /**
+     * Copies the command, passes it through the guard, which may throw, and offers the bytes that the guard returns.
+     */
     private int offerGuarded(DirectBuffer buffer, int offset, int length, Completion<R> completion) {
         buffer.boundsCheck(offset, length);
         final byte[] command = new byte[length];
@@ -560,7 +566,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * log before they vote. Any member may be asked: a follower forwards the change to its leader, which carries it out
      * once at most.
      *
-     * @return {@link ChangeOutcome.Unknown} after {@code timeout}: the change goes on, and may be asked for again
+     * @return {@link ChangeOutcome.Unknown} after {@code timeout} or an interrupt: the change goes on, and may be asked
+     *     for again
      */
     public ChangeOutcome change(Change change, Duration timeout) {
         runner.refuseToWaitForItself("change", "changeAsync");
@@ -645,7 +652,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Transfers leadership without the pause of an election; callers wait for about a heartbeat. Commands that reach
-     * this node in the last moments are refused as by a follower.
+     * this node in the last moments are refused as by a follower. After {@code timeout} or an interrupt the result is
+     * present, although the transfer may still happen.
      *
      * @param to the id of the next leader; empty for the member with the most complete log
      * @return empty once another member leads; otherwise one line that says why the transfer did not happen
@@ -788,7 +796,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Returns the node's present status, or its last one if it has stopped or stays silent for a second. Under
      * {@code MEMORY_QUORUM} durability the call also asks the log for an early fsync, so that the durable index soon
-     * catches up.
+     * catches up. A caller that holds up the loop, such as a completion, gets the last status at once.
      */
     public RaftStatus status() {
         return runner.status();

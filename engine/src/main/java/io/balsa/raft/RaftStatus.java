@@ -37,7 +37,7 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
                          Optional<String> quorumTrouble, long elections, List<Peer> peers, long framesDropped,
                          long sendsRefused, Snapshots snapshots, StateCheck stateCheck, SlowApplies slowApplies,
                          List<Stage> stages, Optional<String> failure, Membership.Entry members, boolean removed) {
-    /** Creates a status without members. */
+    /** Creates a status without members. Its feature level is 1, and {@code removed} is false. */
     public RaftStatus(int nodeId, Role role, long term, int leaderId, long lastIndex, long durableIndex,
                       long commitIndex, long appliedIndex, boolean voter, long clusterId, Durability durability,
                       Optional<String> quorumTrouble, long elections, List<Peer> peers, long framesDropped,

@@ -9,6 +9,8 @@ public sealed interface ReadOutcome {
      * The state machine here is now as fresh as the {@link Reading} requires. Later commands go on being applied on
      * another thread: read only what is safe to share, such as one volatile field with an immutable value, or let
      * {@link RaftNode#read} read it between two commands.
+     *
+     * @param readIndex a log index that the state has reached
      */
     @SuppressWarnings("AvoidCommonTypeNames") // callers see it as ReadOutcome.Readable
     record Readable(long readIndex) implements ReadOutcome {
@@ -18,7 +20,7 @@ public sealed interface ReadOutcome {
     record NotReadable(Outcome.Reason reason, int leaderHint) implements ReadOutcome {
     }
 
-    /** The caller's time ran out before the answer. */
+    /** The caller's time ran out, or its thread was interrupted, before the answer. */
     record TimedOut() implements ReadOutcome {
     }
 }

@@ -66,7 +66,9 @@ public final class Reading {
         return new Reading(Math.min(TimeUnit.NANOSECONDS.convert(age), STALE.maxAgeNs - 1), "atMost(" + age + ")");
     }
 
-    /** Returns the age that {@link #atMost} was given; empty for the constants. */
+    /**
+     * Returns the age that {@link #atMost} was given; empty for the constants. An age beyond 292 years is cut to that.
+     */
     public Optional<Duration> maxAge() {
         return maxAgeNs > 0 && maxAgeNs < STALE.maxAgeNs ? Optional.of(Duration.ofNanos(maxAgeNs)) : Optional.empty();
     }

@@ -153,6 +153,7 @@ public final class StreamAgent<R extends @Nullable Object> {
     private final class Command implements Receiver<R>, Runnable {
         /** The command's bytes, after a prefix of {@link #headerBytes} bytes for the route. */
         final byte[] bytes;
+        /** How much of the window the command occupies; a long one takes several places. */
         final int places;
         final long timeoutNs;
         /** The timeout less the wait for room. */
@@ -160,6 +161,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         final CompletableFuture<SubmitOutcome<R>> future = new CompletableFuture<>();
         /** The executor that completes {@code future}, or null to complete it on the thread that has the outcome. */
         final @Nullable Executor futures;
+        /** The time of the cycle in which the command got its sequence. */
         long takenNs;
         boolean lacksAnswer;
         boolean isApplied;
@@ -175,6 +177,7 @@ public final class StreamAgent<R extends @Nullable Object> {
             this.futures = futures;
         }
 
+        /** Returns {@code takenNs + leftNs}, or {@code NEVER} if that overflows. */
         long deadlineNs() {
             return takenNs + Math.min(leftNs, NEVER - takenNs);
         }
@@ -187,6 +190,7 @@ public final class StreamAgent<R extends @Nullable Object> {
             return told == null && (futures != null || !future.isDone());
         }
 
+        /** Passes the answer to {@code onAnswer}, unless the stream has ended. Whatever that throws ends the stream. */
         @Override
         public void receive(SubmitOutcome<R> outcome, int replyBytes) {
             if (ended) {
@@ -199,7 +203,10 @@ public final class StreamAgent<R extends @Nullable Object> {
             }
         }
 
-        /** Gives the caller its outcome. Returns false if it has one already. */
+        /**
+         * Gives the caller its outcome through {@code futures}, or on this thread if that is null or refuses the task.
+         * Returns false, and does nothing, unless {@code isWaitedFor}.
+         */
         boolean tell(SubmitOutcome<R> outcome) {
             if (!isWaitedFor()) {
                 return false;
@@ -297,6 +304,11 @@ public final class StreamAgent<R extends @Nullable Object> {
         return submit(command, timeout, false, null);
     }
 
+    /**
+     * Queues a copy of {@code bytes} in {@code arrivals}, or rejects the command. With {@code waitsForRoom}, a full
+     * window blocks the caller for up to {@code timeout}. If {@code futures} is null, the thread that has the outcome
+     * completes the future.
+     */
     private CompletableFuture<SubmitOutcome<R>> submit(byte[] bytes, Duration timeout, boolean waitsForRoom,
                                                        @Nullable Executor futures) {
         final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
@@ -381,7 +393,8 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /**
-     * Numbers new commands, sends what is due, and answers the callers whose time is over.
+     * Numbers new commands, sends what is due, and answers the callers whose time is over. It also opens and releases
+     * the session, and ends a closed stream once no caller waits.
      *
      * @param nowNs the time of one monotonic clock, never negative
      * @return how much was done; 0 means idle
@@ -459,6 +472,10 @@ public final class StreamAgent<R extends @Nullable Object> {
         return Objects.requireNonNull(numbered[slotOf(sequence)]);
     }
 
+    /**
+     * Asks to open or confirm the session and returns 1, or returns 0 while the session is busy. The answer
+     * {@code NOT_UPGRADED} ends the stream; other unsuccessful outcomes lead to a pause and a retry.
+     */
     private int prepareSession() {
         if (session.isBusy()) {
             return 0;
@@ -478,6 +495,10 @@ public final class StreamAgent<R extends @Nullable Object> {
         return 1;
     }
 
+    /**
+     * Sends the unapplied commands from {@code firstUnsent} on, as far as {@code limits} and the backoff allow. Returns
+     * how many it sent.
+     */
     private int send() {
         int sent = 0;
         while (!ended && cycleNs >= resumeNs && firstUnsent < Math.min(next, firstUnanswered + limits.mostSent())) {
@@ -493,6 +514,10 @@ public final class StreamAgent<R extends @Nullable Object> {
         return sent;
     }
 
+    /**
+     * Sends {@code command} once, and returns the handle that cancels it. The answer may be handled before this
+     * returns.
+     */
     private Attempt attempt(CommandId id, Command command) {
         if (route instanceof DirectRoute<R> direct) {
             return direct.send(id, command.bytes, command);
@@ -511,6 +536,10 @@ public final class StreamAgent<R extends @Nullable Object> {
         }
     }
 
+    /**
+     * Passes the result of {@code request} to {@code action}, unless the request was cancelled or the stream has ended.
+     * A failure of either ends the stream.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the action handles both kinds of result
     private <T> void whenAnswered(CompletableFuture<T> request, Consumer<T> action) {
         request.handle((answer, thrown) -> {
@@ -535,10 +564,15 @@ public final class StreamAgent<R extends @Nullable Object> {
         });
     }
 
+    /** Ends the stream because the handling of an answer threw {@code e}. */
     private void stopForLostAnswer(Throwable e) {
         stop("the stream could not take an answer (" + e + "): read the state and open another stream");
     }
 
+    /**
+     * Handles the outcome of one attempt. {@code Applied} and {@code REPLY_GONE} count as applied,
+     * {@code SESSION_EXPIRED} and {@code TOO_LARGE} end the stream, and all others lead to {@code goBack}.
+     */
     private void onAnswer(Command command, SubmitOutcome<R> outcome, int replyBytes) {
         command.lacksAnswer = false;
         command.attempt = null;
@@ -562,6 +596,10 @@ public final class StreamAgent<R extends @Nullable Object> {
         return outcome instanceof SubmitOutcome.Unknown<?> unknown && unknown.cause() == cause;
     }
 
+    /**
+     * Resets the backoff, advances {@code firstUnanswered} past the applied commands and frees their places. The caller
+     * gets {@code outcome} even if earlier commands are unanswered.
+     */
     private void onApplied(Command command, SubmitOutcome<R> outcome, int replyBytes) {
         command.isApplied = true;
         pauseNs = 0;
@@ -602,7 +640,10 @@ public final class StreamAgent<R extends @Nullable Object> {
         resumeNs = cycleNs + pauseNs;
     }
 
-    /** Answers the callers whose time is over. Their commands stay, since the later ones depend on them. */
+    /**
+     * Answers the callers whose time is over. Their commands stay, since the later ones depend on them. Recomputes
+     * {@code timeoutDueNs}, and returns how many callers it answered.
+     */
     private int answerOverdue() {
         int answered = 0;
         timeoutDueNs = NEVER;
@@ -617,6 +658,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         return answered;
     }
 
+    /** Returns whether a caller still awaits the outcome of a command in {@code numbered}. */
     private boolean isWaitedFor() {
         for (long sequence = firstUnanswered; sequence < next; sequence++) {
             if (at(sequence).isWaitedFor()) {
@@ -630,6 +672,10 @@ public final class StreamAgent<R extends @Nullable Object> {
         end(Optional.of(new RaftException(reason)), unanswered);
     }
 
+    /**
+     * Ends the stream, once, with {@code reason} as its failure. It cancels all attempts and begins to release the
+     * session. Waiting callers get {@code unanswered} if their command has a sequence, and otherwise a rejection.
+     */
     private void end(Optional<RaftException> reason, SubmitOutcome<R> unanswered) {
         if (ended) {
             return;
@@ -649,6 +695,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         rejectArrivals();
     }
 
+    /** Rejects the commands in {@code arrivals} as {@code STOPPED}, and frees their places. Any thread. */
     private void rejectArrivals() {
         for (Command command = arrivals.poll(); command != null; command = arrivals.poll()) {
             limits.release(command.places);

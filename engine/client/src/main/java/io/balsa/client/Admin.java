@@ -117,7 +117,7 @@ public final class Admin {
 
     /**
      * Opens a snapshot at this member that holds all that the group acknowledged before this call. A follower spares
-     * the leader the work.
+     * the leader the work. The other rules are those of {@code backup(Duration)}.
      */
     public OpenSnapshot backup(String address, Duration timeout) {
         return calls.backup(Optional.of(Endpoint.parse(address)), timeout);

@@ -58,6 +58,7 @@ public final class BalsaClient implements AutoCloseable {
         runner = link.open(group);
     }
 
+    /** Returns {@code name}, or throws in the name of {@code method} if its UTF-8 is too long for a request. */
     private static String checked(String method, String name) {
         if (name.getBytes(UTF_8).length > PortRequest.MAX_NAME) {
             throw new IllegalArgumentException(method + ": at most " + PortRequest.MAX_NAME + " bytes");
@@ -128,7 +129,10 @@ public final class BalsaClient implements AutoCloseable {
             }
         }
 
-        /** Returns where the client listens for ports of older versions, which connect back to it. */
+        /**
+         * Returns where the client listens for ports of older versions, which connect back to it. That is a loopback
+         * address if all {@code addresses} are on loopback of one IP version, and otherwise a wildcard address.
+         */
         private String ownHost() {
             final List<String> hosts = addresses.stream().map(Endpoint::host).toList();
             if (hosts.stream().allMatch(host -> host.equals("localhost") || host.startsWith("127."))) {
@@ -195,7 +199,8 @@ public final class BalsaClient implements AutoCloseable {
     /**
      * Applies a command exactly once, even if the caller repeats it under its id at this or another client, or at a
      * member. Once a member may have accepted a copy, every failure is {@code Unknown}. A session that has expired is
-     * reported as {@code SESSION_EXPIRED}, and the client opens none in its place.
+     * reported as {@code SESSION_EXPIRED}, and the client opens none in its place. An interrupt is an outcome:
+     * {@code Rejected} if the thread's flag was set before the call, and otherwise {@code Unknown}.
      *
      * @throws ClientException when the key lacks the right {@code submit}, or the ports offer no sessions or cannot
      *                         decode the command. This call then has no effect, as one that is {@code Rejected}
@@ -219,6 +224,7 @@ public final class BalsaClient implements AutoCloseable {
     private interface SessionCall<R extends @Nullable Object>
         extends Function<ClientAgent, CompletableFuture<SubmitOutcome<R>>> {}
 
+    /** Encodes and copies {@code command} on the calling thread, and returns the call that will submit it. */
     private static <C, R extends @Nullable Object> SessionCall<R> submission(CommandId id, C command,
                                                                              MachineCodecs<C, R> codecs,
                                                                              Duration timeout) {
@@ -228,6 +234,10 @@ public final class BalsaClient implements AutoCloseable {
         return agent -> agent.submit(id, bytes, codecs.replies(), timeoutNs);
     }
 
+    /**
+     * Runs {@code call} and waits for its outcome. A thread that is already interrupted gets {@code Rejected} and sends
+     * nothing; an interrupt during the wait gives {@code Unknown}.
+     */
     private <R extends @Nullable Object> SubmitOutcome<R> awaitOutcome(SessionCall<R> call) {
         if (Thread.currentThread().isInterrupted()) {
             return new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.INTERRUPTED);
@@ -270,6 +280,7 @@ public final class BalsaClient implements AutoCloseable {
             seen.<@Nullable A>handleAsync((value, thrown) -> decode(query, seen.join()).value(), runner.futures()));
     }
 
+    /** Encodes {@code question} on the calling thread, starts the query, and returns a future of the encoded answer. */
     private <Q> CompletableFuture<LookOutcome.Seen<byte @Nullable []>> ask(Query<Q, ?> query, Q question,
                                                                            Reading reading, Duration timeout) {
         Objects.requireNonNull(reading, "reading");
@@ -278,6 +289,7 @@ public final class BalsaClient implements AutoCloseable {
         return runner.call(agent -> agent.query(query.name(), bytes, reading, timeoutNs));
     }
 
+    /** Decodes the answer in {@code seen}. A null answer stays null, and bypasses the codec. */
     private static <A> LookOutcome.Seen<@Nullable A> decode(Query<?, A> query,
                                                             LookOutcome.Seen<byte @Nullable []> seen) {
         final byte[] value = seen.value();
@@ -310,7 +322,8 @@ public final class BalsaClient implements AutoCloseable {
      * Closes the streams and refuses new queries. Waits up to five seconds for the commands and queries under way, and
      * one more for the sessions to close. Then unanswered commands are {@code Unknown}, and the other calls under way
      * fail, among them those of the feed and of {@link #admin}. Last it waits up to a second for the futures to
-     * complete. On an interrupted thread, or in a codec of replies, it skips the waits. The call is idempotent.
+     * complete. On an interrupted thread, or in a codec of replies, it skips the waits. The call is idempotent. The
+     * client that {@code Builder.open} returned also closes all clients that {@code group} has made.
      *
      * @see #group
      */

@@ -24,7 +24,8 @@ public final class Amounts {
     }
 
     /**
-     * Reads a size such as {@code 4096}, {@code 512KiB}, {@code 64m} or {@code 1g}, in bytes.
+     * Reads a size such as {@code 4096}, {@code 512KiB}, {@code 64m} or {@code 1g}, in bytes. Units are powers of
+     * 1,024, and a number without a unit counts bytes.
      *
      * @throws IllegalArgumentException when it is no size, or more than a pebibyte; the message says what to write
      */
@@ -34,7 +35,7 @@ public final class Amounts {
     }
 
     /**
-     * Reads a time such as {@code 300ms}, {@code 5s}, {@code 2m} or {@code 1h}.
+     * Reads a time such as {@code 300ms}, {@code 5s}, {@code 2m} or {@code 1h}. The unit is required, even for 0.
      *
      * @throws IllegalArgumentException when it is no time, or more than 292 years; the message says what to write
      */
@@ -53,6 +54,10 @@ public final class Amounts {
             "is longer than " + written(longest) + "; write a shorter time"));
     }
 
+    /**
+     * Returns the number in {@code text} times its unit's factor in {@code units}. Throws with the message
+     * {@code unreadable} if the text is malformed, or {@code tooMuch} if the product exceeds {@code most}.
+     */
     private static long amount(String text, Map<String, Long> units, long most, String unreadable, String tooMuch) {
         final Matcher amount = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
         final Long unit = amount.matches() ? units.get(amount.group(2)) : null;

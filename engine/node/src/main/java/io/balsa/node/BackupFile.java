@@ -58,7 +58,10 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
      * @param member the builder that {@code node} was started from
      * @param file must not exist; after a failure it still does not, unless the message says so
      * @param timeout how long the member may take to catch up and to write its snapshot
-     * @throws RaftException when the group has no leader, the time runs out, or the file cannot be written
+     * @throws RaftException when the member cannot serve a read or give a sound snapshot, the time runs out, the thread
+     *     is interrupted, or the file exists or cannot be written
+     * @throws IllegalArgumentException when the directory of {@code member} has another cluster id or node id than
+     *     {@code node}
      */
     public static BackupFile save(RaftNode<?> node, BalsaNode member, Path file, Duration timeout) {
         final long startNs = System.nanoTime();
@@ -97,6 +100,10 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
         });
     }
 
+    /**
+     * Streams the snapshot into {@code unfinished}. Below feature level {@code Levels.MEMBERS}, the file gets only the
+     * members' ids in place of the whole membership.
+     */
     private static SnapshotCopy write(OpenSnapshot open, Path unfinished) throws IOException {
         final Membership members = open.members().membership();
         final StateMachine.View state = open.state()::transferTo;
@@ -106,6 +113,9 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
                 new TreeSet<>(members.members().stream().map(Membership.Member::id).toList()), open.snapshot(), state);
     }
 
+    /**
+     * Waits for a snapshot and returns its last index. Throws {@code RaftException} on a failure, timeout or interrupt.
+     */
     private static long takeSnapshot(RaftNode<?> node, Duration timeout) {
         try {
             return node.takeSnapshot().get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
@@ -142,12 +152,14 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
         return copy;
     }
 
+    /** Reads the whole state of {@code copy} into {@code out}, which also verifies it. */
     private static void transfer(SnapshotCopy copy, OutputStream out) throws IOException {
         try (InputStream state = copy.open()) {
             state.transferTo(out);
         }
     }
 
+    /** Describes {@code copy} under its final name {@code file}, which need not exist yet. */
     static BackupFile describe(Path file, SnapshotCopy copy) {
         return new BackupFile(file, copy.snapshot().length(), copy.clusterId(), copy.snapshot().index(),
             copy.snapshot().term());

@@ -169,8 +169,8 @@ public final class BalsaHost implements AutoCloseable {
      * Adds a host for new groups to use. Call it on each running host. Nothing is stored, so name the host in
      * {@link #of} from then on. A repeated call has no effect.
      *
-     * @throws IllegalArgumentException when the address cannot be read or is another host's, the id is at another
-     *                                  address, or there are 63 hosts
+     * @throws IllegalArgumentException when the address is invalid or another host's, the id is at another address, or
+     *     there are 63 hosts
      */
     public void addHost(int host, String address) {
         hosts.add(host, address);
@@ -179,8 +179,8 @@ public final class BalsaHost implements AutoCloseable {
     /**
      * Gives another host a new address, for all groups. Nothing is stored, so give it to {@link #of} from then on.
      *
-     * @throws IllegalArgumentException when the host is unknown, this one would move, or the address is unreadable or
-     *                                  another host's
+     * @throws IllegalArgumentException when the host is unknown, this one would move, or the address is invalid or
+     *     another host's
      */
     public void moveHost(int host, String address) {
         hosts.move(host, address);
@@ -237,6 +237,7 @@ public final class BalsaHost implements AutoCloseable {
             .withoutStoredMembers(checkMembers);
     }
 
+    /** Throws unless {@code name} is valid for a group's directory. The group need not exist. */
     private static void requireName(String name) {
         if (!NAME.matcher(Objects.requireNonNull(name, "name")).matches()) {
             throw new IllegalArgumentException("group: '" + name.replaceAll("\\p{Cntrl}", "?") + "' cannot name a"

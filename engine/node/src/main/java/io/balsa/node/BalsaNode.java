@@ -49,7 +49,9 @@ import io.balsa.raft.spi.Threads;
  *
  * <p>{@code Tally} is a {@code TypedMachine}; for a {@link StateMachine} of raw bytes, call {@link #start}. A start
  * opens everything or nothing. When it fails, the caller gets one exception that says what to do, and may call again. A
- * configuration that cannot work is refused before the directory is touched.
+ * configuration that cannot work is refused before the directory is touched. For a member of a {@code BalsaHost}, the
+ * setters {@code cluster}, {@code clusterKey}, {@code network}, {@code loopThread} and {@code logThread} throw
+ * {@code IllegalArgumentException}.
  */
 public final class BalsaNode {
     static final long DEFAULT_CLUSTER = idOf("balsa");
@@ -105,7 +107,7 @@ public final class BalsaNode {
             .afterStart(node -> Elections.awaitLeader(List.of(node)));
     }
 
-    /** Lets the member run on a host, with a host's defaults. */
+    /** Lets the member run on a host, with a host's defaults. It replaces any earlier settings of the log. */
     BalsaNode hostedBy(Hosting host) {
         hosting = Optional.of(host);
         return log(Hosting.LOG);
@@ -124,6 +126,7 @@ public final class BalsaNode {
         }
     }
 
+    /** Parses {@code address}; {@code member} only serves the message of a failure. */
     static Endpoint endpoint(int member, String address) {
         try {
             return Endpoint.parse(address);
@@ -186,7 +189,8 @@ public final class BalsaNode {
     /**
      * Sets whether the whole group starts for the first time, so that an empty directory is a founding member's and may
      * vote. Otherwise an empty directory may have forgotten votes: its member follows and never votes. A directory that
-     * was formatted before is opened as it is.
+     * was formatted before is opened as it is. A start refuses this setting together with {@code joining} or
+     * {@code rebuild}.
      */
     public BalsaNode bootstrap(boolean bootstrap) {
         this.bootstrap = bootstrap;
@@ -196,7 +200,8 @@ public final class BalsaNode {
     /**
      * Sets whether an empty directory belongs to a server that joins a running group under a new id. It is sent the log
      * and votes once the group has made it a voter: see {@link io.balsa.raft.RaftNode#change}. Set {@link #cluster} and
-     * {@link #durability} as well, and give {@link #of} this server and some current members.
+     * {@link #durability} as well, and give {@link #of} this server and some current members. A start refuses this
+     * setting together with {@code bootstrap} or {@code rebuild}.
      */
     public BalsaNode joining(boolean joining) {
         this.joining = joining;
@@ -349,7 +354,10 @@ public final class BalsaNode {
         return dir;
     }
 
-    /** Sets an action that {@link #start} runs last. If the action throws, the member is closed. */
+    /**
+     * Sets an action that {@link #start} runs last. If the action throws, the member is closed. It replaces any earlier
+     * action.
+     */
     BalsaNode afterStart(Consumer<RaftNode<?>> action) {
         afterStart = action;
         return this;
@@ -377,6 +385,10 @@ public final class BalsaNode {
         return open(Optional.of(state));
     }
 
+    /**
+     * Runs {@code openAll}, shielded from the thread's interrupt flag. A failure flushes the logger, and an
+     * {@code OutOfMemoryError} becomes an exception that says what to do.
+     */
     private OpenNode open(Optional<OnDisk> state) {
         try {
             return Threads.uninterrupted(() -> openAll(state));
@@ -423,7 +435,9 @@ public final class BalsaNode {
     }
 
     /**
-     * Formats or rebuilds the directory if necessary, and opens the storage and the transport.
+     * Formats or rebuilds the directory if necessary, and opens the storage and the transport. A rebuild also deletes
+     * the state on disk if its checkpoint mark has another storage id or a later term than the storage. A hosted member
+     * uses its host's transport.
      *
      * @param recovers whether {@link RaftConfig#unsafeRecovery()} is set
      */
@@ -474,7 +488,8 @@ public final class BalsaNode {
 
     /**
      * Returns the ids of the founding members, for a log that holds no membership yet. The list of hosts can change, so
-     * a hosted member prefers the ids that its directory stores to {@code given}.
+     * a hosted member prefers the ids that its directory stores to {@code given}. Before it returns {@code given}, it
+     * runs {@code checkGivenMembers}, which may throw.
      */
     private Set<Integer> founders(MmapStorage storage, Set<Integer> given) {
         final Set<Integer> stored = hosting.isPresent() ? storage.requiredIds() : Set.of();
@@ -500,6 +515,9 @@ public final class BalsaNode {
         return bootstrap ? Storage.Standing.VOTER : joining ? Storage.Standing.JOINING : Storage.Standing.FOLLOWER;
     }
 
+    /**
+     * Returns a new builder with the host's defaults, if there is a host, and then the program's {@code raftChange}.
+     */
     private RaftConfig.Builder raftBuilder(Set<Integer> ids) {
         final RaftConfig.Builder builder = RaftConfig.builder(id, ids);
         if (hosting.isPresent()) {
@@ -526,6 +544,10 @@ public final class BalsaNode {
         return raft;
     }
 
+    /**
+     * Builds the transport's settings for the members' addresses in {@code places}, with the key and
+     * {@code networkChange}.
+     */
     private AeronConfig networkConfig(long cluster, SortedMap<Integer, Endpoint> places) {
         final AeronConfig.Builder builder = AeronConfig.builder(cluster, id, places, dir);
         clusterKey.ifPresent(builder::clusterKey);

@@ -71,9 +71,10 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
     }
 
     /**
-     * Waits until all running members follow one leader, and returns its id.
+     * Waits until all running members follow one leader, and returns its id. It also waits until a new group has left
+     * its first feature level. Removed members need not follow.
      *
-     * @throws RaftException after a minute, or when a member has stopped by itself
+     * @throws RaftException after a minute or an interrupt, or when a member has stopped by itself
      */
     public int leaderId() {
         return Elections.awaitLeader(nodes.values());
@@ -100,7 +101,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
         }
     }
 
-    /** Starts a member on its directory, after closing it if it runs. */
+    /** Starts a member on its directory, after closing it if it runs. It waits for no leader. */
     public void restart(int id) {
         stop(id);
         try {
@@ -114,6 +115,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
         }
     }
 
+    /** Returns {@code id}, or throws {@code IllegalArgumentException} if the group was started without it. */
     private int known(int id) {
         if (!addresses.containsKey(id)) {
             throw new IllegalArgumentException("id: one of " + addresses.keySet() + ", not " + id);
@@ -128,6 +130,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
         closeFrom(0);
     }
 
+    /** Stops the members from {@code id} on, even if some fail to close. The last failure is thrown. */
     private void closeFrom(int id) {
         if (id < addresses.size()) {
             try {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class ShutdownLogging extends LogManager {
+    /** Does nothing, whoever calls it, so that all handlers stay open. */
     @Override
     public void reset() {
         // The JDK calls this in a shutdown hook of its own, to remove all handlers.

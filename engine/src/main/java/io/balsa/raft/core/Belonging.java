@@ -2,7 +2,8 @@ package io.balsa.raft.core;
 
 /**
  * Tells whether this server belongs to the group or asks to join it, and records what handshakes say about that. A data
- * directory is <em>named</em> once a configuration lists its storage id.
+ * directory is <em>named</em> once a configuration lists its storage id. A <em>row</em> is a peer's index in the tables
+ * of {@code Rows}.
  */
 public final class Belonging {
     private final RaftState state;
@@ -43,7 +44,10 @@ public final class Belonging {
         return !election.leaderIsAliveNow();
     }
 
-    /** Stops campaigning: a member reports a committed removal of this server that its log lacks. */
+    /**
+     * Stops campaigning: a member reports a committed removal of this server that its log lacks. The notice lapses when
+     * a leader replicates to this server, or the configuration changes.
+     */
     public void onRemoved() {
         group.onRemoved();
     }
@@ -81,7 +85,10 @@ public final class Belonging {
         return group.isNamingToBeKept();
     }
 
-    /** Records whether the storage records that this directory's naming is committed. */
+    /**
+     * Records whether the storage records that this directory's naming is committed. It counts as false while the
+     * newest configuration lists another storage id for this server.
+     */
     public void onNamingKept(boolean isKept) {
         group.onNamingKept(isKept);
     }
@@ -101,13 +108,13 @@ public final class Belonging {
         return group.awaitsNaming();
     }
 
-    /** Returns whether a member has reported this server's removal since a leader last replicated to it. */
+    /** Returns whether a notice of {@code onRemoved} still holds. It is always true after a second founding. */
     public boolean wasRemoved() {
         return group.wasRemoved();
     }
 
     /**
-     * Records the storage id in the handshake of the peer {@code from}.
+     * Records the storage id in the handshake of the peer {@code from}. A peer without a row is ignored.
      *
      * @param storeId the id if the peer is a newcomer, which has promised nothing; otherwise 0
      */
@@ -118,7 +125,10 @@ public final class Belonging {
         }
     }
 
-    /** Records that the peer in this row of {@link Rows} has another storage id than before. */
+    /**
+     * Records that the peer in this row of {@link Rows} has another storage id than before. If that peer was removed, a
+     * leader stops replicating to it.
+     */
     public void onOtherDirectory(int row) {
         leadership.onOtherDirectory(row);
     }

@@ -5,13 +5,17 @@ import java.util.Arrays;
 /**
  * Decides whether a follower keeps pace with the leader. It catches up in rounds, each of which lasts until it holds
  * what the log held when the round began. It is close if the last one was shorter than an election timeout, and ended
- * at most one ago (thesis §4.2.1): whatever depends on it then waits no longer than that.
+ * at most one ago (thesis §4.2.1): whatever depends on it then waits no longer than that. A <em>row</em> is a
+ * follower's index in the tables of {@code Rows}.
  */
 final class CatchUp implements Rows.Table {
     private final LogTerms log;
     private final Peers peers;
     private final long timeoutNs;
-    /** The leader's last index when the follower's present round began, at {@code roundNs}. */
+    /**
+     * The leader's last index when the follower's present round began, at {@code roundNs}. It is {@code Long.MAX_VALUE}
+     * before the first round.
+     */
     private final long[] goalIndex = new long[Rows.MAX];
     private final long[] roundNs = new long[Rows.MAX];
     /** When the last round that was short enough ended. */
@@ -37,7 +41,11 @@ final class CatchUp implements Rows.Table {
         Arrays.fill(closeNs, Long.MIN_VALUE);
     }
 
-    /** Measures this follower's progress. Call it in every cycle while a change or a hand-over waits for it. */
+    /**
+     * Measures this follower's progress. Call it in every cycle while a change or a hand-over waits for it. The first
+     * call begins a round. A round ends, and the next begins, once the follower holds {@code goalIndex} and was heard
+     * after {@code roundNs}.
+     */
     void follow(int row, long nowNs) {
         final boolean hasEnded = peers.matchIndex[row] >= goalIndex[row] && peers.heardNs[row] > roundNs[row];
         if (hasEnded && nowNs - roundNs[row] < timeoutNs) {

@@ -38,19 +38,26 @@ public final class Configurations {
         return newest.index;
     }
 
-    /** Returns the configuration that a log which ends at {@code index} has. */
+    /**
+     * Returns the configuration that a log which ends at {@code index} has. For an index before all that are held, it
+     * returns the oldest.
+     */
     public Configuration at(long index) {
         return entries.get(placeOf(index)).configuration;
     }
 
-    /** Returns the log index of the configuration in force at {@code index}. */
+    /**
+     * Returns the log index of the configuration in force at {@code index}. Like {@code at}, it falls back on the
+     * oldest, so the result may exceed {@code index}.
+     */
     public long indexAt(long index) {
         return entries.get(placeOf(index)).index;
     }
 
     /**
      * Returns the index of the newest configuration that is known to be committed. A leader appends a configuration
-     * only when the previous one is committed, so all but the newest are, whatever {@code commitIndex} says.
+     * only when the previous one is committed, so all but the newest are, whatever {@code commitIndex} says. The oldest
+     * one always counts as committed.
      */
     public long committedIndex(long commitIndex) {
         return entries.get(Math.max(placeOf(commitIndex), entries.size() - 2)).index;
@@ -76,6 +83,7 @@ public final class Configurations {
         return false;
     }
 
+    /** Returns whether {@code one} lists a storage id for a server other than {@code server}. */
     private static boolean namesStoreBeside(Configuration one, int server) {
         for (final int[] servers : List.of(one.voters(), one.outgoing(), one.next(), one.learners())) {
             for (final int other : servers) {
@@ -94,6 +102,10 @@ public final class Configurations {
         return !namesStoreBeside(entries.getFirst().configuration, RaftState.NOBODY);
     }
 
+    /**
+     * Returns the position in {@code entries} of the last configuration at or before {@code index}, or 0 if there is
+     * none.
+     */
     private int placeOf(long index) {
         int i = entries.size() - 1;
         while (i > 0 && entries.get(i).index > index) {

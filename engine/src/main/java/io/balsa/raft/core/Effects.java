@@ -7,6 +7,9 @@ package io.balsa.raft.core;
  * <p>{@link #persistVote} and {@link #promote} alone return only when they are durable, so every message after them may
  * rely on it (thesis §3.8). Appends need no such promise: the core acknowledges an entry only after
  * {@link RaftCore#onPersisted}.
+ *
+ * <p>A <em>round</em> is a rising number that a leader sends and its followers echo. A read's <em>ticket</em> is the
+ * round that a majority must echo before the read may run.
  */
 public interface Effects {
     /** {@link #sendAppendEntries} returns this under back pressure. The core retries in the next cycle. */
@@ -43,14 +46,14 @@ public interface Effects {
         return true;
     }
 
-    /** Appends a configuration entry to the leader's log. */
+    /** Appends a configuration entry to the leader's log. The default throws. */
     default void appendConfiguration(long index, long term, Configuration configuration) {
         throw new UnsupportedOperationException("this log takes no configurations");
     }
 
     /**
      * Reports that {@code configuration} is now in force, after an append, a truncation or a snapshot. Each peer that
-     * it lists already has a row in {@link Rows}.
+     * it lists already has a row, its index in the tables of {@link Rows}.
      *
      * @param index the index of its entry, or 0 for the founding configuration
      */
@@ -66,7 +69,7 @@ public interface Effects {
     void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote);
 
     /**
-     * Sends a RequestVote RPC.
+     * Sends a RequestVote RPC. The default drops {@code handOver}, and calls the shorter overload.
      *
      * @param handOver whether the leader asked for this election, so that voters need not wait for its silence
      */
@@ -75,7 +78,7 @@ public interface Effects {
         sendRequestVote(to, term, lastLogIndex, lastLogTerm, preVote);
     }
 
-    /** Tells a server whose log ends where this one does to campaign at once (thesis §3.10). */
+    /** Tells a server whose log ends where this one does to campaign at once (thesis §3.10). The default throws. */
     default void sendTimeoutNow(int to, long term, long lastLogIndex, long lastLogTerm) {
         throw new UnsupportedOperationException("leadership cannot be handed over here");
     }
@@ -87,6 +90,7 @@ public interface Effects {
         return true;
     }
 
+    /** Answers a request for a vote or a pre-vote, whether it is granted or refused. */
     void sendVote(int to, long term, boolean granted, boolean preVote);
 
     /**
@@ -132,7 +136,8 @@ public interface Effects {
      *
      * @param prevLogIndex what did not match
      * @param lastLogIndex where this log ends
-     * @param runs         this log's newest runs, up to {@code prevLogIndex}; empty when only the term was refused
+     * @param runs         this log's newest runs of entries with equal terms, up to {@code prevLogIndex}; empty when
+     *     only the term was refused
      */
     void sendAppendRejection(int to, long term, long round, long prevLogIndex, long lastLogIndex, TermRuns runs);
 

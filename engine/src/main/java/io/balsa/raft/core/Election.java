@@ -4,7 +4,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Runs the election timer, requests votes and counts them (§5.2), with Pre-Vote and leader stickiness (thesis §9.6 and
- * §4.2.3).
+ * §4.2.3). A <em>row</em> is a peer's index in the tables of {@code Rows}, and its bit in a mask.
  */
 final class Election implements Rows.Table {
     private final RaftState state;
@@ -19,8 +19,10 @@ final class Election implements Rows.Table {
     private long deadlineNs;
     private long heardFromLeaderNs;
     private long candidacyTerm;
+    /** The mask of the servers that have granted a vote in {@code candidacyTerm}. */
     private long grantedRows;
     private long askedTerm;
+    /** The mask of the servers that have granted a pre-vote for {@code askedTerm}. */
     private long agreedRows;
     private long cycleNs;
     private long cycleTerm;
@@ -42,6 +44,7 @@ final class Election implements Rows.Table {
         rows.register(this);
     }
 
+    /** Discards the vote and the pre-vote of the peer in {@code row}. */
     @Override
     public void clear(int row) {
         grantedRows &= ~(1L << row);
@@ -67,6 +70,7 @@ final class Election implements Rows.Table {
         return state.currentTerm != cycleTerm || state.votedFor != cycleVote;
     }
 
+    /** Saves the time, the term and the vote, against which {@code onCycle} and {@code hasForced} compare. */
     private void beginCycle(long nowNs) {
         cycleNs = nowNs;
         cycleTerm = state.currentTerm;
@@ -117,7 +121,8 @@ final class Election implements Rows.Table {
 
     /**
      * Asks the voters whether they would vote for this server in {@code term}. Grants accumulate over repeated requests
-     * for one term until a leader is heard, so answers that take longer than a timeout still count.
+     * for one term until a leader is heard, so answers that take longer than a timeout still count. The call restarts
+     * the election timer.
      */
     void requestPreVotes(long term, long nowNs) {
         if (term != askedTerm) {
@@ -128,7 +133,8 @@ final class Election implements Rows.Table {
     }
 
     /**
-     * Asks for votes in {@code term}, which has just begun here.
+     * Asks for votes in {@code term}, which has just begun here. It counts this server's own vote, and restarts the
+     * election timer.
      *
      * @param handOver whether the leader before has asked this server to campaign
      */
@@ -138,6 +144,7 @@ final class Election implements Rows.Table {
         sendRequests(term, false, handOver, nowNs);
     }
 
+    /** Restarts the election timer, and sends a request to every other voter, old or new. */
     private void sendRequests(long term, boolean preVote, boolean handOver, long nowNs) {
         restartTimer(nowNs);
         for (long rest = electorate.others(); rest != 0; rest &= rest - 1) {
@@ -159,7 +166,8 @@ final class Election implements Rows.Table {
 
     /**
      * Counts the vote of {@code from} in {@code term}, once. Returns whether a majority has now granted votes. A vote
-     * holds for its whole term, so it also counts while this server collects pre-votes for the next.
+     * holds for its whole term, so it also counts while this server collects pre-votes for the next. If {@code term}
+     * differs from {@code candidacyTerm}, it counts nothing and returns false.
      */
     boolean countVote(int from, long term) {
         if (term != candidacyTerm) {
@@ -169,6 +177,7 @@ final class Election implements Rows.Table {
         return isWon();
     }
 
+    /** Returns whether the votes of the latest candidacy form a majority, even after {@code end}. */
     boolean isWon() {
         return electorate.isMajority(grantedRows);
     }
@@ -179,6 +188,7 @@ final class Election implements Rows.Table {
         askedTerm = 0;
     }
 
+    /** Returns the mask of the peer with the id {@code from}, or 0 if it has no row. */
     private long bitOf(int from) {
         final int row = rows.rowOf(from);
         return row >= 0 ? 1L << row : 0;

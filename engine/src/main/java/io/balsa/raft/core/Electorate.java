@@ -7,7 +7,7 @@ import java.util.Arrays;
  * in the joint phase of a change, also one of the voters before it (thesis §4.3). Without voters there is none.
  *
  * <p>A set of servers is a mask over the rows of {@link Peers}; {@link #SELF} is this server. It counts itself only in
- * the sets that name it.
+ * the sets that name it. A <em>row</em> is a peer's index in those tables.
  */
 final class Electorate {
     /** The bit that stands for this server in a mask of rows. */
@@ -46,7 +46,8 @@ final class Electorate {
     }
 
     /**
-     * Returns the greatest value that a majority has reached, or {@code Long.MIN_VALUE} if too few servers count.
+     * Returns the greatest value that a majority has reached, or {@code Long.MIN_VALUE} if too few servers count. In a
+     * joint phase it is the lower of the two sets' values.
      *
      * @param values each peer's value, by row
      * @param counts whether each peer counts toward a majority, by row
@@ -77,6 +78,10 @@ final class Electorate {
             return Long.bitCount(mask & those) > sorted.length / 2;
         }
 
+        /**
+         * Returns the greatest value that a majority of this set has reached. A peer that does not count has
+         * {@code Long.MIN_VALUE}, and still adds to the size of the set.
+         */
         private long reached(long[] values, boolean[] counts, long own) {
             for (int i = 0; i < rows.length; i++) {
                 sorted[i] = counts[rows[i]] ? values[rows[i]] : Long.MIN_VALUE;

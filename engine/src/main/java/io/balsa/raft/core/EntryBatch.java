@@ -1,6 +1,9 @@
 package io.balsa.raft.core;
 
-/** The entries of one AppendEntries RPC, seen as terms only. Valid during one input. */
+/**
+ * Shows the core the terms and configurations of the entries in one AppendEntries RPC, without their commands. It is
+ * valid only during the call of the core that receives it.
+ */
 public interface EntryBatch {
     /** A heartbeat's entries. */
     EntryBatch NONE = new EntryBatch() {
@@ -25,7 +28,10 @@ public interface EntryBatch {
         return -1;
     }
 
-    /** Returns the configuration in the entry at {@code offset}. */
+    /**
+     * Returns the configuration in the entry at {@code offset}. The offset must come from {@code nextConfiguration};
+     * the default throws.
+     */
     default Configuration configurationAt(int offset) {
         throw new IllegalArgumentException("entry " + offset + " of this batch is no configuration");
     }

@@ -13,6 +13,7 @@ final class FollowerReplication {
     /** This log is known to equal the present leader's up to this index. */
     private long verifiedIndex;
     private long acknowledgedIndex;
+    /** The highest round that this leader has sent. Answers echo it, so that the leader can confirm reads. */
     private long newestRound;
     private boolean answerIsOwed;
 
@@ -33,7 +34,9 @@ final class FollowerReplication {
 
     /**
      * Appends those of {@code entries} that the log lacks, after truncating any conflicting suffix. The answer leaves
-     * later, in {@link #acknowledge}.
+     * later, in {@link #acknowledge}. Appended configurations take effect at once, and {@code verifiedIndex} rises to
+     * the end of the message. A {@code prevLogIndex} before the log's base counts as a match. Even a refused message
+     * raises {@code newestRound}.
      *
      * @return false if the log lacks the entry {@code (prevLogIndex, prevLogTerm)}; the log is then unchanged
      */
@@ -84,7 +87,8 @@ final class FollowerReplication {
 
     /**
      * Adopts a complete, durable snapshot (Figure 13, receiver steps 6 to 8). The log is discarded unless it holds the
-     * snapshot's last entry.
+     * snapshot's last entry. Whatever the result, {@code verifiedIndex} then covers the snapshot, and the leader is
+     * owed an answer.
      *
      * @param configuration the snapshot's configuration, from the entry at {@code configurationIndex}
      * @return false if the snapshot ends at or before the commit index; the log is then unchanged
@@ -109,6 +113,10 @@ final class FollowerReplication {
         return true;
     }
 
+    /**
+     * Removes the entries and configurations from {@code index} on. Throws {@code SafetyViolation} if that entry is
+     * committed.
+     */
     private void truncateFrom(long index) {
         if (index <= state.commitIndex) {
             throw new SafetyViolation("term " + state.currentTerm + " conflicts at index " + index
@@ -125,7 +133,8 @@ final class FollowerReplication {
 
     /**
      * Acknowledges what is both durable here and known to equal the leader's log, never more (thesis §3.8). Called once
-     * per cycle, so that one answer stands for all messages received in it.
+     * per cycle, so that one answer stands for all messages received in it. It sends only if {@code answerIsOwed}, or
+     * the index to acknowledge has risen.
      */
     void acknowledge() {
         final long matchIndex = Math.min(verifiedIndex, log.persistedIndex());

@@ -3,6 +3,9 @@ package io.balsa.raft.core;
 /**
  * Tracks who belongs to the group. The newest configuration of the log counts once it is appended (thesis §4.1). Each
  * change gives rows to the new servers, and is passed on to {@link Electorate} and {@link Effects}.
+ *
+ * <p>A <em>row</em> is a peer's index in the tables of {@code Rows}, and its bit in a mask. A data directory is
+ * <em>named</em> once a configuration lists its storage id.
  */
 final class Group {
     private final RaftState state;
@@ -31,6 +34,10 @@ final class Group {
     /** Whether the newest configuration lists another storage id for this server. */
     private boolean namesAnother;
 
+    /**
+     * Puts the newest configuration into force without reporting it to {@code effects}. It promises to help elect no
+     * other leader for the length of a lease, since this server may have promised that just before it restarted.
+     */
     Group(RaftState state, Rows rows, Peers peers, Electorate electorate, Configurations configurations,
           VotePromise promise, Effects effects, long storeId) {
         this.promise = promise;
@@ -53,7 +60,10 @@ final class Group {
         change();
     }
 
-    /** Rolls back the configurations from {@code index} on, whose entries were truncated. */
+    /**
+     * Rolls back the configurations from {@code index} on, whose entries were truncated. If there are any,
+     * {@code wasNamed} is derived anew from those that remain.
+     */
     void truncateFrom(long index) {
         if (configurations.newestIndex() >= index) {
             configurations.truncateFrom(index);
@@ -67,7 +77,10 @@ final class Group {
         configurations.compactTo(baseIndex);
     }
 
-    /** Replaces all configurations by that of a snapshot which covers the whole log. */
+    /**
+     * Replaces all configurations by that of a snapshot which covers the whole log. It forgets a naming that was still
+     * open. Nothing is reported to {@code effects} if both the old and the new configuration are the founding one.
+     */
     void resetTo(long index, Configuration configuration) {
         // Only index 0 proves that two configurations are equal: leaders may write different ones at any other.
         final boolean isThatOfTheFounders = index == 0 && configurations.newestIndex() == 0;
@@ -78,7 +91,10 @@ final class Group {
         }
     }
 
-    /** Puts the newest configuration into force, and reports it to {@link Effects}. */
+    /**
+     * Puts the newest configuration into force, and reports it to {@link Effects}. It also withdraws a notice of
+     * removal, except after a second founding, and renews {@code promise} for the new lease.
+     */
     private void change() {
         removed = secondFounding;
         recompute();
@@ -86,7 +102,10 @@ final class Group {
         effects.configured(configurations.newestIndex(), newest());
     }
 
-    /** Recomputes the electorate, the followers and all cached fields from the newest configuration. */
+    /**
+     * Recomputes the electorate, the followers and all cached fields from the newest configuration. Followers are only
+     * added here, so a removed peer stays one.
+     */
     private void recompute() {
         final Configuration newest = newest();
         final long voters = rowsOf(newest.voters());
@@ -116,11 +135,13 @@ final class Group {
         return those;
     }
 
+    /** Returns the row of {@code server}, and assigns one if it has none. If all are in use, that evicts a stranger. */
     private int rowOf(int server) {
         final int row = rows.rowOf(server);
         return row >= 0 ? row : rows.give(server, this::isStranger);
     }
 
+    /** Returns whether {@code server} is absent from all configurations that are held, including older ones. */
     private boolean isStranger(int server) {
         return !configurations.name(server);
     }
@@ -138,6 +159,7 @@ final class Group {
         return leaseNs;
     }
 
+    /** Returns whether this server's priority is above 0, whatever those of the others are. */
     boolean hasPriority() {
         return ownPriority > 0;
     }
@@ -176,13 +198,15 @@ final class Group {
 
     /**
      * Returns whether this server may campaign. A voter that the newest configuration removes may do so until that
-     * entry is committed: if no other server has the entry, no other may be able to win (thesis §4.2.2).
+     * entry is committed: if no other server has the entry, no other may be able to win (thesis §4.2.2). The result is
+     * false while {@code wasRemoved}.
      */
     boolean mayLead() {
         return !removed
             && (electorate.namesSelf() || (!isCommitted() && decides(configurations.beforeNewest(), state.selfId)));
     }
 
+    /** Returns whether {@code server} is a voter in {@code configuration}, old or new. */
     private static boolean decides(Configuration configuration, int server) {
         return Configurations.contains(configuration.voters(), server)
             || Configurations.contains(configuration.outgoing(), server);
@@ -193,6 +217,10 @@ final class Group {
         removed = true;
     }
 
+    /**
+     * Returns whether a notice of removal holds, or this is a second founding. Unlike {@code isOut}, it ignores the
+     * log.
+     */
     boolean wasRemoved() {
         return removed;
     }
@@ -217,6 +245,10 @@ final class Group {
         return !isNamingKept && isNamingOpenAt(state.commitIndex);
     }
 
+    /**
+     * Returns whether the newest configuration accepts this directory, while the one known to be committed at
+     * {@code commitIndex} lists another storage id for this server.
+     */
     private boolean isNamingOpenAt(long commitIndex) {
         return !namesAnother
             && !configurations.at(configurations.committedIndex(commitIndex)).isStoreOf(state.selfId, storeId);
@@ -227,11 +259,15 @@ final class Group {
         return isNamingKept || (isNamingOpenAt(0) && !isNamingOpenAt(state.commitIndex));
     }
 
-    /** Notes whether the storage records that this directory's naming is committed. */
+    /**
+     * Notes whether the storage records that this directory's naming is committed. It counts as false while
+     * {@code namesAnother}.
+     */
     void onNamingKept(boolean isKept) {
         isNamingKept = isKept && !namesAnother;
     }
 
+    /** Records that this directory founded its group as the only member, which a compacted log does not show. */
     void onFoundedAlone() {
         foundedAlone = true;
     }
@@ -255,7 +291,7 @@ final class Group {
             && (lacksSelf ? wasNamed || state.voter : namesAnother && wasNamed && state.voter));
     }
 
-    /** Withdraws a notice of removal, since a leader replicates to this server. */
+    /** Withdraws a notice of removal, since a leader replicates to this server. A second founding stays removed. */
     void onCalled() {
         removed = secondFounding;
     }

@@ -4,7 +4,8 @@ package io.balsa.raft.core;
  * Transfers leadership without a pause for callers (thesis §3.10). Commands go on until the successor keeps pace and
  * can serve at once. Then they are refused, for an election timeout at most, until the successor has the whole log and
  * this server has answered all of it. The successor is then told to campaign. If it fails to win within another
- * timeout, this leader takes commands again. A hand-over ends with the leadership.
+ * timeout, this leader takes commands again. A hand-over ends with the leadership. A <em>row</em> is a peer's index in
+ * the tables of {@code Rows}.
  */
 final class HandOver {
     private enum Step {
@@ -89,6 +90,9 @@ final class HandOver {
         return best;
     }
 
+    /**
+     * Returns whether {@code row} beats {@code other}: first by {@code canServe}, then by a higher {@code matchIndex}.
+     */
     private boolean isBetter(int row, int other) {
         return canServe(row) == canServe(other) ? peers.matchIndex[row] > peers.matchIndex[other] : canServe(row);
     }
@@ -102,11 +106,15 @@ final class HandOver {
             && peers.appliedIndex[row] >= neededIndex;
     }
 
+    /** Returns whether the peer in {@code row} is a voter, old or new, that counts toward majorities. */
     private boolean mayLead(int row) {
         return peers.counts[row] && (electorate.others() >>> row & 1) != 0;
     }
 
-    /** Returns whether the leader refuses new commands, so that the successor can catch up with the whole log. */
+    /**
+     * Returns whether the leader refuses new commands, so that the successor can catch up with the whole log. It stays
+     * true after the successor was told to campaign.
+     */
     boolean isDraining() {
         return step == Step.DRAINING || step == Step.SENT;
     }
@@ -116,7 +124,11 @@ final class HandOver {
         return step == Step.NONE ? RaftState.NOBODY : rows.id(target);
     }
 
-    /** Advances the transfer at the end of a cycle, or abandons it at its deadline. */
+    /**
+     * Advances the transfer at the end of a cycle. It abandons the transfer when a step has taken an election timeout,
+     * or the successor may no longer lead. While waiting, it may replace a successor that this leader chose. In the
+     * last step it repeats TimeoutNow, and tells {@code lease} each time.
+     */
     void onTime(long nowNs) {
         if (step == Step.NONE) {
             return;

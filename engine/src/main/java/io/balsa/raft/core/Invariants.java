@@ -25,6 +25,7 @@ final class Invariants {
         handling = true;
     }
 
+    /** Notes that the input is handled, and checks the invariants if assertions are enabled. */
     void endInput() {
         handling = false;
         assert hold();
@@ -50,6 +51,7 @@ final class Invariants {
         return true;
     }
 
+    /** Asserts the bounds of each peer's {@code nextIndex}. Returns true, for use in an assertion. */
     private boolean rowsHold() {
         for (int row = 0; row < peers.count(); row++) {
             assert peers.nextIndex[row] == 0 || peers.matchIndex[row] < peers.nextIndex[row]

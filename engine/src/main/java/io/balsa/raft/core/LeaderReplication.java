@@ -5,6 +5,9 @@ package io.balsa.raft.core;
  *
  * <p>The transport repairs the loss of what it holds. Entries go a second time only after a rejection, after a broken
  * connection, or when the transport has let go of them and the answer is overdue.
+ *
+ * <p>A <em>row</em> is a follower's index in the tables of {@code Peers}. A <em>round</em> is a rising number that
+ * followers echo, which confirms this leader for reads.
  */
 final class LeaderReplication {
     /** One follower gets at most this many messages of entries in a cycle, which bounds the wait of the others. */
@@ -36,7 +39,8 @@ final class LeaderReplication {
 
     /**
      * Sends each follower what it lacks, and a heartbeat when one is due or a round is wanted: new entries are answered
-     * only once they are durable, a heartbeat at once.
+     * only once they are durable, a heartbeat at once. A follower whose next entry was compacted away gets a snapshot,
+     * and a stalled one gets no entries.
      */
     void replicate(long round, boolean roundIsWanted, long nowNs) {
         for (int row = 0; row < peers.count(); row++) {
@@ -62,7 +66,9 @@ final class LeaderReplication {
         }
     }
 
-    /** Sets the last index that may be streamed to followers; see {@link RaftCore#streamUpTo}. */
+    /**
+     * Sets the last index that may be streamed to followers; see {@link RaftCore#streamUpTo}. Probes ignore this limit.
+     */
     void streamUpTo(long index) {
         streamLimit = index;
     }
@@ -93,6 +99,10 @@ final class LeaderReplication {
         return dueNs;
     }
 
+    /**
+     * Returns when the follower is next due a message other than a heartbeat, or {@code Long.MAX_VALUE} if no timer is
+     * needed.
+     */
     private long entriesDueNs(int row, long nowNs) {
         // Room in the transport or the window comes with a message, which wakes the node sooner than this.
         final long retryNs = nowNs + peers.roundTripNs[row] / 4;
@@ -136,6 +146,11 @@ final class LeaderReplication {
         return peers.sentNs[row] + resendNs + peers.roundTripNs[row];
     }
 
+    /**
+     * Returns when the next probe is due: {@code resendNs} after the last send if the follower was heard since, and
+     * otherwise {@code silenceNs} after it. While a probe is out, the wait is a round trip longer, and restarts with a
+     * stall.
+     */
     private long probeDueNs(int row) {
         final long waitNs = hasAnswered(row) ? resendNs : silenceNs;
         return peers.probeIsOut[row]
@@ -145,7 +160,8 @@ final class LeaderReplication {
 
     /**
      * Pipelines entries to the follower in {@code row}: {@code nextIndex} advances by what the transport accepts,
-     * without waiting for answers (thesis §10.2.1). A lost connection or a long silence leads back to probing.
+     * without waiting for answers (thesis §10.2.1). A lost connection or a long silence leads back to probing. It also
+     * sends an empty message when an answer is overdue, or the follower waits for the commit index.
      */
     private void stream(int row, long round, long nowNs) {
         for (int i = 0; i < MESSAGES_PER_CYCLE && peers.nextIndex[row] <= lastToStream(); i++) {
@@ -200,11 +216,16 @@ final class LeaderReplication {
         }
     }
 
+    /** Returns whether the follower was heard after its {@code sentNs}, even if it only answered a heartbeat. */
     private boolean hasAnswered(int row) {
         return peers.heardNs[row] - peers.sentNs[row] > 0;
     }
 
-    /** Sends one message with entries from {@code nextIndex} on. Returns as {@link Effects#sendAppendEntries} does. */
+    /**
+     * Sends one message with entries from {@code nextIndex} on. Returns as {@link Effects#sendAppendEntries} does. It
+     * raises {@code toldIndex} to the commit index that the message conveys, and leaves {@code nextIndex} to the
+     * caller.
+     */
     private long send(int row, long round, long lastIndex) {
         final long prevLogIndex = peers.nextIndex[row] - 1;
         final long last = effects.sendAppendEntries(peers.id(row), state.currentTerm, round, prevLogIndex,
@@ -231,13 +252,15 @@ final class LeaderReplication {
         }
     }
 
+    /** Returns a heartbeat's {@code prevLogIndex}: {@code matchIndex}, or 0 if that lies before the log's base. */
     private long heartbeatIndex(int row) {
         return peers.matchIndex[row] < log.baseIndex() ? 0 : peers.matchIndex[row];
     }
 
     /**
      * Records a follower's acknowledgement, and starts streaming if it answers the probe. Returns whether
-     * {@code matchIndex} has advanced.
+     * {@code matchIndex} has advanced. Throws {@code SafetyViolation} if {@code verifiedIndex}, up to which the
+     * follower's log matches whether durable or not, is below {@code matchIndex} or beyond this log.
      */
     boolean onSuccess(int row, long matchIndex, long verifiedIndex, long nowNs) {
         if (matchIndex > verifiedIndex || verifiedIndex > log.lastIndex()) {
@@ -263,7 +286,8 @@ final class LeaderReplication {
     /**
      * Goes back to probing after the last common entry, unless the rejection is stale. {@code runs} locate that entry
      * at once, where the paper steps back one by one. A voter's rejection is only a hint: it leaves {@code matchIndex}
-     * unchanged, and {@code nextIndex} above it.
+     * unchanged, and {@code nextIndex} above it. A non-voter that rejects an entry which it had acknowledged has its
+     * {@code matchIndex} reset to 0. Even a stale rejection updates {@code heardNs}.
      */
     void onRejection(int row, long prevLogIndex, long lastLogIndex, TermRuns runs, long nowNs) {
         peers.heardNs[row] = nowNs;
@@ -307,7 +331,10 @@ final class LeaderReplication {
         fallBack(row, Math.min(lastLogIndex, log.lastIndex()), nowNs);
     }
 
-    /** Excludes the follower from majorities, and records once the {@code lossIndex} that it must reach to return. */
+    /**
+     * Excludes the follower from majorities, and records once the {@code lossIndex} that it must reach to return. That
+     * is the log's last index, or {@code firstIndexOfTerm} if it is higher.
+     */
     private void countNoMore(int row, long firstIndexOfTerm) {
         if (peers.counts[row] || peers.lossIndex[row] == Peers.NOT_SAID) {
             peers.counts[row] = false;
