@@ -196,6 +196,11 @@ public final class AeronTransport implements Transport {
         };
     }
 
+    /**
+     * Copies a frame for sending, and returns {@code ACCEPTED}, {@code BACK_PRESSURED} or {@code NOT_CONNECTED}. The
+     * snapshot stream connects on demand, so it refuses the first frames, and again after it was idle. An unknown
+     * stream, an overlong frame or a node that never was a peer causes an {@code IllegalArgumentException}.
+     */
     @Override
     public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
         if (length > maxFrameLength(stream)) {
@@ -232,11 +237,19 @@ public final class AeronTransport implements Transport {
         return peers.containsKey(member);
     }
 
+    /**
+     * Polls the control, append and snapshot streams in that order. The {@code limit} applies to each of them
+     * separately.
+     */
     @Override
     public int poll(FrameHandler handler, int limit) {
         return control.poll(handler, limit) + append.poll(handler, limit) + snapshot.poll(handler, limit);
     }
 
+    /**
+     * Runs the driver, which sends and receives, and returns the work count. It also checks the peers, opens missing
+     * publications, closes idle snapshot publications and resizes term buffers, as each falls due.
+     */
     @Override
     public int doWork() {
         // The driver sends one datagram per turn, so it needs further turns only if offeredBytes exceeds one datagram.
@@ -256,18 +269,23 @@ public final class AeronTransport implements Transport {
         return aeron.sockets().flows.sendsToOtherHost() ? work + resizeTermBuffers(nowNs) : work;
     }
 
+    /** Returns the smoothed round-trip time, or 0 if {@code peer} is unknown, on this host, or not yet measured. */
     @Override
     public long roundTripNs(int peer) {
         final Peer known = peers.get(peer);
         return known == null ? 0 : known.outbound(CONTROL).roundTripNs();
     }
 
+    /**
+     * Returns the accepted bytes that are not known to have arrived, or 0 if {@code peer} is unknown or unconnected.
+     */
     @Override
     public long undeliveredBytes(int peer, int stream) {
         final Peer known = peers.get(peer);
         return known == null ? 0 : known.outbound(stream).undeliveredBytes();
     }
 
+    /** Requests a new lookup of the host name of {@code peer}, without waiting. It ignores an unknown peer. */
     @Override
     public void lookAgain(int peer) {
         final Peer silent = peers.get(peer);
@@ -276,6 +294,7 @@ public final class AeronTransport implements Transport {
         }
     }
 
+    /** Returns the address of {@code member}, which may be this node, or an empty string for an unknown member. */
     @Override
     public String addressOf(int member) {
         if (member == config.nodeId()) {
@@ -333,6 +352,9 @@ public final class AeronTransport implements Transport {
         }
     }
 
+    /**
+     * Registers a peer without opening its publications. Its address is {@code known} if its name is already resolved.
+     */
     private Peer add(int id, Endpoint endpoint, Optional<InetSocketAddress> known, long nowNs) {
         final Peer peer = new Peer(id, endpoint, known, names, this::route, aeron, counters, nowNs);
         peers.put(id, peer);
@@ -342,7 +364,8 @@ public final class AeronTransport implements Transport {
 
     /**
      * Returns the buffer and datagram sizes for peer {@code id}, whose name has just resolved to {@code address}. It
-     * also updates {@code shortestDatagram}, and warns once if the peer may be unable to reach this node.
+     * also updates {@code shortestDatagram}, and warns once if the peer may be unable to reach this node. A test's
+     * faults learn the address too.
      */
     private BufferPlan route(int id, InetSocketAddress address) {
         config.faults().ifPresent(rates -> rates.locate(id, List.of(address, Endpoints.forSnapshots(address))));
@@ -368,7 +391,10 @@ public final class AeronTransport implements Transport {
         }
     }
 
-    /** Takes one non-blocking step towards each missing publication, and returns the work count. */
+    /**
+     * Takes one non-blocking step towards each missing publication, and returns the work count. A refusal by the driver
+     * is recorded as an error, and not thrown.
+     */
     private int openMissingPublications(long nowNs) {
         int work = 0;
         boolean missing = false;
@@ -417,7 +443,8 @@ public final class AeronTransport implements Transport {
 
     /**
      * Runs the driver until both ports are bound and each resolved peer has its publications. A port in use or a lack
-     * of room for buffers therefore fails the start, and not the running loop.
+     * of room for buffers therefore fails the start, and not the running loop. Snapshot publications are left for
+     * later, and no peer needs to answer. It throws after {@code OPEN_TIMEOUT_NS}.
      */
     private void awaitOpen() {
         final long deadlineNs = clock.nanoTime() + OPEN_TIMEOUT_NS;
@@ -450,6 +477,7 @@ public final class AeronTransport implements Transport {
         }
     }
 
+    /** Throws a {@code TransportException} that names the missing JVM flag if Agrona cannot use the JDK's internals. */
     private static void requireAccessToMemory() {
         try {
             new UnsafeBuffer(new byte[Long.BYTES]).putLong(0, 1);
@@ -461,6 +489,10 @@ public final class AeronTransport implements Transport {
 
     /** Lets the loop sleep until a datagram arrives, but no longer than the transport can go without {@code doWork}. */
     private final class LoopBell implements Bell {
+        /**
+         * Returns at once if control or append frames await {@code doWork}. Otherwise it sleeps for at most
+         * {@code MAX_SLEEP_NS}, or {@code PUBLICATION_POLL_NS} while a publication is missing or being resized.
+         */
         @Override
         public void await(long timeoutNs) {
             if (offeredBytes == 0) {
@@ -483,7 +515,7 @@ public final class AeronTransport implements Transport {
      * @param backPressured    frames refused because the peer's window was full
      * @param notConnected     frames refused because the peer was not connected, or no publication was there
      * @param adminAction      frames refused because Aeron was rotating term buffers, even after retries
-     * @param reopened         publications reopened after Aeron closed them
+     * @param reopened         publications replaced because Aeron closed them, the peer moved, or nobody answered
      * @param errors           the number of errors that Aeron reported
      * @param lastError        the last of those, or the fatal one
      */

@@ -9,7 +9,10 @@ import io.balsa.raft.spi.RaftLog;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Walks the entries of one record, whether it holds a single entry or a run of them. A flyweight. */
+/**
+ * Walks the entries of one record, whether it holds a single entry or a run: consecutive entries of one term. An
+ * instance is a flyweight. The parameters {@code record} and {@code entry} are offsets in the buffer.
+ */
 public final class RecordEntries {
     private static final int GROUP = Records.HEADER + EntriesDecoder.BLOCK_LENGTH;
     private static final int COUNT = GROUP + GroupSizeEncodingDecoder.numInGroupEncodingOffset();
@@ -34,7 +37,10 @@ public final class RecordEntries {
         return template == EntryDecoder.TEMPLATE_ID || template == EntriesDecoder.TEMPLATE_ID;
     }
 
-    /** Returns whether the entries of a run, one at least, fill their record exactly. */
+    /**
+     * Returns whether the entries of a run, one at least, fill their record exactly. It is also false if the run states
+     * a wrong block length, an entry's kind is below {@code RaftLog.NO_OP}, or the indexes would overflow.
+     */
     static boolean isWellFormedRun(DirectBuffer buffer, int record) {
         final long end = record + Records.recordLength(buffer, record);
         if (end < record + RUN_OVERHEAD || unsignedShort(buffer, record + GROUP) != KIND_LENGTH) {
@@ -84,6 +90,7 @@ public final class RecordEntries {
         buffer.putShort(entry + KIND_LENGTH, (short) length, LITTLE_ENDIAN);
     }
 
+    /** Sets the number of entries of the run at {@code record}. */
     public static void putCount(MutableDirectBuffer buffer, int record, int count) {
         buffer.putShort(record + COUNT, (short) count, LITTLE_ENDIAN);
     }
@@ -123,6 +130,7 @@ public final class RecordEntries {
         return true;
     }
 
+    /** Makes the entry at the buffer offset {@code entry} the current one. The caller sets {@code index}. */
     private void readAt(int entry) {
         kind = kindAt(buffer, entry);
         length = lengthAt(buffer, entry);

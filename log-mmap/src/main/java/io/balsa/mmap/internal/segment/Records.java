@@ -84,6 +84,7 @@ public final class Records {
         return HEADER + (buffer.getInt(record + BODY_LENGTH, ORDER) & 0xFFFF_FFFFL);
     }
 
+    /** Returns the record's type, as the {@code TEMPLATE_ID} of its codec. */
     public static int templateId(DirectBuffer buffer, int record) {
         return buffer.getShort(record + TEMPLATE, ORDER) & 0xFFFF;
     }
@@ -92,10 +93,12 @@ public final class Records {
         return buffer.getInt(record + STORE_TAG, ORDER);
     }
 
+    /** Returns the offset of the store tag within a record. */
     static int tagOffset() {
         return STORE_TAG;
     }
 
+    /** Returns the record's sequence number, which counts records of every type and is no log index. */
     public static long recordSeq(DirectBuffer buffer, int record) {
         return buffer.getLong(record + RECORD_SEQ, ORDER);
     }
@@ -142,14 +145,17 @@ public final class Records {
         return buffer.getLong(record + RESET_TERM, ORDER);
     }
 
+    /** Returns the kind of the entry. The record must have the single-entry form. */
     public static byte entryKind(DirectBuffer buffer, int record) {
         return buffer.getByte(record + KIND);
     }
 
+    /** Returns the length of the command. The record must have the single-entry form. */
     public static int commandLength(DirectBuffer buffer, int record) {
         return buffer.getInt(record + COMMAND_LENGTH, ORDER);
     }
 
+    /** Returns the buffer offset of the command. The record must have the single-entry form. */
     public static int commandOffset(int record) {
         return record + ENTRY_OVERHEAD;
     }

@@ -27,6 +27,7 @@ public final class SegmentSpace {
     // For the end mark, and for the further index page that a million records would need.
     private static final int LIBRARY_END = 24 << 10;
     private static final int WORD = 4;
+    /** The number of different offsets over which {@code firstSoftEnd} spreads the members. */
     private static final int TURNS = 8;
     /** The minimum segment size for which {@link #firstSoftEnd} differs between members. */
     private static final int SMALLEST_STAGGERED = 16 << 20;
@@ -65,6 +66,7 @@ public final class SegmentSpace {
     /**
      * Returns the soft end of the first segment after a start, staggered by {@code nodeId}. Members write the same
      * records, so they would otherwise all change segments at the same entry, and a commit would have to wait for that.
+     * Segments below {@code SMALLEST_STAGGERED} are not staggered.
      */
     public static int firstSoftEnd(int segmentBytes, int nodeId) {
         final int turn = segmentBytes < SMALLEST_STAGGERED ? 0 : Math.floorMod(nodeId, TURNS);

@@ -59,6 +59,7 @@ public final class SegmentView implements AutoCloseable {
     private FileChannel channel;
     private int length;
     private ByteBuffer window;
+    /** A second view of {@code window}, whose position and limit the checksum may move. */
     private ByteBuffer summed;
     // The window holds the file's bytes at the offsets [from, to).
     private int from;
@@ -88,6 +89,10 @@ public final class SegmentView implements AutoCloseable {
         }
     }
 
+    /**
+     * Replaces {@code window} with an empty one. The caller frees the former one and points {@code buffer} at the new
+     * one.
+     */
     private void makeWindow(int bytes) {
         window = ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
         summed = window.duplicate();
@@ -137,7 +142,10 @@ public final class SegmentView implements AutoCloseable {
         return position >= from && position < to;
     }
 
-    /** Empties the window, so that the next access reads the file again and sees the records written since. */
+    /**
+     * Empties the window, so that the next access reads the file again and sees the records written since. The view
+     * still ends at {@code length()}, even if the file has grown.
+     */
     public void invalidateWindow() {
         to = from;
     }
@@ -204,7 +212,8 @@ public final class SegmentView implements AutoCloseable {
     }
 
     /**
-     * Finds the first payload whose word lies at or after {@code position}, and skips Chronicle's own data.
+     * Finds the first payload whose word lies at or after {@code position}, and skips Chronicle's own data. A record in
+     * the file's very first frame counts as invalid, since Chronicle's header belongs there.
      *
      * @param position the file offset of a frame's word
      * @return the payload's file offset, or {@link #NONE} at the file's end or an empty, incomplete or invalid frame
@@ -240,6 +249,7 @@ public final class SegmentView implements AutoCloseable {
         return after(payload, framedLength(payload));
     }
 
+    /** Returns the file offset at which a payload ends, rounded up to a multiple of 4. */
     private static int after(int payload, int payloadLength) {
         return payload + payloadLength + 3 & ~3;
     }
@@ -270,6 +280,7 @@ public final class SegmentView implements AutoCloseable {
             && recordLength(payload) <= Math.min(length - payload, MAX_RECORD_BYTES);
     }
 
+    /** Returns the length that the header at {@code payload} states. The header must be in the window. */
     private long recordLength(int payload) {
         return Records.recordLength(buffer, payload - from);
     }
@@ -285,12 +296,14 @@ public final class SegmentView implements AutoCloseable {
         return crc(payload);
     }
 
+    /** Computes the checksum of the record at {@code payload}, all of which must be in the window. */
     private int crc(int payload) {
         return Records.crc(crc, summed, payload - from, (int) recordLength(payload));
     }
 
     /**
-     * Searches for a record with {@code storeTag} and a right checksum, without trusting the framing.
+     * Searches for a record with {@code storeTag} and a right checksum, without trusting the framing. It tries only
+     * offsets that are multiples of 4.
      *
      * @param from the file offset at which the search begins
      * @return the file offset of the first such record, or {@link #NONE}
@@ -304,6 +317,10 @@ public final class SegmentView implements AutoCloseable {
         return NONE;
     }
 
+    /**
+     * Frees the window at once, which leaves {@code buffer()} empty, and closes the file. It ignores an error in
+     * closing.
+     */
     @Override
     public void close() {
         buffer.wrap(0, 0);

@@ -20,6 +20,10 @@ public final class TermRuns {
         return copy;
     }
 
+    /**
+     * Makes {@code index}, which must not be below any index held, the last one. If {@code term} differs from the last
+     * term, a run begins at {@code index}. Skipped indexes belong to the earlier run.
+     */
     public void add(long index, long term) {
         if (size == 0 || terms[size - 1] != term) {
             if (size == terms.length) {
@@ -33,6 +37,7 @@ public final class TermRuns {
         lastIndex = index;
     }
 
+    /** Forgets {@code index} and everything after it. */
     public void truncateFrom(long index) {
         while (size > 0 && firstIndexes[size - 1] >= index) {
             size--;
@@ -69,6 +74,7 @@ public final class TermRuns {
         return terms[low];
     }
 
+    /** Passes each run's term, first index and last index to {@code consumer}, oldest run first. */
     public void forEach(RaftLog.TermRunConsumer consumer) {
         for (int i = 0; i < size; i++) {
             consumer.onRun(terms[i], firstIndexes[i], lastIndexOf(i));

@@ -8,7 +8,10 @@ import io.balsa.mmap.record.EntriesEncoder;
 import io.balsa.mmap.record.RecordHeaderEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Packs a run of short entries from the {@link Tail} into one record. Belongs to the log thread. */
+/**
+ * Packs consecutive short entries from the {@code Tail} into one record. An item is one slot of the tail, and holds a
+ * record or padding. Only the thread that does the log's writing uses the packer.
+ */
 public final class EntryPacker {
     /** The maximum length of a packed record, which bounds the bytes verified to read one of its entries from disk. */
     public static final int MAX_BYTES = 16 << 10;
@@ -29,6 +32,8 @@ public final class EntryPacker {
 
     /**
      * Copies consecutive entries, from the item at {@code from} on, into one record, while they share a term and fit.
+     * It skips padding, never splits an item, and stops at an item without entries. Even a lone entry is packed. The
+     * caller completes the record's header and checksum.
      *
      * @param from  the position of an item that is no padding
      * @param until the position before which items may be read
@@ -86,6 +91,7 @@ public final class EntryPacker {
         return bytes;
     }
 
+    /** Returns the length of the last packed record, with its header. */
     public int length() {
         return length;
     }

@@ -50,6 +50,7 @@ public final class Progress {
         fields.putLongVolatile(APPENDED, position);
     }
 
+    /** Returns the position before which the writer may take all items. */
     public long appended() {
         return fields.getLongVolatile(APPENDED);
     }
@@ -99,10 +100,12 @@ public final class Progress {
         fields.putLongRelease(LIMIT_ALONE, alone);
     }
 
+    /** Returns the tail position up to which records surely fit into the current segment. */
     public long limitAlone() {
         return fields.getLongAcquire(LIMIT_ALONE);
     }
 
+    /** Returns the tail position up to which records surely fit if the next segment is prepared too. */
     public long limitWithNext() {
         return fields.getLongAcquire(LIMIT_WITH_NEXT);
     }
@@ -112,6 +115,7 @@ public final class Progress {
         fields.putIntVolatile(WRITER, PARKED);
     }
 
+    /** Returns whether the log thread is marked as parked. It is false while that thread's work is borrowed. */
     public boolean parked() {
         return fields.getIntVolatile(WRITER) == PARKED;
     }

@@ -71,10 +71,12 @@ public final class Tail {
     private final CompactionEncoder compaction = new CompactionEncoder();
     private final ResetEncoder reset = new ResetEncoder();
 
+    /** Allocates the first ring, of {@code capacity} bytes, which must be a power of two. */
     public Tail(int capacity) {
         newest = new Ring(0, ByteBuffer.allocateDirect(capacity), null);
     }
 
+    /** Returns the size of the newest ring, in bytes. */
     public int capacity() {
         return newest.capacity;
     }
@@ -155,7 +157,10 @@ public final class Tail {
         return itemLength(recordLength) <= toEnd ? position : position + toEnd;
     }
 
-    /** Builds the item of an entry at {@code start}, which {@link #start} gave for {@code position}. */
+    /**
+     * Builds the item of an entry at {@code start}, which {@link #start} gave for {@code position}. Like every method
+     * that builds an item, it pads the gap between the two, and relies on the caller to have made room.
+     */
     public void putEntry(long position, long start, long index, long term, byte kind, DirectBuffer command, int offset,
                          int length) {
         final int record = claim(position, start, Records.ENTRY_OVERHEAD + length);
@@ -179,14 +184,17 @@ public final class Tail {
         buffer.putInt(record - ITEM_HEADER + RECORD_LENGTH, recordLength);
     }
 
-    /** Builds the item of a truncation. */
+    /** Builds the item of a truncation, which removes the entries from {@code fromIndex} on. */
     public void putTruncate(long position, long start, long fromIndex) {
         final int record = claim(position, start, Records.HEADER + TruncateEncoder.BLOCK_LENGTH);
         truncate.wrapAndApplyHeader(newest.buffer, record, header).fromIndex(fromIndex);
         header.bodyLength(TruncateEncoder.BLOCK_LENGTH);
     }
 
-    /** Builds the item that says that entries up to {@code baseIndex} may be missing. */
+    /**
+     * Builds the item that says that entries up to {@code baseIndex} may be missing. Here {@code baseTerm} is the term
+     * at that index, and {@code lastIndex} is the log's last index now.
+     */
     public void putCompaction(long position, long start, long baseIndex, long baseTerm, long lastIndex) {
         final int record = claim(position, start, Records.HEADER + CompactionEncoder.BLOCK_LENGTH);
         compaction.wrapAndApplyHeader(newest.buffer, record, header).baseIndex(baseIndex).baseTerm(baseTerm)
@@ -194,7 +202,7 @@ public final class Tail {
         header.bodyLength(CompactionEncoder.BLOCK_LENGTH);
     }
 
-    /** Builds the item of a reset. */
+    /** Builds the item of a reset, which drops all entries. The log continues after {@code baseIndex}. */
     public void putReset(long position, long start, long baseIndex, long baseTerm) {
         final int record = claim(position, start, Records.HEADER + ResetEncoder.BLOCK_LENGTH);
         reset.wrapAndApplyHeader(newest.buffer, record, header).baseIndex(baseIndex).baseTerm(baseTerm);
@@ -237,7 +245,10 @@ public final class Tail {
         ring.buffer.putLong(ring.offset(position) + LOCATION, location);
     }
 
-    /** Returns the disk location (segment and offset) of the item's record. The item must be durable. */
+    /**
+     * Returns the disk location (segment and offset) of the item's record. The item must be durable. Items that were
+     * packed into one record share that record's location.
+     */
     public long location(long position) {
         final Ring ring = ringOf(position);
         return ring.buffer.getLong(ring.offset(position) + LOCATION);

@@ -43,7 +43,10 @@ public final class TailRun {
         return RecordEntries.RUN_OVERHEAD + RecordEntries.ENTRY_OVERHEAD + length;
     }
 
-    /** Begins a run at {@code at}, which {@link Tail#start} gave for {@code position} and its first command. */
+    /**
+     * Begins a run at {@code at}, which {@link Tail#start} gave for {@code position} and its first command. The former
+     * run must be closed. The new one counts as open only after its first {@code add}.
+     */
     public void begin(long position, long at, long firstIndex, long ofTerm) {
         tail.putRun(position, at, firstIndex, ofTerm);
         buffer = tail.buffer(at);
@@ -54,7 +57,10 @@ public final class TailRun {
         room = Math.min(MAX_BYTES, buffer.capacity() - (record - Tail.ITEM_HEADER));
     }
 
-    /** Completes the item's headers, before the log thread gets it or another item follows it. */
+    /**
+     * Completes the item's headers, before the log thread gets it or another item follows it. This ends the run.
+     * Without an open run it does nothing.
+     */
     public void close() {
         if (count > 0) {
             RecordEntries.putCount(buffer, record, count);
@@ -63,7 +69,11 @@ public final class TailRun {
         }
     }
 
-    /** Returns where the item would end with one more entry; {@link #NONE} if that needs another item. */
+    /**
+     * Returns the tail position at which the item would end with one more command of {@code length} bytes. Returns
+     * {@code NONE} if no run is open, the term differs, the item would exceed {@code room}, or the ring has changed its
+     * size.
+     */
     public long endWith(long entryTerm, int length) {
         final int itemLength = itemLength(recordLength + RecordEntries.ENTRY_OVERHEAD + length, count + 1);
         final boolean isOpen = count > 0 && buffer.capacity() == tail.capacity(); // a larger ring begins behind it
@@ -84,6 +94,7 @@ public final class TailRun {
         return start;
     }
 
+    /** Returns the bytes that a run takes in the ring: at least {@code MIN_BYTES} for each entry. */
     private static int itemLength(int recordLength, int entries) {
         return Math.max(Tail.itemLength(recordLength), entries * MIN_BYTES);
     }

@@ -32,7 +32,10 @@ interface ActiveSegment extends Closeable {
     /** Writes {@code bytes} at the file offset {@code position}, and makes them and all earlier writes durable. */
     void writeAndForce(ByteBuffer bytes, int position) throws IOException;
 
-    /** Checks that Chronicle can write the segment's end marker after the last record. All records must be durable. */
+    /**
+     * Checks that Chronicle can write the segment's end marker after the last record. All records must be durable. The
+     * default checks nothing.
+     */
     default void prepareEnd() throws IOException {
     }
 }

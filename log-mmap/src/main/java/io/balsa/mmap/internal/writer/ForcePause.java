@@ -37,7 +37,10 @@ public final class ForcePause {
         return true;
     }
 
-    /** Waits until the items from {@code written} on may be forced. Called by the log thread. */
+    /**
+     * Waits until the items from the tail position {@code written} on may be forced, and then starts the next pause.
+     * The wait ends early if one of them is urgent, or the log closes or fails. The writer calls it before a force.
+     */
     void await(long written) {
         if (pauseNs == 0) {
             return;

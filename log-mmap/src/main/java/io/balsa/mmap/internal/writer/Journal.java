@@ -80,7 +80,9 @@ public final class Journal implements AutoCloseable {
 
     /**
      * Writes the first record of the current segment. Later records either all go through {@link #append}, or are all
-     * written directly to the file, where Chronicle skips them like those of another appender.
+     * written directly to the file, where Chronicle skips them like those of another appender. On a nearly full disk it
+     * may spend the reserve of {@code disk}, and throws if that is spent already. It throws too if Chronicle has put
+     * data of its own behind the record. It also turns the mapping's read-ahead off.
      *
      * @return where in the segment's file the record lies
      */
@@ -157,6 +159,7 @@ public final class Journal implements AutoCloseable {
         segment++;
     }
 
+    /** Returns the current segment's number. After {@code roll}, that is the segment that the next write begins. */
     int segment() {
         return segment;
     }
@@ -177,6 +180,9 @@ public final class Journal implements AutoCloseable {
         return SegmentFiles.segmentFile(runDirectory, segment);
     }
 
+    /**
+     * Closes the queue without a force, and finishes Chronicle's pending releases of files, those of other queues too.
+     */
     @Override
     public void close() {
         appender.close();

@@ -90,6 +90,7 @@ public final class LogWriter implements Runnable {
     private long nextRecordSeq;
     private long durableRecordSeq;
     private int prevCrc;
+    /** The tail position before which all items were added to {@code batch}. They need not be durable yet. */
     private long written;
     private boolean isReleased;
     private int quickForces;
@@ -147,6 +148,7 @@ public final class LogWriter implements Runnable {
         return pause;
     }
 
+    /** Returns the log's level, which says whether it may use the newer record formats, such as packed entries. */
     public LogLevel level() {
         return level;
     }
@@ -175,6 +177,7 @@ public final class LogWriter implements Runnable {
         }
     }
 
+    /** Lowers this thread's timer slack, writes until the log closes or fails, and then releases the files. */
     @Override
     public void run() {
         TimerSlack.lower();
@@ -193,7 +196,7 @@ public final class LogWriter implements Runnable {
 
     /**
      * Writes and forces batches, and returns whether the log is still open. When the log closes or fails, it releases
-     * the files.
+     * the files. A healthy log gets a close record first. An error in writing fails the log instead of being thrown.
      *
      * @param waitsForMore whether to wait for further records, or to return once all are durable
      */
@@ -216,7 +219,7 @@ public final class LogWriter implements Runnable {
 
     /**
      * Ends the log. Nothing is tried again: after a failed force the kernel may have dropped the pages, and the next
-     * force would succeed without them.
+     * force would succeed without them. This only publishes the failure; {@code release} closes the files.
      *
      * @param cause an {@link InternalError} is a mapped page that could not be read or written (SIGBUS)
      */
@@ -227,7 +230,8 @@ public final class LogWriter implements Runnable {
 
     /**
      * Writes and forces batches. Returns true when no work is left and {@code waitsForMore} is false. Returns false
-     * when the log is closing and all is durable, or when it has failed.
+     * when the log is closing and all is durable, or when it has failed. Between batches it also raises the level and
+     * shrinks the write buffer, when asked to. A backlog below {@code BATCH_BYTES} first waits for {@code pause}.
      */
     private boolean writeBatches(boolean waitsForMore) throws IOException {
         while (!progress.poisoned()) {
@@ -263,12 +267,16 @@ public final class LogWriter implements Runnable {
 
     /**
      * Asks the writer to shrink its write buffer to the initial size before its next batch. Any thread may call this.
+     * It does not wake the writer.
      */
     public void shrinkSoon() {
         isShrinkDue = true;
     }
 
-    /** Returns whether the last forces were all short. Any thread. */
+    /**
+     * Returns whether each of the last {@code QUICK_FORCES} forces took at most {@code QUICK_NS}. It is false until
+     * there were that many. Any thread may call this.
+     */
     public boolean isQuick() {
         return isQuick;
     }
@@ -289,6 +297,10 @@ public final class LogWriter implements Runnable {
         }
     }
 
+    /**
+     * Writes and forces one batch without a pause, unless the log has failed, the level is to be raised, or the items
+     * may pass {@code softEnd}. It then ends the borrowing, and returns whether the log thread is needed.
+     */
     private boolean writeAndGiveBack() {
         try {
             final long appended = progress.appended();
@@ -316,7 +328,8 @@ public final class LogWriter implements Runnable {
 
     /**
      * Adds the items from {@code written} up to {@code appended} to {@code batch}, and stops after about
-     * {@link #BATCH_BYTES}. The caller forces them.
+     * {@link #BATCH_BYTES}. The caller forces them. If the segment fills meanwhile, this forces it and begins the next,
+     * which may block.
      */
     private void writeBatch(long appended) throws IOException {
         final long enough = written + BATCH_BYTES;
@@ -388,7 +401,11 @@ public final class LogWriter implements Runnable {
         nextRecordSeq++;
     }
 
-    /** Writes the rest of {@code batch}, forces it to disk, and only then publishes {@code written} as durable. */
+    /**
+     * Writes the rest of {@code batch}, forces it to disk, and only then publishes {@code written} as durable. It also
+     * times the force for {@code meter} and {@code isQuick}. If the log has failed meanwhile, it throws and publishes
+     * nothing as durable.
+     */
     private void force() throws IOException {
         final long beganNs = clock.getAsLong();
         meter.begin(beganNs);
@@ -408,7 +425,8 @@ public final class LogWriter implements Runnable {
 
     /**
      * Forces the current segment and begins the next, if a record of {@code length} would pass {@code softEnd}. While
-     * the next segment is not ready, it uses this one's reserve, and blocks once that is used up.
+     * the next segment is not ready, it uses this one's reserve, and blocks once that is used up. The wait throws if
+     * the log fails, or closes while the next segment cannot be allocated.
      */
     private void rollIfFull(int length) throws IOException {
         final int end = batch.position() + SegmentSpace.footprint(length);

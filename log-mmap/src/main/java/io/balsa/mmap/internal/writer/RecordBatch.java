@@ -29,6 +29,10 @@ final class RecordBatch {
     private int stagedFrom;
     private int position;
 
+    /**
+     * Makes the batch. With {@code startsSmall}, its buffer begins at {@code SMALL_BYTES} and grows on demand to
+     * {@code active.stepBytes()}.
+     */
     RecordBatch(Journal journal, ActiveSegment active, boolean startsSmall) {
         this.journal = journal;
         this.active = active;
@@ -54,7 +58,8 @@ final class RecordBatch {
     }
 
     /**
-     * Stages a record, and first writes out the buffer if the record does not fit. It forces nothing.
+     * Stages a record, and first writes out the buffer if the record does not fit. It forces nothing. A record that
+     * exceeds the whole buffer is written at once.
      *
      * @param bytes holds the record; its position and limit are changed
      * @return the record's offset in the segment's file
@@ -101,7 +106,10 @@ final class RecordBatch {
         }
     }
 
-    /** Makes {@code next} the staging buffer, and copies the staged bytes into it. */
+    /**
+     * Makes {@code next} the staging buffer, and copies the staged bytes into it. A grown buffer that it replaces goes
+     * to {@code SpareBuffers}.
+     */
     private void moveTo(ByteBuffer next) {
         next.put(staged.flip());
         if (grownBytes > 0) {

@@ -59,6 +59,10 @@ final class SegmentByCalls implements ActiveSegment {
         }
     }
 
+    /**
+     * Writes through {@code forced}, which needs no separate force. If that is null, or earlier writes are unforced, it
+     * writes through {@code channel} and forces the file. With nothing to make durable, it forces nothing.
+     */
     @Override
     public void writeAndForce(ByteBuffer bytes, int position) throws IOException {
         if (written || forced == null) {

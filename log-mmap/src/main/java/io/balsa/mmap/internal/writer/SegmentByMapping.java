@@ -54,6 +54,7 @@ final class SegmentByMapping implements ActiveSegment {
     private FileChannel channel;
     /** A mapping used to force ranges, because Chronicle's own sync reports no errors. It is never read or written. */
     private MappedByteBuffer mapped;
+    /** The file offset of the length word before the last record. */
     private int lastWord;
     private int storedTo;
     private int forcedTo;
@@ -72,6 +73,7 @@ final class SegmentByMapping implements ActiveSegment {
         this.stepBytes = Math.max(STEP_BYTES, SegmentSpace.footprint(maxRecordLength));
     }
 
+    /** Returns a length that holds even the longest record, so that no record comes in parts. */
     @Override
     public int stepBytes() {
         return stepBytes;
@@ -90,6 +92,10 @@ final class SegmentByMapping implements ActiveSegment {
         pages.check(journal.address(), lastWord, storedTo);
     }
 
+    /**
+     * Stores {@code bytes}, which must be whole framed records, through the appender, and reads them back. If that
+     * fails, {@code close} truncates the file.
+     */
     @Override
     public void write(ByteBuffer bytes, int position) throws IOException {
         if (!bytes.hasRemaining()) {
@@ -132,6 +138,10 @@ final class SegmentByMapping implements ActiveSegment {
         return disk.mapPages(channel, journal.address(), from, to);
     }
 
+    /**
+     * Passes each framed record in {@code bytes} to the appender, and updates {@code lastWord}. It leaves {@code bytes}
+     * unconsumed.
+     */
     private void append(ByteBuffer bytes, int position) throws IOException {
         frames.wrap(bytes, bytes.position(), bytes.remaining());
         int word = 0;
@@ -143,7 +153,9 @@ final class SegmentByMapping implements ActiveSegment {
         }
     }
 
-    /** Reads the file back from {@code position}, and throws unless it equals {@code bytes}. */
+    /**
+     * Reads the file back from {@code position}, and throws unless it equals {@code bytes}. It consumes {@code bytes}.
+     */
     private void requireStored(ByteBuffer bytes, int position) throws IOException {
         final int limit = bytes.limit();
         int at = position;
@@ -170,6 +182,10 @@ final class SegmentByMapping implements ActiveSegment {
         found.flip();
     }
 
+    /**
+     * Stores {@code bytes} and forces the unforced range, if there is one. Every so many forces, it lets {@code pages}
+     * drop what other readers have cached.
+     */
     @Override
     public void writeAndForce(ByteBuffer bytes, int position) throws IOException {
         write(bytes, position);
@@ -182,6 +198,10 @@ final class SegmentByMapping implements ActiveSegment {
         }
     }
 
+    /**
+     * Loads the page of the end marker. If the disk cannot supply it, this throws, and {@code close} truncates the
+     * file.
+     */
     @Override
     public void prepareEnd() throws IOException {
         storing = true;

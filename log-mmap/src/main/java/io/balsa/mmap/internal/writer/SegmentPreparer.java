@@ -138,7 +138,8 @@ public final class SegmentPreparer implements Runnable {
     /**
      * Reserves the file of {@code segment} for the writer, without waiting for its allocation. Returns false unless the
      * file is allocated, forced and still there. In place of a missing file Chronicle would create a sparse one, and
-     * its folders too.
+     * its folders too. A missing or shortened file makes it check the log's other files: if they are in place, the
+     * preparer allocates it again, and otherwise the log fails.
      */
     boolean claim(int segment) {
         if (!isNextReady()) {
@@ -294,7 +295,11 @@ public final class SegmentPreparer implements Runnable {
             + "short; it held no entries, and the log takes its space again, so free space elsewhere");
     }
 
-    /** Returns how long to pause without work, given the nanoseconds until the next file check and the next force. */
+    /**
+     * Returns how long to pause without work, given the nanoseconds until the next file check and the next force. A
+     * pooled log without a force due pauses for {@code POOLED_IDLE_NANOS}, regardless of {@code untilCheck}. In the
+     * other cases this also sets {@code awaited}.
+     */
     private long idleNanos(long untilCheck, long untilForce) {
         if (task != null && untilForce == LogLength.NOTHING_DUE) {
             return POOLED_IDLE_NANOS;
@@ -336,7 +341,10 @@ public final class SegmentPreparer implements Runnable {
         wakeWaiter.run();
     }
 
-    /** Allocates the file of {@code segment} and makes it durable. After an I/O error it deletes the file. */
+    /**
+     * Allocates the file of {@code segment} and makes it durable. After an I/O error it deletes the file. It also
+     * zeroes the file's beginning, if the log uses zeros ahead.
+     */
     private void prepare(int segment) throws IOException {
         final Path file = SegmentFiles.preparedFile(runDirectory, segment);
         try {
@@ -367,14 +375,21 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Asks the preparer to free or reuse the space before the disk location {@code place}. It does not wait. */
+    /**
+     * Asks the preparer to free or reuse the space before the disk location {@code place}. It does not wait. A disk
+     * location packs a segment's number and a file offset; see {@code IndexMap.location}.
+     */
     public void giveBackBefore(long place) {
         watch.neededFrom(IndexMap.segment(place));
         needed = place;
         wake();
     }
 
-    /** Takes one step in freeing or reusing space. Returns false if there was nothing to do, or the step failed. */
+    /**
+     * Takes one step in freeing or reusing space. Returns false if there was nothing to do, or the step failed. In
+     * order of priority, it reuses or frees an unneeded segment, truncates a full one, frees a compacted front, or
+     * deletes a surplus prepared file when space is short.
+     */
     private boolean tidy() {
         try {
             zeros.letGo();
@@ -497,6 +512,7 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
+    /** Deletes {@code directory} durably, unless it still holds a file. */
     private void removeIfEmpty(Path directory) throws IOException {
         try {
             disk.delete(directory);
@@ -547,7 +563,8 @@ public final class SegmentPreparer implements Runnable {
 
     /**
      * Stops the preparer and waits for it to end. It then deletes the unused prepared files and the spare file, unless
-     * a file that the log needs was lost.
+     * a file that the log needs was lost. In either case it closes {@code zeros} and {@code length}. It does not throw
+     * after an I/O error.
      */
     public void stop() {
         stopped = true;

@@ -40,7 +40,10 @@ final class StaleBytes implements Closeable {
         this.disk = disk;
     }
 
-    /** Switches to the segment {@code file}, whose first record is already written. */
+    /**
+     * Switches to the segment {@code file}, whose first record is already written. Unless {@code isReused}, the methods
+     * {@code blankUpTo}, {@code blankBehind} and {@code forceZeros} do nothing for that segment.
+     */
     void begin(Path file, boolean isReused) throws IOException {
         close();
         if (isReused) {
@@ -80,7 +83,10 @@ final class StaleBytes implements Closeable {
         }
     }
 
-    /** Writes zeros over whole pages of a file, in few calls. */
+    /**
+     * Writes zeros over the whole pages between two offsets of {@code file}, in few calls, whether the file is reused
+     * or new.
+     */
     void zeroPages(FileChannel file, int from, int to) throws IOException {
         for (int at = from; at < to;) {
             final int length = Math.min(STEP - at % STEP, to - at);

@@ -31,7 +31,9 @@ public final class WriterIdle {
 
     /**
      * Runs the idle strategy once, if there is one. Otherwise it parks for up to {@code parkNanos}, unless items were
-     * published beyond the position {@code seen}, and then waits for as long as the loop has borrowed the writer.
+     * published beyond the position {@code seen}, and then waits for as long as the loop has borrowed the writer. A
+     * closing log skips the first of these waits. With a strategy the thread is never marked as parked, so the loop
+     * cannot borrow its work.
      */
     void idle(long seen) {
         if (strategy.isPresent()) {
@@ -48,6 +50,10 @@ public final class WriterIdle {
         }
     }
 
+    /**
+     * Runs {@code chosen} once with the work count {@code work}. A {@code RaftException} from it fails the log and is
+     * not rethrown.
+     */
     private void idleBy(IdleStrategy chosen, int work) {
         try {
             chosen.idle(work);

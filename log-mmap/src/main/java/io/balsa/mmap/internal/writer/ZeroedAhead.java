@@ -68,6 +68,7 @@ public final class ZeroedAhead implements AutoCloseable {
     private final Progress progress;
     private final LongSupplier clock;
     private final int segmentBytes;
+    /** The file offset at which zeroing stops, or 0 if this log gets no zeros. */
     private final int end;
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(PAGE);
     private volatile Segment inUse;
@@ -107,7 +108,7 @@ public final class ZeroedAhead implements AutoCloseable {
 
     /**
      * Announces a write that ends at the offset {@code position}, and waits while the preparer zeroes a page in its
-     * way. The writer must call it before each write.
+     * way. The writer must call it before each write. It also wakes the preparer when the write makes another step due.
      */
     void reach(int position) {
         final Segment segment = inUse;
@@ -143,7 +144,10 @@ public final class ZeroedAhead implements AutoCloseable {
 
     // ---- the preparer ----------------------------------------------------------------------------------------------
 
-    /** Returns whether the records have come close enough to the end of the zeros for another {@link #step}. */
+    /**
+     * Returns whether the records have come close enough to the end of the zeros for another {@link #step}. It is false
+     * without a current segment, once that segment's zeroing has ended, and after the log has failed.
+     */
     boolean isDue() {
         final Segment segment = inUse;
         return segment != null && segment.zeroedTo < end && segment.reached >= segment.goOnAt && !progress.poisoned();
@@ -156,7 +160,10 @@ public final class ZeroedAhead implements AutoCloseable {
         }
     }
 
-    /** Zeroes the beginning of a segment that is not yet in use, without forcing it. */
+    /**
+     * Zeroes the beginning of a segment that is not yet in use, without forcing it. It does nothing if {@code end} is
+     * 0.
+     */
     void prepare(FileChannel prepared) throws IOException {
         for (int at = 0; at < Math.min(2 * STEP, end); at += PAGE) {
             disk.zero(prepared, zeros.clear(), at);
@@ -217,6 +224,10 @@ public final class ZeroedAhead implements AutoCloseable {
         return grown > FASTEST_BYTES_A_NANO * lastedNs;
     }
 
+    /**
+     * Opens and maps the file of {@code segment}, and sets its {@code zeroedTo} past the zeros that {@code prepare}
+     * wrote.
+     */
     private void open(Segment segment) throws IOException {
         channel = disk.open(segment.file, StandardOpenOption.READ, StandardOpenOption.WRITE);
         mapped = disk.map(channel, segmentBytes);
@@ -224,7 +235,11 @@ public final class ZeroedAhead implements AutoCloseable {
         segment.zeroedTo = 2 * STEP;
     }
 
-    /** Writes the next step's zeros, and returns whether it wrote any. */
+    /**
+     * Writes the next step's zeros, and returns whether it wrote any. It leaves their range in {@code writtenFrom} and
+     * {@code writtenTo}, and sets when the next step is due. If the records catch up, it stops, and the next step
+     * begins further ahead.
+     */
     private boolean writeZeros(Segment segment) throws IOException {
         final int from = Math.max(segment.zeroedTo, BitUtil.align(segment.reached + MARGIN, PAGE));
         final int to = Math.min(from + STEP, end);
@@ -258,6 +273,10 @@ public final class ZeroedAhead implements AutoCloseable {
         }
     }
 
+    /**
+     * Closes the file that the preparer has open. It does not end the zeroing: a later {@code step} opens the current
+     * segment.
+     */
     @Override
     public void close() throws IOException {
         opened = null;

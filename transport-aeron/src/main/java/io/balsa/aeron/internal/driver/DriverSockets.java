@@ -19,7 +19,8 @@ import io.balsa.aeron.internal.seal.Gates;
 /**
  * Supplies a media driver with {@link SendingSocket}s and {@link ListeningSocket}s, and holds their shared state. The
  * driver moves one datagram per socket in each turn (duty cycle), so the sockets request further turns here. A batch is
- * the turns of one {@link EmbeddedAeron#invoke}.
+ * the turns of one {@link EmbeddedAeron#invoke}. A link carries questions and their answers, as between a client and a
+ * member. An image is Aeron's receiving end of one sender's stream.
  */
 public final class DriverSockets {
     final SocketBell bell;
@@ -57,6 +58,10 @@ public final class DriverSockets {
         this.faults = faults;
     }
 
+    /**
+     * Makes {@code driver}, which is yet to be launched, use these sockets, the NAK delays of {@code bell}, and
+     * {@code flows}.
+     */
     void installIn(MediaDriver.Context driver) {
         driver.receiveChannelEndpointSupplier((channel, dispatcher, status, context) -> {
             if (!servesLink) {
@@ -87,7 +92,10 @@ public final class DriverSockets {
         return link.flatMap(socket -> socket.paths.origin(flows.receiving(sessionId, streamId)));
     }
 
-    /** Returns {@code channel} bound to the return path {@code pathId}, or unchanged for {@link Origin#NO_PATH}. */
+    /**
+     * Returns {@code channel} bound to the return path {@code pathId}, or unchanged for {@link Origin#NO_PATH}. Each
+     * binding takes a new channel tag.
+     */
     public Channel along(long pathId, int streamId, Channel channel) {
         return pathId == Origin.NO_PATH ? channel
             : channel.with(ReturnSocket.parameters(new ReturnPaths.Name(streamId, pathId), ++lastTag));
@@ -113,7 +121,10 @@ public final class DriverSockets {
         return cap.isEmpty() ? flows.longestTerm() : cap.get().longestTerm();
     }
 
-    /** Resets the state of the last batch, and releases the sockets that the driver has closed. */
+    /**
+     * Resets the state of the last batch, and releases the sockets that the driver has closed. It also decides whether
+     * this batch may skip the sockets that the selector has just found empty.
+     */
     void beginBatch() {
         batch++;
         handedOver = 0;
@@ -158,6 +169,7 @@ public final class DriverSockets {
         return faults.isPresent() && faults.get().test(to);
     }
 
+    /** Tells each watcher that a datagram, not yet authenticated, has come from {@code source}. */
     void onDatagram(InetSocketAddress source) {
         for (int i = 0; i < watching.size(); i++) {
             watching.get(i).onDatagram(source);

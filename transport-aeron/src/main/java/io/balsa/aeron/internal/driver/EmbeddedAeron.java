@@ -78,7 +78,8 @@ public final class EmbeddedAeron implements AutoCloseable {
     }
 
     /**
-     * Starts a driver in the first of the directory's places that has room.
+     * Starts a driver in the first of the directory's places that has room. For tests, {@code faults} says whether the
+     * next datagram to an address is dropped.
      *
      * @param isClient whether it serves a remote client, which has few connections and so a {@link SparseDriver}
      * @param onDisk   receives a warning when term buffers begin to go to the fallback directory
@@ -97,7 +98,10 @@ public final class EmbeddedAeron implements AutoCloseable {
         }
     }
 
-    /** Starts a driver and its client in {@code directory}, or returns empty if the directory lacks room. */
+    /**
+     * Starts a driver and its client in {@code directory}, or returns empty if the directory lacks room. After any
+     * other failure it removes the directory and throws a {@code TransportException}.
+     */
     private static Optional<EmbeddedAeron> tryLaunch(Optional<Predicate<InetSocketAddress>> faults, Gates gates,
                                                      BufferDirectory directory, Tuning tuning, boolean isClient,
                                                      LogFiles logs) {
@@ -156,7 +160,7 @@ public final class EmbeddedAeron implements AutoCloseable {
 
     /**
      * Runs the client once and the driver for one batch of turns, then retransmits lost datagrams and flushes the
-     * sockets.
+     * sockets. With or without a burst, the sockets may extend the batch to {@code MAX_TURNS_BETWEEN_HOSTS} turns.
      *
      * @param burst whether more was offered than one turn sends; the driver then runs until it is idle, or for
      *     {@link #MAX_TURNS}
@@ -184,11 +188,16 @@ public final class EmbeddedAeron implements AutoCloseable {
         }
     }
 
+    /** Returns whether the batch goes on after {@code turn} turns, and consumes the sockets' request for more. */
     private boolean needsAnotherTurn(int turn, boolean isInBurst) {
         return sockets.takeMore() ? turn < MAX_TURNS_BETWEEN_HOSTS : isInBurst && turn < MAX_TURNS;
     }
 
-    /** Sleeps until a datagram comes, a flow's timer is due, {@link #wake} is called, or the time runs out. */
+    /**
+     * Sleeps until a datagram comes, a flow's timer is due, {@link #wake} is called, or the time runs out. A due NAK,
+     * or offloaded datagrams that wait for a full socket, shorten the sleep too. The time is rounded up to whole
+     * milliseconds, and is at least one.
+     */
     public void await(long timeoutNs) {
         final long restNs = Math.min(sockets.flows.restNs(clock.nanoTime()), sockets.offload.restNs());
         sockets.bell.await(Math.min(timeoutNs, restNs));
@@ -229,6 +238,9 @@ public final class EmbeddedAeron implements AutoCloseable {
         errors.removedFolders.look();
     }
 
+    /**
+     * Closes the client, the driver and the selector, ignoring their exceptions, and removes the driver's directory.
+     */
     @Override
     public void close() {
         CloseHelper.quietCloseAll(client, driver, sockets.bell);
@@ -301,11 +313,15 @@ public final class EmbeddedAeron implements AutoCloseable {
             .subscriberErrorHandler(LangUtil::rethrowUnchecked);
     }
 
-    /** Names the threads and, for tests, changes the contexts before they are used. */
+    /**
+     * Names the threads and, for tests, changes the contexts before they are used. Tests also override its other
+     * methods, to replace timeouts and parts of the environment.
+     */
     @FunctionalInterface
     public interface Tuning {
         Tuning NONE = (driver, client) -> {};
 
+        /** Returns a tuning whose only effect is to begin warnings and the names of threads with {@code name}. */
         static Tuning named(String name) {
             return new Tuning() {
                 @Override
@@ -328,6 +344,7 @@ public final class EmbeddedAeron implements AutoCloseable {
 
         /**
          * Returns whether {@code address} is local, so that datagrams to it may be long and need no congestion control.
+         * By default only loopback addresses count, and not the host's other addresses.
          */
         default boolean isOnThisHost(InetAddress address) {
             return address.isLoopbackAddress();
@@ -351,6 +368,7 @@ public final class EmbeddedAeron implements AutoCloseable {
             return true;
         }
 
+        /** Returns the object that finds and reserves room for buffers in the file systems. */
         default Space space() {
             return new Space();
         }
@@ -386,6 +404,10 @@ public final class EmbeddedAeron implements AutoCloseable {
             onError(error);
         }
 
+        /**
+         * Counts {@code error}, passes it to the checks behind {@code logWarnings}, and keeps it unless a fatal error
+         * is kept already.
+         */
         @Override
         public void onError(Throwable error) {
             count++;

@@ -30,6 +30,10 @@ record LinuxSocket(DatagramChannel channel) implements SegmentingSocket {
         return "--add-opens java.base/" + JDK_PACKAGE + "=" + (own.isNamed() ? own.getName() : "ALL-UNNAMED");
     }
 
+    /**
+     * Sets the length of the datagrams into which the kernel splits a write, and reads it back. It throws if the system
+     * refuses or ignores the option, or the JDK lacks the private methods.
+     */
     @Override
     public void setSegmentLength(int length) throws IOException {
         try {
@@ -49,11 +53,13 @@ record LinuxSocket(DatagramChannel channel) implements SegmentingSocket {
         }
     }
 
+    /** Writes {@code bytes} and returns their number, or 0 if the socket is full or unconnected. */
     @Override
     public int write(ByteBuffer bytes) throws IOException {
         return channel.isConnected() ? channel.write(bytes) : 0;
     }
 
+    /** Returns a method of the class {@code type} in {@code sun.nio.ch}, made accessible. */
     private static Method method(String type, String name, Class<?>... parameters) throws ReflectiveOperationException {
         final Method method = Class.forName(JDK_PACKAGE + "." + type).getDeclaredMethod(name, parameters);
         method.setAccessible(true);

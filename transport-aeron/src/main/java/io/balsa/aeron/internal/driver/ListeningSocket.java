@@ -25,7 +25,10 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
-/** Receives on one port through a {@link Gate}, and adds a {@link Report} to each status message of its images. */
+/**
+ * Receives on one port through a {@link Gate}, and adds a {@link Report} to each status message of its images. An image
+ * is Aeron's receiving end of one sender's stream, and a turn is one duty cycle of the driver.
+ */
 sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
     private static final int STATUS_LENGTH = StatusMessageFlyweight.HEADER_LENGTH + Report.LENGTH;
 
@@ -53,6 +56,7 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
             clock.nanoTime());
     }
 
+    /** Binds the socket and registers it with the selector, so that a datagram wakes the driver's thread. */
     @Override
     public void openChannel() {
         super.openChannel();
@@ -60,6 +64,9 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         port = receiveDatagramChannel.socket().getLocalPort();
     }
 
+    /**
+     * Reads the next datagram that the gate admits, and returns its source, or null. A backlog requests another turn.
+     */
     @Override
     public InetSocketAddress receive(ByteBuffer buffer) {
         return sockets.receive(reader, buffer);
@@ -67,7 +74,8 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
 
     /**
      * Passes a data datagram to Aeron and records it for the next {@link Report}. Drops it and returns 0 if it is
-     * malformed, or if the image's buffers are not yet allocated.
+     * malformed, or if the image's buffers are not yet allocated. Only a numbered datagram is recorded. Any that Aeron
+     * takes directs the image's replies to {@code source}.
      */
     @Override
     public int onDataPacket(DataHeaderFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress source,
@@ -115,6 +123,7 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         return true;
     }
 
+    /** Passes a request for a connection to Aeron, or drops it without an answer if the connection limit refuses it. */
     @Override
     public void onSetupMessage(SetupFlyweight setup, UnsafeBuffer buffer, int length, InetSocketAddress source,
                                int transportIndex) {
@@ -138,6 +147,10 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         }
     }
 
+    /**
+     * Sends a control message. That of a known image goes through {@code sendReply} to the sender's latest address,
+     * regardless of {@code connections}, and is dropped until the image's buffers are allocated.
+     */
     @Override
     protected void send(ByteBuffer buffer, int length, ImageConnection[] connections) {
         reply.wrap(buffer, 0, length);
@@ -167,10 +180,12 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         return 0;
     }
 
+    /** Sends {@code datagram} through the gate to the latest address of the sender of {@code image}. */
     void replyTo(ReceiveFlow image, ByteBuffer datagram) {
         sendTo(datagram, image.sender());
     }
 
+    /** Sends through the gate, which encrypts the datagram if there is a key. */
     @Override
     public int sendTo(ByteBuffer buffer, InetSocketAddress to) {
         return gate.send(buffer, to);

@@ -19,7 +19,8 @@ import org.agrona.concurrent.status.AtomicCounter;
 
 /**
  * Sends the publications for one port through a {@link Gate}, when their {@link SendFlow}s allow it. A refused datagram
- * looks to Aeron like a full socket: it stays in the term buffer, and is offered again in the next turn.
+ * looks to Aeron like a full socket: it stays in the term buffer, and is offered again in the next turn. A turn is one
+ * duty cycle of the driver. Publications that stay on this host have no flow.
  */
 sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, ReturnSocket {
     private final DriverSockets sockets;
@@ -41,12 +42,17 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         path = NetworkPath.unmeasured(clock.nanoTime());
     }
 
+    /** Opens the socket and registers it with the selector, so that a reply wakes the driver's thread. */
     @Override
     public void openChannel() {
         super.openChannel();
         sockets.bell.register(receiveDatagramChannel, reader);
     }
 
+    /**
+     * Registers {@code publication} with Aeron and with the flows. The first one to another host starts UDP offload for
+     * this socket, if that is enabled and the socket has a channel of its own.
+     */
     @Override
     public void registerForSend(NetworkPublication publication) {
         super.registerForSend(publication);
@@ -57,18 +63,21 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         }
     }
 
+    /** Removes {@code publication} from Aeron and from the flows, which frees its share of the congestion window. */
     @Override
     public void unregisterForSend(NetworkPublication publication) {
         super.unregisterForSend(publication);
         sockets.flows.remove(publication);
     }
 
+    /** Closes the socket. Datagrams that still wait in {@code runs} are dropped. */
     @Override
     public void close() {
         sockets.offload.remove(runs);
         super.close();
     }
 
+    /** Reads a reply as {@code read} does, and requests another turn if it came from another host. */
     @Override
     public InetSocketAddress receive(ByteBuffer buffer) {
         final InetSocketAddress source = read(buffer);
@@ -92,6 +101,9 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         }
     }
 
+    /**
+     * Lets Aeron retransmit for {@code nak}, unless the publication's flow declines that or belongs to another stream.
+     */
     @Override
     public void onNakMessage(NakFlyweight nak, UnsafeBuffer buffer, int length, InetSocketAddress source) {
         final SendFlow flow = sockets.flows.sending(nak.sessionId());
@@ -103,7 +115,11 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         }
     }
 
-    /** Sends a datagram if its flow's congestion control allows it. Returns its length, or 0 if Aeron must retry. */
+    /**
+     * Sends a datagram if its flow's congestion control allows it. Returns its length, or 0 if Aeron must retry.
+     * Heartbeats, setup messages and datagrams within this host bypass that control. Other datagrams request another
+     * turn once they are sent.
+     */
     @Override
     public int send(ByteBuffer buffer) {
         final SendFlow flow = leavesHost ? flowOfData(buffer) : null;
@@ -144,7 +160,10 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         return isData && header.frameLength() > 0 ? sockets.flows.sending(header.sessionId()) : null;
     }
 
-    /** Writes a datagram that has passed the gate to the socket or to {@code runs}, unless a test's faults drop it. */
+    /**
+     * Writes a datagram that has passed the gate to the socket or to {@code runs}, unless a test's faults drop it. A
+     * dropped datagram is reported as sent.
+     */
     private int write(ByteBuffer datagram, InetSocketAddress to) {
         if (sockets.losesNext(to)) {
             return datagram.remaining();

@@ -58,7 +58,8 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
 
     /**
      * Releases the sockets that the driver has closed. A registered socket keeps its descriptor and port until the next
-     * selection, which a thread that never waits would not make.
+     * selection, which a thread that never waits would not make. If it releases one, the next {@code await} returns at
+     * once.
      */
     void releaseClosed() {
         for (int i = heard.size() - 1; i >= 0; i--) {
@@ -85,6 +86,10 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
                 return 0;
             }
 
+            /**
+             * Returns the interval. It also makes the next wait return at once, and later ones end in time for the
+             * repeat.
+             */
             @Override
             public long retryDelayNs() {
                 isNakDue = true;
@@ -125,6 +130,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
         return nowNs - selectionValidUntilNs < 0;
     }
 
+    /** Ends the current wait, or else the next one. Any thread may call this. */
     @Override
     public void ring() {
         selector.wakeup();

@@ -9,7 +9,8 @@ import io.balsa.aeron.internal.seal.Gate;
 /**
  * Reads one socket through its gate, and avoids system calls on an empty socket. A socket that was found empty is
  * skipped for the rest of that batch of driver turns, and in later batches if the selector of {@link SocketBell} has
- * just found it empty too.
+ * just found it empty too. A turn is one duty cycle of the driver, and a batch is the turns of one
+ * {@code EmbeddedAeron.invoke}.
  */
 final class SocketReader {
     /** The maximum rejected datagrams that one call of {@link #next} skips, so that a flood cannot hold up the loop. */
@@ -30,7 +31,8 @@ final class SocketReader {
 
     /**
      * Returns whether the socket has a backlog, so that the batch should take another turn. Otherwise a slow loop would
-     * read ever older datagrams, and a leader would consider its followers dead.
+     * read ever older datagrams, and a leader would consider its followers dead. A backlog is assumed after
+     * {@code QUEUE} admitted datagrams without an empty read.
      */
     boolean isBehind() {
         return sinceEmpty == QUEUE;
@@ -43,7 +45,7 @@ final class SocketReader {
 
     /**
      * Reads the next datagram that the gate admits into {@code buffer}. Returns its source, or null if there is none
-     * now.
+     * now. It also returns null after {@code DROPS_PER_TURN} rejected datagrams, although more may wait.
      *
      * @param batch the number of the current batch of driver turns
      * @param trustsBell whether the selector has just checked all sockets, so that a drained one can be skipped

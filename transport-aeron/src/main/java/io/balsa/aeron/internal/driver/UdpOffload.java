@@ -16,7 +16,8 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Holds the {@link RunWriter}s of one driver, which send several datagrams by one system call, and flushes them after
- * each batch of driver turns. Only the loop thread uses it.
+ * each batch of driver turns. Only the loop thread uses it. A run is the datagrams of one such call, and a turn is one
+ * duty cycle of the driver.
  */
 public final class UdpOffload {
     /** The interval between retries on a full socket, which does not wake the loop when it has room again. */
@@ -35,7 +36,8 @@ public final class UdpOffload {
     }
 
     /**
-     * Lets later sockets send runs, where the system and the JVM's flags allow it.
+     * Lets later sockets send runs, where the system and the JVM's flags allow it. Tests wrap each socket with
+     * {@code faults}. The first refusal of the offload is reported to {@code operator}.
      *
      * @param fullLength the length of the longest datagram to another host, with its seal
      */
@@ -58,10 +60,12 @@ public final class UdpOffload {
         return writer;
     }
 
+    /** Unregisters {@code writer}, which may be null, without flushing it. */
     void remove(RunWriter writer) {
         writers.remove(writer);
     }
 
+    /** Sends the datagrams that the writers hold. Those that meet a full socket wait for a later call. */
     void flush() {
         for (int i = 0; i < writers.size(); i++) {
             writers.get(i).flush();
@@ -78,6 +82,7 @@ public final class UdpOffload {
         return Long.MAX_VALUE;
     }
 
+    /** Tells the operator that the system has refused the offload, only once for the whole driver. */
     private void warn(InetSocketAddress to, IOException refusal) {
         if (!hasWarned) {
             hasWarned = true;

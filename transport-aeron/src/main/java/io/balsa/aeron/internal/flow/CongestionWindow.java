@@ -75,6 +75,11 @@ final class CongestionWindow {
         return hasRoom() && nowNs - opensNs >= 0;
     }
 
+    /**
+     * Counts {@code length} bytes as in flight, and sets when the pace allows the next datagram. If more than
+     * {@code floor} was in flight already, it restarts the quiet period in which {@code roundTrip} measures its base
+     * anew.
+     */
     void onSent(int length, long nowNs) {
         if (inFlight > floor) {
             roundTrip.restartQuietPeriod(nowNs);
@@ -87,7 +92,10 @@ final class CongestionWindow {
         opensNs = pacedNs - nowNs > 0 ? pacedNs + BATCH_NS : nowNs;
     }
 
-    /** Takes an acknowledged datagram out of flight. The window may grow, or is cut if the queue stays too long. */
+    /**
+     * Takes an acknowledged datagram out of flight. The window may grow, or is cut if the queue stays too long. A
+     * datagram whose {@code sentNs} precedes the last cut causes neither.
+     */
     void onDelivered(int length, long sentNs, long nowNs) {
         inFlight -= length;
         queuedAllRound &= roundTrip.hasQueue();
@@ -104,7 +112,11 @@ final class CongestionWindow {
         }
     }
 
-    /** Takes a lost datagram out of flight and out of the window, and cuts the window if the loss means congestion. */
+    /**
+     * Takes a lost datagram out of flight and out of the window, and cuts the window if the loss means congestion. A
+     * datagram sent before the last cut causes no further cut: it lowers {@code ceiling} by its length, and the window
+     * by its length times {@code cut}.
+     */
     void onLost(int length, long sentNs, long nowNs) {
         inFlight -= length;
         if (sentNs - cutNs < 0) {
@@ -124,6 +136,11 @@ final class CongestionWindow {
         inFlight -= length;
     }
 
+    /**
+     * Begins a round, which lasts until a datagram sent in it is acknowledged. If the window is in use, {@code step}
+     * halves after a round with a queue throughout, and otherwise doubles, within the bounds of {@code slowStep} and
+     * {@code fastStep}.
+     */
     private void beginRound(long nowNs) {
         if (isUsed()) {
             step = queuedAllRound ? Math.max(slowStep(), fastStep() / 2) : 2 * fastStep();
@@ -135,7 +152,11 @@ final class CongestionWindow {
         peakOfRound = inFlight;
     }
 
-    /** Reduces the window multiplicatively after congestion, but not below {@code floor}. */
+    /**
+     * Reduces the window multiplicatively after congestion, but not below {@code floor}. The factor applies to the
+     * recent peak in flight if that is below the window. It also resets {@code ceiling}, {@code step} and
+     * {@code lostInRound}.
+     */
     private void cut(long nowNs) {
         cut = Math.max(HARDEST_CUT, MILDEST_CUT * roundTrip.travellingShare());
         cutNs = nowNs;

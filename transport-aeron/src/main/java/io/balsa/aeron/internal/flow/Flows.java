@@ -16,11 +16,16 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.status.AtomicCounter;
 
-/** Holds the {@link SendFlow}s and {@link ReceiveFlow}s of one media driver, and runs their timers. */
+/**
+ * Holds the {@link SendFlow}s and {@link ReceiveFlow}s of one media driver, and runs their timers. A flow is the state
+ * for pacing and loss repair of a publication to another host, or of an image: Aeron's receiving end of one sender's
+ * stream.
+ */
 public final class Flows {
     public final LogAllocator allocator;
     public final TransportThreads threads;
     private final Predicate<InetAddress> isOnThisHost;
+    /** The total of mapped bytes within which term buffers may grow. */
     private long growthLimit;
     private final Int2ObjectHashMap<SendFlow> sending = new Int2ObjectHashMap<>();
     private final Long2ObjectHashMap<ReceiveFlow> receiving = new Long2ObjectHashMap<>();
@@ -40,6 +45,10 @@ public final class Flows {
         this.growthLimit = growthLimit;
     }
 
+    /**
+     * Makes {@code driver}, which is yet to be launched, use {@code allocator}, a {@code SendFlow} for each publication
+     * to another host, and a {@code ReceiveFlow} for every image.
+     */
     public void installIn(MediaDriver.Context driver) {
         allocator.installIn(driver);
         driver.unicastFlowControlSupplier(
@@ -57,11 +66,18 @@ public final class Flows {
             });
     }
 
+    /**
+     * Fetches the driver's counter of mapped bytes, which {@code longestTerm}, {@code mappedBytes} and
+     * {@code growAtMostBy} need.
+     */
     public void onLaunched(MediaDriver.Context driver) {
         mappedBytes = driver.systemCounters().get(SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED);
     }
 
-    /** Returns the maximum term buffer length for which this driver has memory now. */
+    /**
+     * Returns the largest term buffer length whose three buffers take at most half of what is left of
+     * {@code growthLimit}. It returns the minimum length even if nothing is left.
+     */
     public int longestTerm() {
         return TermLengths.fitting(growthLimit - mappedBytes.get());
     }
@@ -100,6 +116,7 @@ public final class Flows {
         return receiving.get(Hashing.compoundKey(sessionId, streamId));
     }
 
+    /** Returns whether the flow of some image satisfies {@code test}. */
     public boolean receivesAny(Predicate<ReceiveFlow> test) {
         return receiving.values().stream().anyMatch(test);
     }
@@ -112,10 +129,12 @@ public final class Flows {
         return receiving.size();
     }
 
+    /** Returns the number of publications, including those that stay on this host. */
     public int publications() {
         return publications;
     }
 
+    /** Keeps {@code flow} until the next {@code add} attaches it to its publication. */
     void onInitialized(SendFlow flow) {
         initialized = flow;
     }
@@ -130,6 +149,7 @@ public final class Flows {
         initialized = null;
     }
 
+    /** Stops counting {@code publication}, and frees its share of the congestion window if it has a flow. */
     public void remove(NetworkPublication publication) {
         publications--;
         final SendFlow flow = sending.remove(publication.sessionId());

@@ -45,7 +45,11 @@ final class LossRepair {
         void resend(long position, int length);
     }
 
-    /** Returns whether a datagram may leave now. The caller keeps a refused one, and asks again. */
+    /**
+     * Returns whether a datagram may leave now. The caller keeps a refused one, and asks again. A retransmission always
+     * may. A new datagram needs an open window and an empty {@code lost}, and asking for it sets {@code isWaiting},
+     * which {@code restNs} heeds.
+     */
     boolean admits(long nowNs) {
         isWaiting |= !isResending;
         return isResending || (lost.isEmpty() && window.isOpen(nowNs));
@@ -66,7 +70,10 @@ final class LossRepair {
         window.onSent(length, nowNs);
     }
 
-    /** Acknowledges the datagrams that {@code report} lists, and samples the round trip. Ignores an invalid report. */
+    /**
+     * Acknowledges the datagrams that {@code report} lists, and samples the round trip. Ignores an invalid report. It
+     * also advances {@code rebuilt}. Only a report of a newer datagram gives a sample, and restarts the probe timer.
+     */
     void onReport(Report report, long nowNs) {
         if (report.newest < 0 || report.newest >= sent.next() || report.heldNs < 0) {
             return;
@@ -87,7 +94,10 @@ final class LossRepair {
         }
     }
 
-    /** Detects losses and retransmits as far as the window allows, or sends a due probe. Returns the work count. */
+    /**
+     * Detects losses and retransmits as far as the window allows, or sends a due probe. Returns the work count. A probe
+     * goes even if the window is closed. One call sends at most {@code RESENDS_PER_CALL} datagrams.
+     */
     int repair(long nowNs) {
         int work = findLost(nowNs);
         final boolean probes = !sent.isEmpty() && nowNs - probeNs() >= 0;
@@ -111,7 +121,10 @@ final class LossRepair {
         return work;
     }
 
-    /** Returns the time until a loss, a probe or a paced send is due, or {@code Long.MAX_VALUE} if none is pending. */
+    /**
+     * Returns the time until a loss, a probe or a paced send is due, or {@code Long.MAX_VALUE} if none is pending. The
+     * result is negative if one is overdue.
+     */
     long restNs(long nowNs) {
         long restNs = (isWaiting || !lost.isEmpty()) && window.hasRoom() ? window.opensNs() - nowNs : Long.MAX_VALUE;
         if (!sent.isEmpty()) {

@@ -49,7 +49,10 @@ public final class ReceiveFlow implements CongestionControl {
         nakNs = nowNs;
     }
 
-    /** Records the arrival of the datagram with sequence number {@code number}, and returns whether it opens a gap. */
+    /**
+     * Records the arrival of the datagram with sequence number {@code number}, and returns whether it opens a gap. The
+     * first datagram never does, whatever its number.
+     */
     public boolean onDatagram(long number, long nowNs) {
         final boolean skips = report.newest > 0 && number - report.newest > 1;
         if (number > report.newest) {
@@ -61,7 +64,10 @@ public final class ReceiveFlow implements CongestionControl {
         return skips;
     }
 
-    /** Returns whether the image's term buffers are allocated. Until then it takes no datagram and sends no reply. */
+    /**
+     * Returns whether the image's term buffers are allocated. Until then it takes no datagram and sends no reply. It
+     * stays false if the allocation has failed.
+     */
     public boolean isReady() {
         return allocated.getNow(false);
     }
@@ -80,7 +86,11 @@ public final class ReceiveFlow implements CongestionControl {
         onClose = action;
     }
 
-    /** Records the position {@code rebuilt}, and returns the window packed with whether a status message is due. */
+    /**
+     * Records the position {@code rebuilt}, and returns the window packed with whether a status message is due. One is
+     * due after {@code Report.DATAGRAMS} unreported datagrams. Fewer, or the reader's progress, wait for
+     * {@code Report.INTERVAL_NS} and for a call with no datagram since the last.
+     */
     @Override
     public long onTrackRebuild(long nowNs, long consumed, long lastStatusPosition, long highest, long rebuiltBefore,
                                long rebuilt, boolean lossOccurred) {
@@ -110,7 +120,10 @@ public final class ReceiveFlow implements CongestionControl {
         hasNews = false;
     }
 
-    /** Returns whether the rate limit allows a NAK for {@code length} bytes now, and if so counts it as sent. */
+    /**
+     * Returns whether the rate limit allows a NAK for {@code length} bytes now, and if so counts it as sent. A sender
+     * on this host that does not number its datagrams has no limit.
+     */
     public boolean admitsNak(int length, long nowNs) {
         if (report.newest == 0) {
             return isOnThisHost || nakPace.admits(length, nowNs);
@@ -122,6 +135,7 @@ public final class ReceiveFlow implements CongestionControl {
         return true;
     }
 
+    /** Returns false, because the sender measures the round trip from the reports. */
     @Override
     public boolean shouldMeasureRtt(long nowNs) {
         return false; // the sender measures it from the reports
@@ -145,6 +159,7 @@ public final class ReceiveFlow implements CongestionControl {
         return window;
     }
 
+    /** Removes this flow from {@code flows}, and runs the action given to {@code whenClosed}. */
     @Override
     public void close() {
         flows.remove(key, this);

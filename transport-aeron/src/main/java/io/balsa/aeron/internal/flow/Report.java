@@ -18,6 +18,7 @@ import org.agrona.MutableDirectBuffer;
  * </pre>
  */
 public final class Report {
+    /** The number of datagrams, up to and including {@code newest}, whose arrival a report can tell. */
     static final int SPAN = 256;
     /** A receiver with news reports this often, and after every {@link #DATAGRAMS} datagrams. */
     static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -38,7 +39,10 @@ public final class Report {
     public int longestTerm;
     private final long[] bits = new long[SPAN / Long.SIZE];
 
-    /** Notes the arrival of a datagram with a positive number. */
+    /**
+     * Notes the arrival of a datagram with a positive number. It ignores a number that is {@code SPAN} or more below
+     * {@code newest}.
+     */
     public void add(long number) {
         for (long skipped = number - 1; skipped > newest && number - skipped < SPAN; skipped--) {
             bits[word(skipped)] &= ~(1L << skipped);
@@ -74,6 +78,7 @@ public final class Report {
         }
     }
 
+    /** Returns the index of the element of {@code bits} that holds the bit for {@code number}. */
     private static int word(long number) {
         return (int) (number & (SPAN - 1)) / Long.SIZE;
     }

@@ -77,11 +77,18 @@ public final class RoundTrip {
         return baseNs;
     }
 
-    /** Returns whether the last samples waited in a queue, so that the path is full. */
+    /**
+     * Returns whether the last samples waited in a queue, so that the path is full. The samples must have been delayed
+     * without a break for a quarter of {@code baseNs}.
+     */
     boolean hasQueue() {
         return hasQueue;
     }
 
+    /**
+     * Returns whether the latest sample exceeds {@code baseNs} by more than both {@code JITTER_NS} and an eighth of
+     * {@code baseNs}.
+     */
     private boolean isDelayed() {
         return latestNs - baseNs > Math.max(JITTER_NS, baseNs / 8);
     }
@@ -91,7 +98,10 @@ public final class RoundTrip {
         return latestNs - baseNs > QUEUE_LIMIT_NS;
     }
 
-    /** Returns whether the queue has been over its limit for a while. */
+    /**
+     * Returns whether, at the latest sample, the queue had been over its limit for {@code QUEUE_LIMIT_NS} or
+     * {@code baseNs}, whichever is longer.
+     */
     boolean staysOverLimit() {
         return staysOverLimit;
     }
@@ -106,7 +116,10 @@ public final class RoundTrip {
         return latestNs + baseNs / 8;
     }
 
-    /** Returns the retransmission timeout: how long the sender waits for a report before it probes. */
+    /**
+     * Returns the retransmission timeout: how long the sender waits for a report before it probes. Before the first
+     * sample it is {@code FIRST_TIMEOUT_NS}.
+     */
     long timeoutNs() {
         return smoothedNs == 0 ? FIRST_TIMEOUT_NS : smoothedNs + 4 * deviationNs + Report.INTERVAL_NS;
     }

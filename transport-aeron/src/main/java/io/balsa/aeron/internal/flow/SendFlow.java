@@ -44,6 +44,10 @@ public final class SendFlow extends UnicastFlowControl {
         this.flows = flows;
     }
 
+    /**
+     * Records the publication's parameters, and announces this flow to {@code flows}. It is usable only after
+     * {@code attach}.
+     */
     @Override
     public void initialize(MediaDriver.Context context, CountersManager counters, UdpChannel channel, int streamId,
                            int sessionId, long registrationId, int initialTermId, int termLength) {
@@ -59,7 +63,10 @@ public final class SendFlow extends UnicastFlowControl {
         flows.onInitialized(this);
     }
 
-    /** Completes this flow once the driver has made its publication. */
+    /**
+     * Completes this flow once the driver has made its publication. The control stream uses the control window of
+     * {@code path}, and all other streams share its bulk window.
+     */
     void attach(NetworkPublication publication, NetworkPath path) {
         roundTrip = path.roundTrip();
         repair = new LossRepair(roundTrip,
@@ -94,6 +101,10 @@ public final class SendFlow extends UnicastFlowControl {
         return true;
     }
 
+    /**
+     * Records a datagram that the socket took, new or repeated. It counts as in flight only if the receiver sends
+     * reports.
+     */
     public void onSent(DataHeaderFlyweight datagram, int length, long nowNs) {
         final long position = position(datagram.termId(), datagram.termOffset());
         sentPosition = Math.max(sentPosition, position + length);
@@ -103,7 +114,11 @@ public final class SendFlow extends UnicastFlowControl {
         }
     }
 
-    /** Processes a status message and its report, and returns the position up to which Aeron may send. */
+    /**
+     * Processes a status message and its report, and returns the position up to which Aeron may send. With a report,
+     * the term buffer length sets that limit in place of the message's window. A message without a report makes the
+     * flow forget its datagrams in flight.
+     */
     @Override
     public long onStatusMessage(StatusMessageFlyweight status, InetSocketAddress receiver, long senderLimit,
                                 int initialTermId, int positionBitsToShift, long nowNs) {
@@ -127,6 +142,7 @@ public final class SendFlow extends UnicastFlowControl {
         return Math.max(senderLimit, consumedPosition + TermLengths.window(termLength));
     }
 
+    /** Records {@code senderPosition} as the sent position, and returns {@code senderLimit} unchanged. */
     @Override
     public long onIdle(long nowNs, long senderLimit, long senderPosition, boolean isEndOfStream) {
         sentPosition = senderPosition; // with the padding at the end of a term
@@ -188,6 +204,10 @@ public final class SendFlow extends UnicastFlowControl {
         peakSpan = 0;
     }
 
+    /**
+     * Returns whether the last status message carried a report and came within {@code Timeouts.CONNECTION_NS}. It is
+     * always false for a receiver of an older version.
+     */
     private boolean isConnected(long nowNs) {
         return isReported && nowNs - heardNs < Timeouts.CONNECTION_NS;
     }

@@ -31,6 +31,10 @@ final class SentDatagrams {
         return oldest == next;
     }
 
+    /**
+     * Records a datagram as in flight under the number {@code next()}. Numbers begin at 1, and {@code length} must be
+     * positive.
+     */
     void add(long position, int length, long nowNs) {
         if (next - oldest == capacity) {
             final long[] half = ring;
@@ -56,15 +60,17 @@ final class SentDatagrams {
         return isKept(number) && ring[slot(number) + LENGTH] > 0;
     }
 
+    /** Returns the stream position of the datagram {@code number}, for which {@code isKept} must hold. */
     long position(long number) {
         return ring[slot(number) + POSITION];
     }
 
+    /** Returns the send time of the datagram {@code number}, for which {@code isKept} must hold. */
     long sentNs(long number) {
         return ring[slot(number) + SENT_NS];
     }
 
-    /** Takes a datagram out of flight, and returns its length. */
+    /** Takes a datagram out of flight, and returns its length. The datagram must be in flight. */
     int remove(long number) {
         final int length = (int) ring[slot(number) + LENGTH];
         ring[slot(number) + LENGTH] = 0;
@@ -74,6 +80,7 @@ final class SentDatagrams {
         return length;
     }
 
+    /** Returns the index in {@code ring} of the first field of the datagram {@code number}. */
     private int slot(long number) {
         return (int) (number & (capacity - 1)) * FIELDS;
     }

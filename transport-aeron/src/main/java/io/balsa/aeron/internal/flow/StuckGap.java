@@ -31,12 +31,21 @@ final class StuckGap {
         this.operator = operator;
     }
 
+    /**
+     * Notes a datagram sent at the stream position {@code at}. Only those at or after the last NAK's position count for
+     * {@code longest}.
+     */
     void onSent(long at, int length) {
         if (at >= position) {
             longest = Math.max(longest, length);
         }
     }
 
+    /**
+     * Counts a NAK for the stream position {@code at}; a new position starts the count anew. It warns after
+     * {@code LEAST_NAKS} repeats over at least {@code STUCK_NS}, if a datagram longer than {@code SHORT} was sent
+     * meanwhile.
+     */
     void onNak(long at, long nowNs) {
         if (at != position) {
             position = at;

@@ -29,14 +29,17 @@ public final class TermLengths {
 
     /**
      * Returns the largest length that a path with {@code roundTripNs} can use, or {@link #MAX_LENGTH} if that is 0
-     * (unknown).
+     * (unknown). It assumes the rate {@code BYTES_PER_SECOND}, and adds the interval between reports to the round trip.
      */
     public static int usable(long roundTripNs) {
         return roundTripNs == 0 ? MAX_LENGTH : holding(
             TimeUnit.NANOSECONDS.toMicros(roundTripNs + Report.INTERVAL_NS) * (BYTES_PER_SECOND / 1_000_000));
     }
 
-    /** Returns the smallest length that allows {@code bytes} in flight, but at most {@link #MAX_LENGTH}. */
+    /**
+     * Returns the smallest power of two that is at least twice {@code bytes}, but at most {@code MAX_LENGTH}. The
+     * result may be below Aeron's minimum length.
+     */
     public static int holding(long bytes) {
         return BitUtil.findNextPositivePowerOfTwo(Math.clamp(2 * bytes, 1, MAX_LENGTH));
     }
@@ -49,14 +52,17 @@ public final class TermLengths {
         return bytes >= term / 4;
     }
 
-    /** Returns the next larger length after {@code term}. The steps are large because each costs a round trip. */
+    /**
+     * Returns eight times {@code term}, but at most {@code MAX_LENGTH}. The steps are large because each costs a round
+     * trip.
+     */
     public static int after(int term) {
         return Math.min(MAX_LENGTH, 8 * term);
     }
 
     /**
      * Returns the largest length whose three buffers take at most half of {@code spareBytes}, or else the minimum
-     * length.
+     * length. The result is a power of two, and at most {@code MAX_LENGTH}.
      */
     public static int fitting(long spareBytes) {
         return Integer.highestOneBit(Math.clamp(spareBytes / 2 / 3, BufferPlan.CONTROL_TERM, MAX_LENGTH));

@@ -80,10 +80,15 @@ public final class Peer {
         return endpoint;
     }
 
+    /** Returns the resolved address to which frames go, or empty if there is none yet. */
     Optional<InetSocketAddress> address() {
         return address;
     }
 
+    /**
+     * Returns the sender for {@code stream}, a constant of {@code Transport}. An unknown value gives the snapshot
+     * stream.
+     */
     public Outbound outbound(int stream) {
         return stream == Transport.CONTROL ? control : stream == Transport.APPEND ? append : snapshot;
     }
@@ -120,7 +125,8 @@ public final class Peer {
 
     /**
      * Switches to a newly resolved address, warns of silent ports, and replaces publications that stay unconnected. The
-     * transport calls it a few times a second.
+     * transport calls it a few times a second. A lost control connection requests a new lookup of the name. The append
+     * and snapshot publications are replaced only if the control stream was connected at this check and the last.
      */
     public void checkConnection(long nowNs) {
         final boolean wasAnswered = answered;
@@ -152,7 +158,10 @@ public final class Peer {
         }
     }
 
-    /** Directs all three streams to the address {@code there}. */
+    /**
+     * Directs the control and append streams to {@code there}, and the snapshot stream to the next port, which closes
+     * their publications. It tells {@code route} of the address, and starts the check of the ports anew.
+     */
     private void locatedAt(InetSocketAddress there, long nowNs) {
         address = Optional.of(there);
         final BufferPlan plan = route.to(id, there);

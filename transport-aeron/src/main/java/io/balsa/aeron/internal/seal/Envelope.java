@@ -36,11 +36,18 @@ final class Envelope {
     private Envelope() {
     }
 
+    /**
+     * Writes the session id, the mark and {@code kind} at the position of {@code out}, and returns {@code out},
+     * advanced by {@code PREFIX} bytes.
+     */
     static ByteBuffer putPrefix(ByteBuffer out, int session, int kind) {
         return out.putInt(session).putInt(MARK | kind);
     }
 
-    /** Returns the kind that a received datagram claims, or {@link #UNSEALED}. */
+    /**
+     * Returns the kind that a datagram claims, which may be an unknown one, or {@code UNSEALED} if it is too short or
+     * lacks the mark. The datagram lies between 0 and the position of {@code received}.
+     */
     static int kind(ByteBuffer received) {
         if (received.position() < PREFIX) {
             return UNSEALED;
@@ -53,6 +60,10 @@ final class Envelope {
         return received.getInt(0);
     }
 
+    /**
+     * Returns the counter that a {@code DATA} or {@code REPLY} datagram claims. The caller checks the datagram's
+     * length.
+     */
     static long counter(ByteBuffer received) {
         return received.getLong(PREFIX);
     }

@@ -23,7 +23,10 @@ public interface Gate {
      */
     boolean admit(ByteBuffer received, InetSocketAddress from);
 
-    /** Returns whether a handshake has shown that a holder of a key receives at this address. */
+    /**
+     * Returns whether a handshake has shown that a holder of a key receives at this address. The default is false, for
+     * gates that keep no such record.
+     */
     default boolean hasProved(InetSocketAddress address) {
         return false;
     }

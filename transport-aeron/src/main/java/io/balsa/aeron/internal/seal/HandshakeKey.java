@@ -83,7 +83,7 @@ final class HandshakeKey {
 
     /**
      * Returns whether {@code received}, between 0 and its position, has the length of a handshake message and a valid
-     * HMAC under this key.
+     * HMAC under this key. It does not check for revocation.
      */
     boolean hasSigned(ByteBuffer received) {
         if (received.position() != Handshake.LENGTH) {

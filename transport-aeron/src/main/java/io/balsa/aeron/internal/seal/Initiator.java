@@ -44,6 +44,10 @@ final class Initiator implements Gate {
     private boolean awaitsReply;
     private long awaitedSinceNs;
 
+    /**
+     * Makes a gate that uses only the first key of {@code context}. It accepts a challenge only from a port whose name
+     * satisfies {@code isExpected}.
+     */
     Initiator(SealContext context, Wire wire, Predicate<PortName> isExpected, BooleanSupplier isInUse) {
         this.context = context;
         this.wire = wire;
@@ -55,7 +59,8 @@ final class Initiator implements Gate {
 
     /**
      * Encrypts and sends {@code datagram}, and advances the handshake if a new session is needed. Without a usable
-     * session, it keeps the datagram in {@code held} and reports it as sent.
+     * session, it keeps the datagram in {@code held} and reports it as sent. If {@code held} is full, its oldest
+     * datagram is dropped.
      */
     @Override
     public int send(ByteBuffer datagram, InetSocketAddress to) {
@@ -79,6 +84,10 @@ final class Initiator implements Gate {
         return length;
     }
 
+    /**
+     * Returns true only for an authentic, non-empty reply, which it decrypts in place. A challenge advances the
+     * handshake, and other kinds are counted as dropped.
+     */
     @Override
     public boolean admit(ByteBuffer received, InetSocketAddress from) {
         switch (Envelope.kind(received)) {
@@ -98,6 +107,7 @@ final class Initiator implements Gate {
             || (current != null && current.handshake().session() == session);
     }
 
+    /** Returns whether the key of this gate has been revoked. */
     boolean isRevoked() {
         return key.isRevoked();
     }
@@ -117,6 +127,10 @@ final class Initiator implements Gate {
         wire.write(key.sign(hello, Envelope.HELLO), to);
     }
 
+    /**
+     * Makes the session {@code next} from a challenge, and sends {@code CONFIRM}. It drops and counts a challenge that
+     * has a wrong signature, does not answer {@code hello}, or names an unexpected port.
+     */
     private void onChallenge(ByteBuffer received, InetSocketAddress from) {
         if (!key.hasSigned(received)) {
             context.drops().add(DropReason.DAMAGED, from);

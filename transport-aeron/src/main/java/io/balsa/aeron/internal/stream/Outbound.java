@@ -27,6 +27,7 @@ public final class Outbound {
      */
     private static final int RETRIES = 3;
     private static final long NOT_ASKED = Aeron.NULL_VALUE;
+    /** The value of {@code unansweredSinceNs} while no unconnected publication is being timed. */
     private static final long ANSWERED = Long.MIN_VALUE;
 
     private final Aeron client;
@@ -75,7 +76,10 @@ public final class Outbound {
         }
     }
 
-    /** Closes the publication, or cancels the request for it, and so frees its buffers. */
+    /**
+     * Closes the publication, or cancels the request for it, and so frees its buffers. It also forgets the channel, so
+     * {@code open} does nothing until another is set.
+     */
     public void close() {
         channel = null;
         cancelRequest();
@@ -101,7 +105,10 @@ public final class Outbound {
         return publication != null && publication.isConnected();
     }
 
-    /** Returns whether a link of an older version receives what is offered, and has not connected back. */
+    /**
+     * Returns whether a link of an older version receives what is offered, and has not connected back. A link carries
+     * questions and answers, and older ones need a connection for each direction.
+     */
     public boolean isOneWay() {
         return isAnswered() && sockets.missesConnectionOf(channel.address());
     }
@@ -142,7 +149,8 @@ public final class Outbound {
     }
 
     /**
-     * Takes one non-blocking step towards a missing publication: requests it, or polls for the driver's answer.
+     * Takes one non-blocking step towards a missing publication: requests it, or polls for the driver's answer. It does
+     * nothing without a channel.
      *
      * @return 1 if the publication was requested or obtained in this call, otherwise 0
      * @throws RegistrationException when the driver refused; the next attempt is after a pause
@@ -210,7 +218,8 @@ public final class Outbound {
 
     /**
      * Returns the bytes that were accepted and are not known to have arrived, or 0 while unconnected. For a peer on
-     * this host, bytes count as arrived once they are sent.
+     * this host, bytes count as arrived once they are sent. The same holds for a peer of an older version, which sends
+     * no reports.
      */
     public long undeliveredBytes() {
         if (!isAnswered()) {
@@ -223,7 +232,8 @@ public final class Outbound {
 
     /**
      * Copies a frame into the publication without blocking. Returns {@link Transport#ACCEPTED},
-     * {@link Transport#BACK_PRESSURED} or {@link Transport#NOT_CONNECTED}.
+     * {@link Transport#BACK_PRESSURED} or {@link Transport#NOT_CONNECTED}. Even a refused offer marks an on-demand
+     * publication as needed.
      */
     public int offer(DirectBuffer buffer, int offset, int length) {
         wanted = true;
@@ -238,6 +248,7 @@ public final class Outbound {
         return position > 0 ? accepted() : refused(position);
     }
 
+    /** Counts a frame as sent, and returns {@code Transport.ACCEPTED}. */
     private int accepted() {
         counters.sent++;
         return Transport.ACCEPTED;
@@ -263,13 +274,14 @@ public final class Outbound {
         return Transport.NOT_CONNECTED;
     }
 
-    /** Closes the publication, so that later calls of {@link #open} make a new one. */
+    /** Closes the publication, so that later calls of {@link #open} make a new one. It counts as reopened at once. */
     private void reopen() {
         release();
         unansweredSinceNs = ANSWERED;
         counters.reopened++;
     }
 
+    /** Closes the publication, which must exist, and cancels any resize. The channel stays set. */
     private void release() {
         termChange.cancel();
         if (flow != null) {

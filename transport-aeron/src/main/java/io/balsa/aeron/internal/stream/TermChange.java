@@ -34,6 +34,7 @@ final class TermChange {
     private ExclusivePublication successor;
     private CompletableFuture<Boolean> allocated;
     private ExclusivePublication predecessor;
+    /** When the current period of {@code UNUSED_NS} began. Each request for a successor begins a new one. */
     private long periodBeganNs;
     /** Whether an attempt has failed in this period. */
     private boolean hasFailed;
@@ -51,6 +52,7 @@ final class TermChange {
         return isPreparing() && nowNs - periodBeganNs < ALLOCATION_NS + 2 * roundTripNs;
     }
 
+    /** Returns whether a successor is requested or exists, and does not take the offers yet. */
     private boolean isPreparing() {
         return registrationId != NOT_ASKED || successor != null;
     }
@@ -61,7 +63,9 @@ final class TermChange {
     }
 
     /**
-     * Requests a successor if the current term buffer length, {@code term} bytes, does not suit the load.
+     * Requests a successor if the current term buffer length, {@code term} bytes, does not suit the load. It does
+     * nothing during a resize. Only a call that ends a period can shrink, and it also resets the peak of {@code flow}.
+     * Growth needs a receiver that sends reports, and no failed attempt in this period.
      *
      * @param expected bytes that are about to be offered
      */
@@ -100,7 +104,9 @@ final class TermChange {
     }
 
     /**
-     * Takes the next step, and returns the publication that takes offers from now on.
+     * Takes the next step, and returns the publication that takes offers from now on. It may be called only while
+     * {@code isUnderWay()}. A successor that is not ready within {@code Timeouts.IMAGE_NS} is given up. The predecessor
+     * is closed once the peer has read all of it, or has disconnected.
      *
      * @param maySwitch false between frames that must share a session
      */
@@ -133,7 +139,10 @@ final class TermChange {
             : Math.max(0, predecessor.position() - flowOf(predecessor).deliveredPosition());
     }
 
-    /** Closes all but the current publication. */
+    /**
+     * Closes all but the current publication. It also withdraws a request for a successor. If the current publication's
+     * flow is held, the caller must resume it.
+     */
     void cancel() {
         if (registrationId != NOT_ASKED) {
             client.asyncRemovePublication(registrationId);
@@ -144,6 +153,10 @@ final class TermChange {
         predecessor = null;
     }
 
+    /**
+     * Polls for the requested successor, and starts the allocation of its buffers once it exists. A refusal by the
+     * driver ends the attempt and sets {@code hasFailed}.
+     */
     private void fetchSuccessor() {
         try {
             successor = client.getExclusivePublication(registrationId);
