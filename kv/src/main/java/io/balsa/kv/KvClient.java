@@ -117,7 +117,7 @@ public final class KvClient implements AutoCloseable {
         write(new Command(OpCode.SET, List.of(key, value)));
     }
 
-    /** Sets several keys atomically: a reader sees all of the new values or none. */
+    /** Sets several keys atomically: a reader sees all of the new values or none. An empty map sends nothing. */
     public void setAll(Map<byte[], byte[]> entries) {
         if (!entries.isEmpty()) {
             final List<byte[]> arguments = new ArrayList<>(entries.size() * 2);
@@ -168,7 +168,7 @@ public final class KvClient implements AutoCloseable {
     /**
      * Sets the consistency of later reads; the default is {@link Reading#LEADER}. With any other {@code reading}, reads
      * go to the first of the given addresses, and move on when that node fails. Reads show this client's own writes,
-     * except with {@link Reading#STALE}.
+     * except with {@link Reading#STALE}. {@code Reading.LEASE} is taken as {@code Reading.LEADER}.
      *
      * @return this client
      */
@@ -231,6 +231,7 @@ public final class KvClient implements AutoCloseable {
         calls.close();
     }
 
+    /** Checks and executes a write, after noting it in {@code reads} so that reads of a bounded age show it. */
     private KvReply write(Command command) {
         return call(() -> {
             reads.writing();
@@ -242,7 +243,10 @@ public final class KvClient implements AutoCloseable {
         return call(() -> reads.read(new Call.Point(checked(command))));
     }
 
-    /** Runs {@code work} unless another call is in progress, and turns its failure into a {@link KvException}. */
+    /**
+     * Runs {@code work}, and turns a {@code CallException} into a {@code KvException}. Throws an
+     * {@code IllegalStateException} if another call is in progress.
+     */
     private KvReply call(Supplier<KvReply> work) {
         if (!busy.compareAndSet(false, true)) {
             throw new IllegalStateException("one call at a time: another thread is using this client");
@@ -275,6 +279,10 @@ public final class KvClient implements AutoCloseable {
         return command;
     }
 
+    /**
+     * Tells whether the argument at {@code position}, counted from 0, is a key. It is always false for CALL,
+     * TRANSACTION and EFFECTS, which this client does not send.
+     */
     private static boolean isKey(OpCode op, int position) {
         return switch (op) {
             case EXISTS, MGET, DEL -> true;
@@ -291,6 +299,7 @@ public final class KvClient implements AutoCloseable {
         throw unexpected(reply);
     }
 
+    /** Returns the value of a bulk reply, which is null for an absent key. Throws for any other reply. */
     private static byte[] bytes(KvReply reply) {
         if (reply instanceof KvReply.Bulk bulk) {
             return bulk.value();

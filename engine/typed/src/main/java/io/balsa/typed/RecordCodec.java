@@ -113,7 +113,10 @@ public final class RecordCodec<T> implements Codec<T> {
         return new MachineCodecs<>(new RecordCodec<C>(types[0]).exact(), new RecordCodec<R>(types[1]).exact());
     }
 
-    /** Returns the types of a state machine's commands, replies and state, in that order. */
+    /**
+     * Returns the types of a state machine's commands, replies and state, in that order. Throws an
+     * {@code IllegalArgumentException} if one of them is missing or is {@code Object}.
+     */
     static JavaType[] typesOf(Class<?> machine) {
         final TypeFactory factory = Jackson.types();
         final JavaType[] types = factory.findTypeParameters(factory.constructType(machine), TypedMachine.class);
@@ -173,6 +176,7 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
+    /** Throws an {@code IllegalArgumentException} unless the input is exactly one well-formed CBOR item. */
     private void requireOneItem(byte[] bytes) {
         try {
             CborItems.depthOf(bytes);
@@ -181,6 +185,7 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
+    /** Tells whether the first byte marks the exact form. The other bytes are not checked. */
     static boolean isExact(byte[] bytes) {
         return bytes.length > 0 && bytes[0] == (byte) Cbor.MAGIC;
     }
@@ -236,7 +241,8 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
-     * Encodes {@code value} in the former form.
+     * Encodes {@code value} in the former form. A type with Jackson annotations, or with {@code doubts()}, is always
+     * verified by decoding. A value that the exact form refuses too throws a plain {@code IllegalArgumentException}.
      *
      * @param readsBack whether to verify the bytes by decoding them, even if the declared types are known to be
      *     lossless
@@ -289,7 +295,10 @@ public final class RecordCodec<T> implements Codec<T> {
             : cast(former().decode(bytes, offset, length));
     }
 
-    /** Writes the bytes of {@link #encodeExact} to {@code stream}. */
+    /**
+     * Writes the bytes of {@link #encodeExact} to {@code stream}. If the value is refused, part of it may have been
+     * written.
+     */
     void writeExact(T value, OutputStream stream) throws IOException {
         if (types.isAnnotated()) {
             try {
@@ -306,7 +315,10 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
-    /** Writes the former form, or throws {@link NeedsExactForm} before the first byte. */
+    /**
+     * Writes the former form, or throws {@link NeedsExactForm} before the first byte. A value that neither form stores
+     * throws a plain {@code IllegalArgumentException}.
+     */
     void writeFormer(T value, OutputStream stream) throws IOException {
         if (formerMayLoseValues) {
             stream.write(encodeFormer(value, true));
@@ -316,13 +328,17 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
-    /** Returns the components that the writer of a snapshot may have lost, and leaves the stream as it was. */
+    /**
+     * Returns the components that the writer of a snapshot may have lost, and leaves the stream as it was. The list
+     * follows from the declared types, and is empty for the exact form or an empty stream.
+     */
     List<String> lossesOf(PushbackInputStream in) throws IOException {
         final byte[] first = in.readNBytes(1);
         in.unread(first);
         return first.length == 0 || first[0] == (byte) Cbor.MAGIC ? List.of() : types.losses();
     }
 
+    /** Reads a value in either form. In the exact form, the stream must end with that value. */
     T read(InputStream stream) throws IOException {
         final PushbackInputStream in = new PushbackInputStream(stream);
         final int first = in.read();
@@ -339,7 +355,10 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
-    /** Runs the checks that are part of writing the exact form, and drops the bytes. */
+    /**
+     * Runs the checks that are part of writing the exact form, and drops the bytes. With {@code withConstructors}, each
+     * record must also come back equal from its constructor.
+     */
     private void check(T value, boolean withConstructors) {
         final CborOutput nowhere = new CborOutput(OutputStream.nullOutputStream(), Long.BYTES);
         if (!withConstructors) {
@@ -348,6 +367,7 @@ public final class RecordCodec<T> implements Codec<T> {
         writeExact(value, nowhere);
     }
 
+    /** Writes the mark of the exact form and the value, and flushes. It never falls back to the former form. */
     private void writeExact(T value, CborOutput out) {
         try {
             out.put(Cbor.MAGIC);
@@ -358,6 +378,10 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
+    /**
+     * Reads the value behind the mark of the exact form, which the caller has consumed, and requires the input to end
+     * there. Failures of the stream pass unchanged, and other exceptions become {@code IllegalArgumentException}.
+     */
     private T readExact(CborInput in) {
         try {
             final Object value = shape.read(in);

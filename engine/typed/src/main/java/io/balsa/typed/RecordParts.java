@@ -37,6 +37,7 @@ final class RecordParts {
         fields = FIELDS.get(type);
     }
 
+    /** Returns the parts of a record class, made accessible. Throws {@code IllegalArgumentException} if that fails. */
     static RecordParts of(Class<?> type) {
         return new RecordParts(type);
     }
@@ -93,7 +94,10 @@ final class RecordParts {
         return type.getSimpleName() + "." + components[place].getName();
     }
 
-    /** Returns the elements that may carry a component's annotations. */
+    /**
+     * Returns the elements that may carry a component's annotations. They are its field, its accessor and its
+     * constructor parameter, in that order.
+     */
     List<AnnotatedElement> carriers(int place) {
         return List.of(fields[place], components[place].getAccessor(), constructor.getParameters()[place]);
     }

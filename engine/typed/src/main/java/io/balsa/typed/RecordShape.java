@@ -103,6 +103,7 @@ final class RecordShape implements Shape {
         }
     }
 
+    /** Writes the name and value of each component that is neither null nor absent, and counts a use. */
     private void writeByReflection(Object record, CborOutput out) {
         for (int place = 0; place < shapes.length; place++) {
             final Object value = parts.get(record, place);
@@ -114,7 +115,10 @@ final class RecordShape implements Shape {
         countUse();
     }
 
-    /** Returns whether the constructor rebuilds an equal record from unmodifiable views of its components. */
+    /**
+     * Returns whether the constructor rebuilds an equal record from unmodifiable views of its components. It uses
+     * reflection if {@code code} is null. A refusal by the constructor gives false.
+     */
     private boolean comesBackFromViews(Object record, @Nullable CompiledRecord code) {
         try {
             if (code != null) {
@@ -148,6 +152,10 @@ final class RecordShape implements Shape {
         }
     }
 
+    /**
+     * Reads a record whose components come in any order. A missing one gets its absent value, and an unknown name
+     * throws.
+     */
     @Override
     public Object readPresent(CborInput in) {
         final CompiledRecord code = in.depth() < MAX_COMPILED_DEPTH ? compiled : null;
@@ -173,6 +181,7 @@ final class RecordShape implements Shape {
         return parts.make(values);
     }
 
+    /** Returns a random record, or null if {@code room} is negative or the constructor refuses all {@code ATTEMPTS}. */
     @Override
     public @Nullable Object sample(RandomGenerator random, int room) {
         for (int attempt = 0; attempt < ATTEMPTS && room >= 0; attempt++) {

@@ -31,6 +31,7 @@ record Scalar<T>(Class<T> type, BiConsumer<CborOutput, T> writer, Function<CborI
         writer.accept(out, type.cast(value));
     }
 
+    /** Reads a value. A stored null is accepted only if {@code absent} is null, so a primitive refuses it. */
     @Override
     public @Nullable Object read(CborInput in) {
         return absent == null ? Shape.super.read(in) : readPresent(in);
@@ -41,11 +42,13 @@ record Scalar<T>(Class<T> type, BiConsumer<CborOutput, T> writer, Function<CborI
         return reader.apply(in);
     }
 
+    /** Clones a byte array, and returns any other value itself. */
     @Override
     public Object copy(Object value) {
         return value instanceof byte[] bytes ? bytes.clone() : value;
     }
 
+    /** Returns one of {@code edges}, or null if there are none. It ignores {@code room}. */
     @Override
     public @Nullable Object sample(RandomGenerator random, int room) {
         final List<T> values = edges.get();

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Holds the shapes of the JDK's plain values. Those of times are in {@link TimeScalars}. */
 final class Scalars {
     private static final Map<Class<?>, Scalar<?>> ALL = new HashMap<>();
+    /** The types of {@code ALL} that the former form, which is Jackson's, keeps without loss. */
     private static final Set<Class<?>> FORMER;
 
     static {
@@ -37,6 +38,7 @@ final class Scalars {
     private Scalars() {
     }
 
+    /** Returns the shape of a plain value or a time, or null if the type is no supported scalar. */
     static @Nullable Shape of(Class<?> type) {
         return isTime(type) ? TimeScalars.of(type) : ALL.get(type);
     }
@@ -77,6 +79,7 @@ final class Scalars {
                 Double.POSITIVE_INFINITY)));
     }
 
+    /** Registers {@code BigInteger}, stored as bytes, and {@code BigDecimal} and {@code UUID}, stored as text. */
     private static void addNumbers() {
         add(new Scalar<>(BigInteger.class, Scalars::writeBig, Scalars::readBig,
             () -> List.of(BigInteger.ZERO, BigInteger.ONE, BigInteger.valueOf(3), BigInteger.valueOf(-1),
@@ -90,6 +93,7 @@ final class Scalars {
         ALL.put(scalar.type(), scalar);
     }
 
+    /** Registers both the box and its primitive, for which a missing component reads as {@code zero}. */
     private static <T> void add(Class<T> primitive, T zero, Scalar<T> box) {
         add(box);
         ALL.put(primitive, box.orElse(zero));
@@ -99,12 +103,16 @@ final class Scalars {
         add(text(type, parser, edges));
     }
 
-    /** Returns the shape of a value that is stored as its text. */
+    /**
+     * Returns the shape of a value that is stored as its text. {@code edges} are the texts of the values that sampling
+     * chooses from.
+     */
     static <T> Scalar<T> text(Class<T> type, Function<String, T> parser, String... edges) {
         return new Scalar<>(type, (out, value) -> out.text(value.toString()), in -> parser.apply(in.text()),
             () -> Stream.of(edges).map(parser).toList());
     }
 
+    /** Reads an integer, and throws if it is outside the range of {@code int}. */
     static int integer(CborInput in) {
         return (int) in.readLong(Integer.MIN_VALUE, Integer.MAX_VALUE);
     }

@@ -46,6 +46,7 @@ final class SealedShape implements Shape {
         return value;
     }
 
+    /** Samples one random case. Returns null if that case finds no value, without trying another. */
     @Override
     public @Nullable Object sample(RandomGenerator random, int room) {
         return shapes[random.nextInt(shapes.length)].sample(random, room);

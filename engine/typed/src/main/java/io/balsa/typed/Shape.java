@@ -25,6 +25,7 @@ interface Shape {
     @Nullable
     Object sample(RandomGenerator random, int room);
 
+    /** Writes a value, or CBOR's null in place of a null. */
     default void write(@Nullable Object value, CborOutput out) {
         if (value == null) {
             out.put(Cbor.NULL);
@@ -33,6 +34,7 @@ interface Shape {
         }
     }
 
+    /** Reads a value, or returns null for CBOR's null. The shape of a primitive refuses a null. */
     default @Nullable Object read(CborInput in) {
         return in.skip(Cbor.NULL) ? null : readPresent(in);
     }
@@ -42,7 +44,10 @@ interface Shape {
         return null;
     }
 
-    /** Returns the value as reading would make it: a new collection or array, with the same elements. */
+    /**
+     * Returns the value as reading would make it: a new collection or array, with the same elements. By default it
+     * returns the value itself.
+     */
     default Object copy(Object value) {
         return value;
     }

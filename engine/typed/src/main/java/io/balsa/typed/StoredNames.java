@@ -36,11 +36,16 @@ final class StoredNames {
      * @param carriers where its annotations may stand
      */
     record Member(String declared, List<? extends AnnotatedElement> carriers) {
+        /**
+         * Returns the first name that {@code JsonTypeName} or {@code JsonProperty} gives on a carrier, or else
+         * {@code declared}.
+         */
         String stored() {
             return carriers.stream().map(StoredNames::nameOn).filter(name -> !name.isEmpty()).findFirst()
                 .orElse(declared);
         }
 
+        /** Returns the stored and the declared name, joined by a slash. */
         String qualified() {
             return stored() + "/" + declared;
         }
@@ -51,7 +56,7 @@ final class StoredNames {
         }
     }
 
-    /** Thrown for a name that only another version of the program knows. */
+    /** Reports a name that this version of the program lacks, or that several members share without an alias. */
     static final class UnknownName extends IllegalArgumentException {
         private static final long serialVersionUID = 1L;
 
@@ -60,6 +65,9 @@ final class StoredNames {
         }
     }
 
+    /**
+     * Indexes the members by their order in the list. {@code kind} is what errors call a member, such as "component".
+     */
     StoredNames(Class<?> type, String kind, List<Member> members) {
         owner = type.getSimpleName();
         this.kind = kind;
@@ -84,6 +92,9 @@ final class StoredNames {
         return bearers.getOrDefault(name, List.of());
     }
 
+    /**
+     * Returns the {@code JsonTypeName} of a class or the {@code JsonProperty} of another element; empty if it has none.
+     */
     private static String nameOn(AnnotatedElement carrier) {
         if (carrier instanceof Class) {
             final JsonTypeName named = carrier.getAnnotation(JsonTypeName.class);
@@ -93,7 +104,10 @@ final class StoredNames {
         return named == null ? "" : named.value();
     }
 
-    /** Writes the stored name of the member at index {@code place}. */
+    /**
+     * Writes the stored name of the member at index {@code place}. A name that several members share is written in its
+     * qualified form.
+     */
     void write(int place, CborOutput out) {
         out.string(Cbor.TEXT, names[place]);
     }

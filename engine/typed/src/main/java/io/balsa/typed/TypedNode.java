@@ -201,6 +201,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
         return guarded;
     }
 
+    /** Returns the codec with which replies are sent to remote clients. */
     @Override
     public Codec<R> replies() {
         return replies;
@@ -208,7 +209,7 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
 
     /**
      * Stops the member once the commands under way have their outcomes and another member leads. See
-     * {@link RaftNode#stop}.
+     * {@link RaftNode#stop}. {@code timeout} bounds the wait for both.
      */
     public void stop(Duration timeout) {
         node.stop(timeout);

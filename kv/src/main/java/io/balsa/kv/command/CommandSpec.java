@@ -15,6 +15,8 @@ import io.balsa.raft.spi.Levels;
 
 /**
  * Holds all facts of one command on keys. Arity and key positions count the name too, as COMMAND reports them.
+ * {@code firstKey} is 0 if no key has a fixed position, and {@code keyStep} is the distance between keys.
+ * {@code effort} says how the command's work grows; the factories set {@code Effort.LOOKS_UP}.
  *
  * @param name    the command's name in upper case
  * @param level   the lowest of the {@link Levels} at which every member knows the command
@@ -85,7 +87,10 @@ public record CommandSpec(String name, int level, int arity, int firstKey, int l
         return arity < 0 ? words >= -arity : words == arity;
     }
 
-    /** Returns the keys that stand at fixed places among the arguments. */
+    /**
+     * Returns the keys that stand at fixed places among the arguments. The arguments exclude the command's name, and
+     * must satisfy the arity.
+     */
     public List<byte[]> keys(List<byte[]> arguments) {
         final List<byte[]> keys = new ArrayList<>();
         final int last = lastKey < 0 ? arguments.size() + 1 + lastKey : lastKey;

@@ -1,6 +1,9 @@
 package io.balsa.kv.command;
 
-/** Names the four ways to write an expiry, by the options of SET. */
+/**
+ * Names the four ways to write an expiry, by the options of SET. EX and PX are TTLs, and EXAT and PXAT are dates since
+ * 1970, in seconds and milliseconds respectively.
+ */
 enum ExpiryForm {
     EX(1000, true), PX(1, true), EXAT(1000, false), PXAT(1, false);
 
@@ -21,7 +24,11 @@ enum ExpiryForm {
         return expiry(keys, amount, command);
     }
 
-    /** Converts {@code amount} in this form to an expiry for {@link Keyspace#put}. Throws on overflow. */
+    /**
+     * Converts {@code amount} in this form to an expiry for {@link Keyspace#put}, which is capped below
+     * {@code Keyspace.NEVER}. Throws on overflow. For a date it calls {@code Keyspace.now}, which makes a script depend
+     * on the current time.
+     */
     long expiry(Keyspace keys, long amount, String command) {
         try {
             final long millis = Math.multiplyExact(amount, unitMillis);
@@ -35,7 +42,10 @@ enum ExpiryForm {
         }
     }
 
-    /** Converts the date {@code expiresAt} to this form, a TTL or a date, rounded to the nearest unit. */
+    /**
+     * Converts the date {@code expiresAt} to this form, a TTL or a date, rounded to the nearest unit. Both arguments
+     * are in milliseconds since 1970.
+     */
     long amount(long expiresAt, long now) {
         return Long.divideUnsigned((relative ? expiresAt - now : expiresAt) + unitMillis / 2, unitMillis);
     }

@@ -4,7 +4,10 @@ import java.util.random.RandomGenerator;
 
 import io.balsa.kv.data.Value;
 
-/** Gives a command the keys at one moment of cluster time. A key that has expired is absent. */
+/**
+ * Gives a command the keys at one moment of cluster time. A key that has expired is absent. An expiry is the store's
+ * own form of the moment at which a key is due, and need not equal a date.
+ */
 public interface Keyspace {
     /** The expiry of a key that has none. */
     long NEVER = Long.MAX_VALUE;

@@ -26,10 +26,12 @@ final class StringOptions {
         Words.require(forSet ? !persists() : condition == null && !answersOld && !"KEEPTTL".equals(lifetime));
     }
 
+    /** Parses the options behind the key and the value. PERSIST is a syntax error here. */
     static StringOptions ofSet(List<byte[]> arguments) {
         return new StringOptions(new Words(arguments, 2), true);
     }
 
+    /** Parses the options behind the key. NX, XX, GET and KEEPTTL are syntax errors here. */
     static StringOptions ofGetEx(List<byte[]> arguments) {
         return new StringOptions(new Words(arguments, 1), false);
     }
@@ -59,7 +61,11 @@ final class StringOptions {
         return amount != null;
     }
 
-    /** Returns the expiry that the key is to have. */
+    /**
+     * Returns the expiry that was given, the key's present one for KEEPTTL, or else {@code Keyspace.NEVER}, even for a
+     * GETEX without options. The amount is parsed only here, and an invalid one throws; {@code command} is for that
+     * error.
+     */
     long expiry(Keyspace keys, byte[] key, String command) {
         if (expires()) {
             return ExpiryForm.valueOf(lifetime).positive(keys, amount, command);

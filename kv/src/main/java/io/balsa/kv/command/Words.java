@@ -26,12 +26,13 @@ final class Words {
         return arguments.size() - next;
     }
 
+    /** Consumes the next word, or throws a syntax error if none is left. */
     byte[] next() {
         require(left() > 0);
         return arguments.get(next++);
     }
 
-    /** Returns the next word in upper case. */
+    /** Consumes the next word, and returns it in upper case, cut where it is longer than any name. */
     String option() {
         return CommandTable.name(next());
     }
@@ -51,19 +52,22 @@ final class Words {
         return arguments.subList(from, next);
     }
 
-    /** Reads a count and as many keys. */
+    /** Reads a count and as many keys. The count must be at least 1. */
     List<byte[]> countedKeys() {
         return several(atLeast(1, next(), "numkeys should be greater than 0"));
     }
 
-    /** Reads the optional {@code COUNT n} with which LMPOP and ZMPOP end. Returns n, or 1 if it is absent. */
+    /**
+     * Reads the optional {@code COUNT n} with which LMPOP and ZMPOP end. Returns n, or 1 if it is absent. Throws if n
+     * is below 1, or if any other word is left.
+     */
     long finalCount() {
         final long count = take("COUNT") ? atLeast(1, next(), "count should be greater than 0") : 1;
         end();
         return count;
     }
 
-    /** Reads one of two options, and tells whether it is the second. */
+    /** Reads one of two options, and tells whether it is the second. Any other word is a syntax error. */
     boolean isSecondOf(String first, String second) {
         final String option = option();
         require(option.equals(first) || option.equals(second));
@@ -79,6 +83,7 @@ final class Words {
         return arguments.subList(1, arguments.size());
     }
 
+    /** Throws a syntax error unless {@code wellFormed} is true. */
     static void require(boolean wellFormed) {
         if (!wellFormed) {
             throw syntaxError();
@@ -115,6 +120,7 @@ final class Words {
         return number;
     }
 
+    /** Parses an integer, and throws unless it is from {@code least} to {@code most}, both included. */
     static long between(long least, long most, byte[] text) {
         final long number = integer(text);
         if (number < least || number > most) {
@@ -133,6 +139,7 @@ final class Words {
         return atLeast(0, text, "value is out of range, must be positive");
     }
 
+    /** Parses a score of a sorted set. Throws with the message {@code complaint} if it is malformed or NaN. */
     static double score(byte[] text, String complaint) {
         final double score = Scores.parse(text);
         if (Double.isNaN(score)) {

@@ -76,7 +76,10 @@ public final class Work {
         return new Work(Long.MAX_VALUE, maxBytes, Limits.REPLY_BYTES, memory);
     }
 
-    /** Returns a meter for the dry run of a logged command, which asks {@code memory} as {@link #ofRead} does. */
+    /**
+     * Returns a meter for the dry run of a logged command, which asks {@code memory} as {@link #ofRead} does. Its step
+     * limit is {@code STEPS}.
+     */
     public static Work ofTryOut(long maxBytes, LongPredicate memory) {
         return new Work(STEPS, maxBytes, Limits.REPLY_BYTES, memory);
     }
@@ -90,7 +93,10 @@ public final class Work {
         return mayShorten;
     }
 
-    /** Returns the bytes of the longest reply that the command can still build. */
+    /**
+     * Returns the bytes of the longest reply that the command can still build. It is at most
+     * {@code Limits.REPLY_BYTES}, even for a script.
+     */
     long replyRoom() {
         return Math.min(Limits.REPLY_BYTES, maxBytes - kept - held);
     }
@@ -129,13 +135,19 @@ public final class Work {
         }
     }
 
-    /** Charges {@code bytes} until the entry ends, as for the copy of a value whose old version readers see. */
+    /**
+     * Charges {@code bytes} until the entry ends, as for the copy of a value whose old version readers see. It throws
+     * as {@code hold} does.
+     */
     public void keep(long bytes) {
         kept += bytes;
         hold(0);
     }
 
-    /** Charges, until the entry ends, the bytes that one change copies in a collection of {@code parts} parts. */
+    /**
+     * Charges, until the entry ends, the bytes that one change copies in a collection of {@code parts} parts. The
+     * charge is two tree nodes for each part, up to {@code EDIT_BYTES}.
+     */
     public void keepEdit(int parts) {
         keep(Math.min(EDIT_BYTES, 2L * NODE_BYTES * parts));
     }
@@ -155,7 +167,10 @@ public final class Work {
         return maxBytes != Long.MAX_VALUE;
     }
 
-    /** Tells whether a reply of so many bytes will be refused, so that building more of it is in vain. */
+    /**
+     * Tells whether a reply of so many bytes will be refused, so that building more of it is in vain. It is always
+     * false for the meter of a script.
+     */
     boolean isTooLong(long replyBytes) {
         return replyBytes > maxReplyBytes;
     }

@@ -25,6 +25,7 @@ public record HeapCost(int nodeBytes, long regionBytes) {
     /** The costs in this JVM. */
     public static final HeapCost HERE = ofThisJvm();
 
+    /** Reads the sizes from HotSpot's options. On another JVM it assumes long references and no regions. */
     private static HeapCost ofThisJvm() {
         try {
             final HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
@@ -59,6 +60,7 @@ public record HeapCost(int nodeBytes, long regionBytes) {
         return (OBJECT_HEADER_BYTES + references * referenceBytes + numberBytes + ALIGNMENT - 1) & -ALIGNMENT;
     }
 
+    /** Returns the heap bytes of one node of a sequence's tree, without the element that it holds. */
     long sequenceNode() {
         return object(3, 2 * Integer.BYTES);
     }

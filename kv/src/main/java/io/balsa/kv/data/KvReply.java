@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Represents the reply to an operation, both as the state machine's result and as a RESP value. */
 public sealed interface KvReply {
-    /** Estimates the heap bytes that keeping this reply costs. */
+    /** Estimates the heap bytes that keeping this reply costs. OK and an absent bulk string count as 0. */
     default long keptBytes() {
         return switch (this) {
             case Ok ok -> 0;
@@ -120,6 +120,7 @@ public sealed interface KvReply {
         private static final String OOM_PREFIX = "OOM ";
         private static final String NOT_EXECUTED = "; not executed";
 
+        /** Returns a failure with the code ERR. */
         public static Failure error(String message) {
             return new Failure(Code.ERR, message);
         }
@@ -145,7 +146,10 @@ public sealed interface KvReply {
             return code == Code.VERBATIM ? message : code + " " + message;
         }
 
-        /** Returns the failure that a node's error line stands for, undoing {@link #forSessions}. */
+        /**
+         * Returns the failure that a node's error line stands for, undoing {@link #forSessions}. A protocol error about
+         * the limits of an unauthenticated client becomes NOAUTH.
+         */
         public static Failure read(Code code, String message) {
             if (code == Code.ERR && message.startsWith("Protocol error: unauthenticated")) {
                 return new Failure(Code.NOAUTH, "Authentication required."); // ERR would mean that it was executed

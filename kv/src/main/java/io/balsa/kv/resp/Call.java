@@ -67,6 +67,7 @@ public sealed interface Call {
         /** Returns this read as the words of a RESP request, for forwarding to another node. */
         List<byte[]> words();
 
+        /** Tells whether the caller may run this read. By default that takes the right to read. */
         default boolean isAllowed(Users users, Caller caller) {
             return users.allows(caller, Right.READ);
         }
@@ -140,7 +141,7 @@ public sealed interface Call {
         }
     }
 
-    /** Counts the keys. */
+    /** Counts the keys, including expired ones that are not yet removed. */
     record Size() implements Look {
         @Override
         public KvReply at(KvView view, Users users, long readIndex) {
@@ -171,7 +172,10 @@ public sealed interface Call {
         }
     }
 
-    /** Asks for the read index: a state that has applied it shows all writes acknowledged so far (thesis §6.4). */
+    /**
+     * Asks for the read index: a state that has applied it shows all writes acknowledged so far (thesis §6.4). Every
+     * authenticated caller may ask, even without the right to read.
+     */
     record ReadIndex() implements Look {
         @Override
         public KvReply at(KvView view, Users users, long readIndex) {

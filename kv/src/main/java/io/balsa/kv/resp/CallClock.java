@@ -23,9 +23,15 @@ public interface CallClock {
 
     long nowNs();
 
-    /** Lets time pass before the next attempt. Returns at once unless the duration is positive. */
+    /**
+     * Lets time pass before the next attempt. Returns at once unless the duration is positive. It may return early, as
+     * after an interrupt.
+     */
     void pause(long durationNs);
 
-    /** Converts the deadline of a wait that begins now, since sockets and threads go by {@link System#nanoTime}. */
+    /**
+     * Converts the deadline of a wait that begins now, since sockets and threads go by {@link System#nanoTime}. The
+     * argument is a time of this clock.
+     */
     long toSystemNs(long deadlineNs);
 }

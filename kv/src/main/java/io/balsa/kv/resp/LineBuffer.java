@@ -8,12 +8,13 @@ final class LineBuffer {
     /** The limit on a line, which only an inline command comes near. */
     static final int MAX_BYTES = 64 << 10;
     private static final int USUAL_BYTES = 64;
-    /** Every valid length has fewer digits than this. */
+    /** The most digits that a length may have, so that it cannot overflow a {@code long}. */
     private static final int MAX_DIGITS = 18;
 
     private byte[] bytes = new byte[USUAL_BYTES];
     private int length;
 
+    /** Appends bytes to the line, or throws if it would exceed {@code MAX_BYTES}. */
     void add(byte[] data, int from, int count) throws ProtocolException {
         if (length + count > MAX_BYTES) {
             throw new ProtocolException("Protocol error: a line longer than " + MAX_BYTES + " bytes");
@@ -38,7 +39,8 @@ final class LineBuffer {
     }
 
     /**
-     * Returns the number behind the first character.
+     * Returns the number behind the first character. It may be negative. Anything but 1 to {@code MAX_DIGITS} digits
+     * behind the optional minus throws, and so does a leading zero.
      *
      * @param what the kind of length, "bulk" or "multibulk", for the error message
      */

@@ -19,6 +19,10 @@ public final class ReadBudget implements Memory {
         return total;
     }
 
+    /**
+     * Reserves all of {@code bytes} or nothing. It counts small amounts too, since {@code SMALL_BYTES} is for callers
+     * to apply. It may refuse an amount that fits while another thread's larger one is being refused.
+     */
     @Override
     public boolean reserve(long bytes) {
         if (left.addAndGet(-bytes) >= 0) {
@@ -35,6 +39,7 @@ public final class ReadBudget implements Memory {
         }
     }
 
+    /** Returns the unreserved bytes, which are briefly negative while a reservation is being refused. */
     public long left() {
         return left.get();
     }

@@ -15,6 +15,7 @@ import io.balsa.kv.data.Limits;
 
 /** Reads replies in RESP2, in order, as the other side of {@link RespWriter}. */
 public final class ReplyReader {
+    /** The heap overhead of one string, in addition to its bytes. */
     private static final int VALUE_BYTES = 24;
 
     /** Says who sends the replies, which sets their limits and their form. */
@@ -62,7 +63,8 @@ public final class ReplyReader {
     }
 
     /**
-     * Waits for the next reply.
+     * Waits for the next reply. A null array is read as an empty one. A reply that is malformed, exceeds the sender's
+     * limits or gets no memory throws an {@code IOException} too.
      *
      * @throws java.net.SocketTimeoutException when the socket's timeout passed; what has come of the reply is kept
      * @throws IOException                     when the connection ended; it is of no use any more
@@ -80,6 +82,10 @@ public final class ReplyReader {
         return reply;
     }
 
+    /**
+     * Sets who grants memory. Before each string that is not empty, {@code source} gets the estimated bytes of the
+     * whole reply, rather than an increment. A refusal fails the read.
+     */
     void takeMemoryFrom(LongPredicate source) {
         memory = source;
     }
@@ -88,7 +94,7 @@ public final class ReplyReader {
         return input.bytesRead();
     }
 
-    /** Returns the value of a line, or null where the line begins a string or an array. */
+    /** Returns the value of a line, or null if a string's bytes or an array's items have yet to follow. */
     private KvReply take(LineBuffer line) throws IOException {
         return switch (line.type()) {
             case '+' -> text(new String(line.rest(), UTF_8));
@@ -100,6 +106,7 @@ public final class ReplyReader {
         };
     }
 
+    /** Returns the absent value for length -1. Otherwise it prepares to read the string, and returns null. */
     private KvReply beginString(long length) throws IOException {
         if (length < -1 || length > sender.longestString) {
             throw new ProtocolException("a reply of " + length + " bytes");
@@ -130,6 +137,7 @@ public final class ReplyReader {
         }
     }
 
+    /** Opens an array and returns null, or returns an empty array at once for length 0 or -1. */
     private KvReply beginArray(long length) throws ProtocolException {
         if (arrays.size() == sender.mostDepth || length < -1 || length > sender.mostItems) {
             throw new ProtocolException("an array of " + length + " values inside " + arrays.size() + " arrays");
@@ -138,7 +146,7 @@ public final class ReplyReader {
         return length > 0 ? null : endArray();
     }
 
-    /** Returns the innermost array if this was its last item, or else null. */
+    /** Adds {@code item} to the innermost array. Closes and returns that array if it is full, or else returns null. */
     private KvReply addToArray(KvReply item) throws ProtocolException {
         final OpenArray array = arrays.getFirst();
         if (sender == Sender.REDIS) {
@@ -157,6 +165,7 @@ public final class ReplyReader {
             : new KvReply.Values(array.values);
     }
 
+    /** Returns the reply for a simple string, which is {@code Ok} for "OK". */
     private static KvReply text(String text) {
         return text.equals("OK") ? KvReply.Ok.OK : new KvReply.Text(text);
     }
@@ -168,6 +177,7 @@ public final class ReplyReader {
         return new KvReply.Int(Decimal.parse(digits));
     }
 
+    /** Parses an error line. Redis' errors are VERBATIM, and a member's with an unknown first word is ERR. */
     private KvReply.Failure failure(String line) {
         if (sender == Sender.REDIS) {
             return new KvReply.Failure(KvReply.Code.VERBATIM, line);

@@ -20,7 +20,10 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
     record Plain(Call call) implements Request {
     }
 
-    /** Holds a command that runs under the client's own session and sequence number. */
+    /**
+     * Holds a command that runs under the client's own session and sequence number. The client has the replies up to
+     * and including number {@code acknowledged}.
+     */
     record InSession(long client, long sequence, long acknowledged, Command command) implements Request {
     }
 
@@ -80,7 +83,11 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
         }
     }
 
-    /** Names the requests without arguments about the node or connection: QUIT, and the {@code BALSA.} commands. */
+    /**
+     * Names the requests without arguments about the node or connection: QUIT, and the {@code BALSA.} commands. STATUS
+     * and NODES describe the node and its group, and AGE asks for the staleness of the last read. DIRECT turns
+     * forwarding to the leader off. SHARED says that the connection carries several clients' requests.
+     */
     enum Control implements Request {
         STATUS, NODES, AGE, DIRECT, SHARED, QUIT
     }
@@ -95,7 +102,9 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
         record Name() implements OfConnection {
         }
 
-        /** Sets the client's name; an empty name removes it. */
+        /**
+         * Sets the client's name; an empty name removes it. The constructor refuses spaces and all but printable ASCII.
+         */
         @SuppressWarnings("ArrayRecordComponent") // never compared
         record Rename(byte[] name) implements OfConnection {
             public Rename {

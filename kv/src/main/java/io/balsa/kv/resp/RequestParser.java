@@ -34,6 +34,10 @@ import io.balsa.raft.Reading;
  * own; all others go to {@link StoreWords} and the {@link CommandTable}. The class holds no state.
  */
 public final class RequestParser {
+    /**
+     * The requests with a parser of their own, each called a row. A row's numbers bound the arguments behind the name;
+     * {@code fixed} gives only the upper bound.
+     */
     private static final Map<String, RequestSpec> BY_NAME = byName(
         // the store
         fixed("MULTI", 0, Step.MULTI, LISTED),

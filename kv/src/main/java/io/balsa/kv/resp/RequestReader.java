@@ -68,11 +68,18 @@ public final class RequestReader {
         restricted = isStranger;
     }
 
-    /** Parses bytes from the socket. A restricted reader may be fed only after {@link #next} has returned null. */
+    /**
+     * Parses bytes from the socket. A restricted reader may be fed only after {@link #next} has returned null. A
+     * protocol error is kept for {@code next} to throw, and all later input is ignored. The caller may reuse the array.
+     */
     public void feed(byte[] data, int length) {
         parse(restricted ? Arrays.copyOf(data, length) : data, 0, length);
     }
 
+    /**
+     * Parses from offset {@code from} up to offset {@code length}, and keeps a protocol error in {@code broken}. A
+     * restricted reader stops once a request is complete, and keeps the rest in {@code postponed}.
+     */
     private void parse(byte[] data, int from, int length) {
         postponed = null;
         if (broken != null) {
@@ -114,6 +121,7 @@ public final class RequestReader {
         budget.release(request.reserved);
     }
 
+    /** Releases the memory of queued and incomplete requests. Those handed out still need {@code release}. */
     public void close() {
         RawRequest left = complete.poll();
         while (left != null) {
@@ -124,7 +132,10 @@ public final class RequestReader {
         reserved = 0;
     }
 
-    /** Consumes input up to the end of a line, and returns the offset of the first unconsumed byte. */
+    /**
+     * Consumes input up to the end of a line, and returns the offset of the first unconsumed byte. It also processes a
+     * line that is complete. {@code length} is the offset at which the input ends.
+     */
     private int readLine(byte[] data, int from, int length) throws ProtocolException {
         int at = from;
         while (at < length && data[at] != '\n') {
@@ -163,6 +174,7 @@ public final class RequestReader {
         return from + 1;
     }
 
+    /** Processes a complete line: the header of an array or a bulk string, or an inline command. */
     private void takeLine() throws ProtocolException {
         final char type = line.type();
         if (wordsMissing > 0) {
@@ -180,6 +192,7 @@ public final class RequestReader {
         }
     }
 
+    /** Queues an inline command without reserving memory. Skips a blank line, and throws for a line of HTTP. */
     private void takeInline(String text) throws ProtocolException {
         if (text.isBlank()) {
             return;
@@ -190,6 +203,7 @@ public final class RequestReader {
         complete.add(new RawRequest(InlineWords.split(text), null, text.length(), 0));
     }
 
+    /** Begins a request of {@code count} words. A count below 1 yields no request, and one above the limit throws. */
     private void startCommand(long count) throws ProtocolException {
         if (count > MAX_WORDS) {
             throw new ProtocolException("Protocol error: an array of " + count + " words, the limit is " + MAX_WORDS);
@@ -203,6 +217,10 @@ public final class RequestReader {
         refusal = null;
     }
 
+    /**
+     * Begins a bulk string, which is skipped if the request is refused. A length that is negative, above
+     * {@code MAX_WORD_BYTES} or beyond a restricted client's limit throws instead.
+     */
     private void startWord(long length) throws ProtocolException {
         if (length < 0 || length > MAX_WORD_BYTES) {
             throw new ProtocolException("Protocol error: invalid bulk length");
@@ -218,7 +236,10 @@ public final class RequestReader {
         wordLeft = (int) length + WORD_END.length;
     }
 
-    /** Reserves memory for a word of {@code length} bytes, or refuses the request if it exceeds a limit. */
+    /**
+     * Reserves memory for a word of {@code length} bytes, or refuses the request if it exceeds a limit. It also refuses
+     * if {@code budget} has no room. A request of up to {@code ReadBudget.SMALL_BYTES} reserves nothing.
+     */
     private void check(long length) {
         if (length > Limits.VALUE_BYTES) {
             refuse(KvReply.Code.TOOLARGE, "an argument of " + length + " bytes, the limit is " + Limits.VALUE_BYTES);
@@ -237,10 +258,12 @@ public final class RequestReader {
         }
     }
 
+    /** Estimates the heap bytes of the current request, including the word that has just begun. */
     private int heapBytes() {
         return (int) bytes + WORD_BYTES * words.size();
     }
 
+    /** Keeps the word unless the request is refused, and queues the request after its last word. */
     private void endWord(byte[] whole) {
         word = DISCARDED; // held by its command alone from here on
         if (refusal == null) {
@@ -251,6 +274,7 @@ public final class RequestReader {
         }
     }
 
+    /** Queues the current request, which takes over the reservation. A refused one has the size 0. */
     private void finish() {
         complete.add(refusal == null
             ? new RawRequest(words, null, (int) bytes, reserved)
@@ -259,7 +283,10 @@ public final class RequestReader {
         words = new ArrayList<>();
     }
 
-    /** Records the refusal of the current request, and drops all its words except the name. */
+    /**
+     * Records the refusal of the current request, and drops all its words except the name. It releases the request's
+     * memory, and drops an overlong name too.
+     */
     private void refuse(KvReply.Code code, String message) {
         refusal = new KvReply.Failure(code, message);
         words = new ArrayList<>(words.stream().limit(1).filter(name -> name.length <= Limits.ENVELOPE_BYTES).toList());

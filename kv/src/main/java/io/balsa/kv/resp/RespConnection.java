@@ -43,6 +43,7 @@ public final class RespConnection implements AutoCloseable {
     private long receiptByNs;
     private Caller caller = Caller.ANONYMOUS;
 
+    /** Connects, with TLS if it is given. Logging in and choosing direct mode are left to the {@code Connector}. */
     RespConnection(HostPort address, Optional<TlsContext> tls, long deadlineNs) throws IOException {
         try {
             socket.setTcpNoDelay(true);
@@ -90,6 +91,7 @@ public final class RespConnection implements AutoCloseable {
         return true;
     }
 
+    /** Sends one command behind any buffered ones, and returns the next reply. No other reply may be outstanding. */
     KvReply ask(long deadlineNs, String... words) throws IOException {
         send(Stream.of(words).map(word -> word.getBytes(UTF_8)).toList());
         flush();
@@ -121,6 +123,9 @@ public final class RespConnection implements AutoCloseable {
         out.write(RECEIPT_REQUEST);
     }
 
+    /**
+     * Consumes the receipt if one is outstanding, waiting until {@code receiptByNs} at most. Throws unless it is OK.
+     */
     private void awaitReceipt(long deadlineNs) throws IOException {
         if (awaitsReceipt) {
             final KvReply receipt = next(Math.min(deadlineNs, receiptByNs));
@@ -143,7 +148,8 @@ public final class RespConnection implements AutoCloseable {
 
     /**
      * Has the kernel probe the connection while it is silent, and break it after three intervals without an answer. The
-     * other kernel answers for a node that is merely slow.
+     * other kernel answers for a node that is merely slow. Where the platform cannot set the interval, the system's own
+     * times apply.
      */
     public void startProbes(int intervalSeconds) throws IOException {
         socket.setKeepAlive(true); // first, so that Linux counts the silence up to now
@@ -163,7 +169,10 @@ public final class RespConnection implements AutoCloseable {
         flush(PLATFORM);
     }
 
-    /** Sends the commands; a thread from {@code senders} writes long ones. */
+    /**
+     * Sends the commands; a thread from {@code senders} writes long ones. In that case the call returns at once, and a
+     * failed write closes the connection, which {@code receive} then reports.
+     */
     public void flush(ThreadFactory senders) throws IOException {
         writer.flush();
         final byte[] bytes = unsent.toByteArray(); // writeTo() would hold a lock, and with it a carrier thread
@@ -180,7 +189,8 @@ public final class RespConnection implements AutoCloseable {
     }
 
     /**
-     * Waits for the next reply.
+     * Waits for the next reply. The time left until the deadline bounds each read of the socket, so a reply that keeps
+     * arriving may take longer.
      *
      * @throws java.net.SocketTimeoutException when the deadline passed; waiting may go on later
      */
@@ -211,6 +221,7 @@ public final class RespConnection implements AutoCloseable {
         }
     }
 
+    /** Returns the time left as a socket timeout, which is at least 1 ms even after the deadline. */
     private static int millisUntil(long deadlineNs) {
         final long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
         return (int) Math.max(1, Math.min(millis, Integer.MAX_VALUE)); // 0 would mean for ever

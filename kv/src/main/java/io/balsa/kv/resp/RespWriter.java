@@ -46,6 +46,7 @@ public final class RespWriter {
         }
     }
 
+    /** Writes a double in RESP3, or a bulk string in RESP2. */
     private void real(String text) throws IOException {
         if (resp3) {
             put(ascii("," + text + "\r\n"));
@@ -105,16 +106,19 @@ public final class RespWriter {
         out.flush();
     }
 
+    /** Writes a simple string as it is, so {@code text} must hold no line break. */
     private void simple(String text) throws IOException {
         put(("+" + text + "\r\n").getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Writes an error line, with spaces in place of line breaks. */
     private void error(KvReply.Failure failure) throws IOException {
         // A line break inside would end the reply early, and the rest would be read as another one.
         final String line = failure.line().replace('\r', ' ').replace('\n', ' ');
         put(("-" + line + "\r\n").getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Writes a line of a type character and a number, which is a length or the value of an integer reply. */
     private void header(char type, long number) throws IOException {
         if (used + MAX_NUMBER_LENGTH + 3 > BUFFER_BYTES) {
             drain();

@@ -19,7 +19,8 @@ import io.balsa.kv.wire.OpCode;
 
 /**
  * Parses the requests about keys. A request in a form that level 1 has becomes the operation of level 1, so that it
- * works in every group.
+ * works in every group. A level is the version of the features that all members of a group support. Lists of words
+ * begin with the request's name.
  */
 public final class StoreWords {
     /** Precedes a request that a node passes on, and asks for a {@link io.balsa.kv.store.PackedReply}. */
@@ -36,11 +37,15 @@ public final class StoreWords {
         return Stream.concat(Stream.of(PACKED), words.stream()).toList();
     }
 
+    /** Tells whether the first word is {@code BALSA.PACKED}, in upper case, and a request follows it. */
     public static boolean isPacked(List<byte[]> words) {
         return words.size() > 1 && Arrays.equals(words.getFirst(), PACKED);
     }
 
-    /** Tells whether Redis finds this error only when it executes the command, so that a transaction goes on. */
+    /**
+     * Tells whether Redis finds this error only when it executes the command, so that a transaction goes on. That is
+     * assumed for every ERR of a command of the {@code CommandTable} that has the right number of words.
+     */
     public static boolean isOfExecution(KvReply.Failure failure, List<byte[]> words) {
         final CommandSpec spec = failure.code() == KvReply.Code.ERR && !words.isEmpty()
             ? CommandTable.find(words.getFirst()) : null;
@@ -51,7 +56,10 @@ public final class StoreWords {
         return new Request.OfTransaction.Watch(keys(words, 1));
     }
 
-    /** Parses the request that follows the {@code BALSA.PACKED} prefix. */
+    /**
+     * Parses the request that follows the {@code BALSA.PACKED} prefix. Returns null if {@code operation} does not know
+     * that request.
+     */
     static Request unpacked(List<byte[]> words) {
         require(isPacked(words), "BALSA.PACKED");
         return operation(words.subList(1, words.size()));
@@ -110,6 +118,7 @@ public final class StoreWords {
         };
     }
 
+    /** Parses a command of exactly {@code count} words, its name included, whose only key is the first argument. */
     private static Command ofOneKey(String name, List<byte[]> words, int count) {
         require(words.size() == count, name);
         return new Command(OpCode.valueOf(name), keys(words, count));
@@ -123,6 +132,7 @@ public final class StoreWords {
         return List.copyOf(words.subList(1, words.size()));
     }
 
+    /** Parses INCR, DECR, INCRBY or DECRBY into an INCRBY. Throws if the amount to subtract cannot be negated. */
     private static Command increment(String name, List<byte[]> words) {
         final boolean hasAmount = name.endsWith("BY");
         require(words.size() == (hasAmount ? 3 : 2), name);
@@ -154,6 +164,10 @@ public final class StoreWords {
             command);
     }
 
+    /**
+     * Parses {@code BALSA.RANGE prefix limit [after]}; {@code typed} asks for the keys' types too. A limit outside 1 to
+     * {@code Limits.RANGE_KEYS} throws.
+     */
     static Request range(List<byte[]> words, boolean typed) {
         final long limit = number("limit", words.get(2));
         if (limit < 1 || limit > Limits.RANGE_KEYS) {
@@ -163,6 +177,7 @@ public final class StoreWords {
             typed));
     }
 
+    /** Parses SCAN. A COUNT above {@code Limits.RANGE_KEYS} is lowered to that. */
     static Request scan(List<byte[]> words) {
         if (!Decimal.isNumber(words.get(1))) {
             throw new CommandException("invalid cursor");
@@ -191,6 +206,7 @@ public final class StoreWords {
         return Decimal.parse(text);
     }
 
+    /** Parses an integer, which may be negative; {@code what} names it in the error. */
     static long number(String what, byte[] text) {
         if (!Decimal.isNumber(text)) {
             throw new CommandException(what + ": not an integer or out of range");

@@ -67,7 +67,8 @@ public interface Replica {
 
     /**
      * Returns a future that completes empty when the group has reached {@code level}, or else with the obstacle. It
-     * does not wait for absent founders. By default it completes at once, from the known level.
+     * does not wait for absent founders. By default it completes at once, from the known level. A level is the version
+     * of the features that all members support, and the founders are the group's first members.
      */
     default CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevel(int level, Duration timeout) {
         return CompletableFuture.completedFuture(
@@ -86,12 +87,18 @@ public interface Replica {
      */
     Storage.Standing standing();
 
-    /** Changes the group's membership as {@link RaftNode#change} does, and blocks as long. */
+    /**
+     * Changes the group's membership as {@link RaftNode#change} does, and blocks as long. By default it throws
+     * {@code UnsupportedOperationException}.
+     */
     default ChangeOutcome change(Change change, Duration timeout) {
         throw new UnsupportedOperationException("the members of this replica's group do not change");
     }
 
-    /** Transfers the leadership as {@link RaftNode#handOver} does. Returns why that failed, or empty on success. */
+    /**
+     * Transfers the leadership as {@link RaftNode#handOver} does. Returns why that failed, or empty on success. By
+     * default it throws {@code UnsupportedOperationException}.
+     */
     default Optional<String> handOver(OptionalInt to, Duration timeout) {
         throw new UnsupportedOperationException("no other node can lead this replica's group");
     }

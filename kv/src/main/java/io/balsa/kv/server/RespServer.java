@@ -96,6 +96,7 @@ public final class RespServer implements AutoCloseable {
 
     /** Pairs a socket loop with the reads that its connections share. */
     private record Loop(SocketLoop sockets, SharedReads reads) {
+        /** Creates a loop that after each turn issues the shared reads, and sends what waits to be forwarded. */
         Loop(String name, SharedReads reads, Forwarder forwarder) {
             this(new SocketLoop(name, () -> {
                 reads.ask();
@@ -116,6 +117,9 @@ public final class RespServer implements AutoCloseable {
     private final Thread followersPoller;
     private volatile boolean closed;
 
+    /**
+     * Builds the server, and hooks its channels and its memory budget into {@code machine}. It accepts no client yet.
+     */
     private RespServer(ServerSocket serverSocket, Replica replica, KvStateMachine machine, Settings settings,
                        Protection protection, HostPort advertised, CallClock clock, LongSupplier stallClockNs) {
         this.serverSocket = serverSocket;
@@ -191,6 +195,10 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
+    /**
+     * Starts a server with {@code Protection.NONE} on a socket from {@code bind}. Closing the server closes that
+     * socket.
+     */
     public static RespServer start(ServerSocket bound, Replica replica, KvStateMachine machine, Settings settings) {
         return start(bound, replica, machine, settings, Protection.NONE);
     }
@@ -225,14 +233,18 @@ public final class RespServer implements AutoCloseable {
         return server;
     }
 
-    /** Returns a future that completes when this node first knows the users, from its directory or a leader. */
+    /**
+     * Returns a future that completes when this node first knows the users, from its directory or a leader. It never
+     * completes if the server closes first.
+     */
     public CompletableFuture<Users> confirmedUsers() {
         return confirmedUsers;
     }
 
     /**
      * Blocks until this node has caught up with the replicated users, and completes {@link #confirmedUsers}. This
-     * happens at the start, so that the node can still check access if it loses its leader later.
+     * happens at the start, so that the node can still check access if it loses its leader later. If the server closes
+     * first, the future never completes.
      */
     private void confirmUsers() {
         long pauseNs = USERS_POLL_NS;
@@ -308,7 +320,10 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
-    /** Periodically asks the followers for their heap limits, until the server is closed. */
+    /**
+     * Periodically asks the followers for their heap limits, until the server is closed. Each time it also has the
+     * growth gate log whether the store has become full or has room again.
+     */
     private void pollFollowers() {
         boolean known = false;
         while (!closed) {
@@ -318,6 +333,10 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
+    /**
+     * Accepts clients until the server closes, and gives them to the loops in turn. At the connection limit a client
+     * replaces another or is refused. After an I/O failure it pauses and goes on.
+     */
     private void accept() {
         final RareWarning failures = new RareWarning();
         int next = 0;
@@ -340,6 +359,7 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
+    /** Records a new connection as open, and has {@code loop} start it. It does not wait for the client. */
     private void serve(SocketChannel channel, Origin origin, Loop loop) throws IOException {
         final ClientSocket socket =
             new ClientSocket(channel, loop.sockets, shared.pipelines(), shared.requestDeadlineNs());
@@ -352,6 +372,7 @@ public final class RespServer implements AutoCloseable {
         loop.sockets.execute(connection::start);
     }
 
+    /** Sends the error for too many clients, always without TLS, and closes the socket. */
     private static void refuse(Socket socket) {
         try (socket) {
             socket.getOutputStream().write(FULL);

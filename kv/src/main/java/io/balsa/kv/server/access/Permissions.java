@@ -47,6 +47,10 @@ public final class Permissions {
         return caller;
     }
 
+    /**
+     * Sets the caller, and sets {@code provedKey} to whether that caller holds the cluster key. So any other login ends
+     * the right to act for others.
+     */
     public void logIn(Caller authenticated) {
         caller = authenticated;
         provedKey = authenticated.holdsKey();
@@ -57,7 +61,10 @@ public final class Permissions {
         caller = client;
     }
 
-    /** Records that this connection's requests are no longer forwarded to the leader. */
+    /**
+     * Records that this connection's requests are no longer forwarded to the leader. From now on the client may read
+     * the users' version without authenticating.
+     */
     public void direct() {
         direct = true;
     }
@@ -72,7 +79,10 @@ public final class Permissions {
         return origin.isLocal() && !provedKey;
     }
 
-    /** Returns {@code request} if it is allowed, or else an immediate reply that refuses it. */
+    /**
+     * Returns {@code request} if it is allowed, or else an immediate reply that refuses it. It keeps {@code itsWords}
+     * until {@code answered}, to name the request in refusals.
+     */
     public Request admit(Users users, Request request, List<byte[]> itsWords) {
         words = itsWords;
         final KvReply.Failure refusal = refusal(users, request);
@@ -84,7 +94,10 @@ public final class Permissions {
         words = List.of();
     }
 
-    /** Returns why the request taken last is refused, or null. */
+    /**
+     * Returns why {@code request} is refused, or null. It must be the request last given to {@code admit}, whose words
+     * name it. Logins, RESET, QUIT, DIRECT, SHARED and error replies pass even without authentication.
+     */
     public KvReply.Failure refusal(Users users, Request request) {
         return switch (request) {
             case Request.Plain plain -> refusal(users, plain.call());
@@ -119,6 +132,10 @@ public final class Permissions {
         };
     }
 
+    /**
+     * Returns why the caller may not make this call to the store, or null. Only a holder of the cluster key may change
+     * the users this way. On a direct connection anyone may read their version.
+     */
     private KvReply.Failure refusal(Users users, Call call) {
         return switch (call) {
             case Call.Update update -> {
@@ -155,6 +172,7 @@ public final class Permissions {
         return caller.holdsKey() || isLocal() || !users.of(caller).nopass() ? null : NOT_LOCAL;
     }
 
+    /** Returns the name of the latest request for a refusal. For ACL it adds a bar and the subcommand. */
     private String command() {
         final String name = new String(words.getFirst(), US_ASCII);
         return name.equalsIgnoreCase("ACL") ? name + "|" + new String(words.get(1), US_ASCII) : name;

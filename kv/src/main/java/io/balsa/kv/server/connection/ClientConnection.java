@@ -130,11 +130,16 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         return nowNs - acceptedNs;
     }
 
+    /**
+     * Returns the time since the loop last looked for a batch or took the connection back. It is 0 while a virtual
+     * thread owns the connection, as in a blocking pop or a TLS handshake.
+     */
     @Override
     public long idleNs(long nowNs) {
         return isOffLoop ? 0 : nowNs - activeNs;
     }
 
+    /** Has the connection closed after the current batch. Only a batch on a virtual thread heeds this. */
     @Override
     public void endAfterReply() {
         endsAfterReply = true;
@@ -163,6 +168,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         return awaitsHandshake || permissions.isStranger(shared.machine().users());
     }
 
+    /** Has the loop abandon this connection soon. For any thread. */
     @Override
     public void evict() {
         loop.execute(this::abandon);
@@ -178,6 +184,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
+    /**
+     * Serves the socket's input, or starts the TLS handshake on a virtual thread. While a batch or the handshake is
+     * under way, it only stops listening and wakes the thread that waits for the socket, if any.
+     */
     @Override
     public void ready() {
         if (isOffLoop || pending) {
@@ -192,6 +202,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
+    /**
+     * Moves a batch that has waited over {@code LEAVE_LOOP_NS} to a virtual thread. Returns whether the loop still
+     * awaits answers for this connection.
+     */
     @Override
     public boolean checkOverdue(long nowNs) {
         if (pending && !ended && nowNs - activeNs > LEAVE_LOOP_NS) {
@@ -200,6 +214,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         return pending;
     }
 
+    /** Ends the connection. If a virtual thread owns it, this only closes the socket, and that thread has it ended. */
     @Override
     public void abandon() {
         if (isOffLoop) {
@@ -243,7 +258,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
-    /** Collects and submits the next batch. Returns false if there is no work, or a virtual thread took over. */
+    /**
+     * Collects and submits the next batch. Returns false if there is no work, or a virtual thread took over. Without
+     * work it starts the stall timer and awaits more input, or ends the connection if the client has closed it.
+     */
     private boolean beginBatch() throws IOException {
         pipeline.actFor(permissions.caller()); // first: the last request of a batch may change the caller
         batch.collect();
@@ -277,7 +295,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
-    /** Clears the answered batch, and then resumes reading or ends the connection. */
+    /**
+     * Clears the answered batch, and then resumes reading or ends the connection. A switch to direct mode takes effect
+     * here, and the stall timer starts.
+     */
     private void endBatch() {
         if (batch.becomesDirect()) {
             pipeline.direct();
@@ -307,7 +328,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         Thread.ofVirtual().name("resp-" + conversation.id()).start(this::serveOffLoop);
     }
 
-    /** Takes the connection back from its virtual thread. Runs on the loop's thread. */
+    /**
+     * Takes the connection back from its virtual thread. Runs on the loop's thread. It ends the batch, or the
+     * connection if the socket is closed.
+     */
     private void returnToLoop() {
         activeNs = System.nanoTime();
         isOffLoop = false;
@@ -318,6 +342,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
+    /**
+     * Runs the TLS handshake on a virtual thread within the login time. The loop then takes the connection back, or
+     * ends it after a failure.
+     */
     private void handshake() {
         final Protection protection = shared.access().protection();
         try {
@@ -377,7 +405,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
-    /** Serves a blocking pop or stream read, and returns its reply once a key has data or its timeout passes. */
+    /**
+     * Serves a blocking pop or stream read, and returns its reply once a key has data or its timeout passes. The wait
+     * also ends if the client leaves. The memory of the batch's earlier requests is released first.
+     */
     private KvReply awaitKeys(Call call) throws IOException {
         final Attempts attempts = new Attempts(shared.machine(), pipeline, conversation.reads());
         batch.keepOnlyLast();
@@ -391,7 +422,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         return reply;
     }
 
-    /** Counts the batch if it timed out, and sets {@code endsAfterReply} after repeated timeouts without a leader. */
+    /**
+     * Counts the batch if it timed out, and sets {@code endsAfterReply} after repeated timeouts without a leader. The
+     * count restarts when the commit index has changed.
+     */
     private void countTimeouts() {
         if (System.nanoTime() - activeNs >= shared.requestDeadlineNs()) {
             final RaftStatus status = shared.replica().status();
@@ -459,6 +493,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         onEnd.accept(this);
     }
 
+    /** Closes only the socket, and ignores a failure. All else stays held until {@code end}. */
     @Override
     public void closeSocket() {
         try {

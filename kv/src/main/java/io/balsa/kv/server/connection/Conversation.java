@@ -52,11 +52,15 @@ final class Conversation {
         return profile;
     }
 
+    /** Sets the client's name, cut to {@code NAME_BYTES}. */
     void rename(byte[] newName) {
         profile.name = new String(newName, 0, Math.min(newName.length, NAME_BYTES), US_ASCII);
     }
 
-    /** Processes the next request. Returns its answer, or empty if the caller has to execute the request. */
+    /**
+     * Processes the next request. Returns its answer, or empty if the caller has to execute the request. Every request
+     * must pass here once, since each call advances {@code CLIENT REPLY SKIP}.
+     */
     Optional<KvReply> take(Request request) {
         skipsThis = skipsNext;
         skipsNext = false;
@@ -113,6 +117,10 @@ final class Conversation {
         };
     }
 
+    /**
+     * Restores the name, protocol, read consistency, database and reply mode. The library's name and version stay, and
+     * the login, subscriptions and transaction are left to the caller.
+     */
     private KvReply reset() {
         profile.name = "";
         profile.protocol = 2;

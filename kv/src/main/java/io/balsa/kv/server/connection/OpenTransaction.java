@@ -49,7 +49,9 @@ final class OpenTransaction {
     /** By position in the reply to EXEC: the answers that need no store, as that to PING. */
     private SortedMap<Integer, KvReply> known = new TreeMap<>();
     private boolean isOpen;
+    /** Whether a command was refused while queueing, so that EXEC answers EXECABORT. */
     private boolean hasFailed;
+    /** Whether a WATCH has failed, so that EXEC answers null as if a watched key had changed. */
     private boolean hasLostWatch;
     private long bytes;
     private long wordCount;
@@ -63,7 +65,8 @@ final class OpenTransaction {
 
     /**
      * Processes the connection's next request, and returns what to execute in its place: the request itself, an
-     * immediate reply such as QUEUED, a read of the revision for WATCH, or the whole transaction at EXEC.
+     * immediate reply such as QUEUED, a read of the revision for WATCH, or the whole transaction at EXEC. RESET
+     * discards the transaction and the watches, and is passed on.
      */
     Taken take(Request request, List<byte[]> words) {
         if (request instanceof Request.OfConnection.Reset) {
@@ -72,6 +75,7 @@ final class OpenTransaction {
         return isOpen ? takeInside(request, words) : takeOutside(request, words);
     }
 
+    /** Handles a request outside MULTI. A WATCH that was refused with any code but ERR sets {@code hasLostWatch}. */
     private Taken takeOutside(Request request, List<byte[]> words) {
         return switch (request) {
             case Step.MULTI -> {
@@ -104,6 +108,10 @@ final class OpenTransaction {
         return KvReply.Ok.OK;
     }
 
+    /**
+     * Handles a request after MULTI. QUIT passes through. A nested MULTI or WATCH gets an error and leaves the
+     * transaction intact, while any other request that cannot be queued fails it.
+     */
     private Taken takeInside(Request request, List<byte[]> words) {
         return switch (request) {
             case Step.EXEC -> execute();
@@ -121,7 +129,10 @@ final class OpenTransaction {
         };
     }
 
-    /** Queues a command; {@code reply} is its result if that needs no store, or else null. */
+    /**
+     * Queues a command; {@code reply} is its result if that needs no store, or else null. Lack of room fails the
+     * transaction. After a failure, the command is dropped and still answered with QUEUED.
+     */
     private Taken queue(List<byte[]> words, KvReply reply) {
         if (hasFailed) {
             return Taken.answered(QUEUED);
@@ -138,7 +149,11 @@ final class OpenTransaction {
         return Taken.answered(QUEUED);
     }
 
-    /** Reserves memory for {@code words}. Returns null on success, or else the refusal. */
+    /**
+     * Reserves memory for {@code words}. Returns null on success, or else the refusal. It also enforces the size limits
+     * of one command on the whole transaction, towards which even refused words count. A small transaction reserves
+     * nothing.
+     */
     private KvReply makeRoom(List<byte[]> words) {
         bytes += words.stream().mapToLong(word -> word.length).sum();
         wordCount += words.size();
@@ -160,6 +175,7 @@ final class OpenTransaction {
         return "the transaction exceeds " + Limits.COMMAND_BYTES + " bytes or " + Limits.ARGUMENTS + " words; split it";
     }
 
+    /** Answers with {@code why}, and makes EXEC abort. The transaction stays open. */
     private Taken fail(KvReply why) {
         hasFailed = true;
         return Taken.answered(why);
@@ -186,7 +202,10 @@ final class OpenTransaction {
         return new KvReply.Failure(KvReply.Code.EXECABORT, "Transaction discarded because of: " + why);
     }
 
-    /** Returns the reply to EXEC: the store's replies, with those in {@code ofNode} inserted at their positions. */
+    /**
+     * Returns the reply to EXEC: the store's replies, with those in {@code ofNode} inserted at their positions. An ERR
+     * of the whole transaction becomes EXECABORT, and any other reply that is no array stays as it is.
+     */
     private static KvReply merged(KvReply ofStore, SortedMap<Integer, KvReply> ofNode) {
         if (ofStore instanceof KvReply.Failure failure && failure.code() == KvReply.Code.ERR) {
             return aborted(failure.message());
@@ -199,6 +218,7 @@ final class OpenTransaction {
         return new KvReply.Many(KvReply.Shape.ARRAY, replies);
     }
 
+    /** Forgets the transaction and the watches, and answers OK. Their memory stays reserved until {@code answered}. */
     private Taken end() {
         watched = new ArrayList<>();
         commands = new ArrayList<>();

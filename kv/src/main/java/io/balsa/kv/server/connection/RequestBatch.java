@@ -30,7 +30,7 @@ import io.balsa.kv.store.PackedReply;
 
 /**
  * Parses a connection's requests into a batch, holds them until they are answered, and writes their replies in order.
- * The class is not thread-safe.
+ * The class is not thread-safe. A slot is one request of the batch, with its call to the store or its ready reply.
  */
 final class RequestBatch {
     private static final int MAX_REQUESTS = 1_024;
@@ -126,7 +126,11 @@ final class RequestBatch {
         return !collectedAll || socket.hasReadAhead();
     }
 
-    /** Reads and parses the available requests, up to the limits of a batch. Runs on the loop's thread. */
+    /**
+     * Reads and parses the available requests, up to the limits of a batch. Runs on the loop's thread. Requests about
+     * the connection take effect here. Reads that precede a write of the batch are changed to go through the log, so
+     * that they cannot see that write.
+     */
     void collect() throws IOException {
         final int batchBytes = shared.batchBytes().getAsInt();
         long bytes = 0;
@@ -203,6 +207,10 @@ final class RequestBatch {
         }
     }
 
+    /**
+     * Reads the socket once and feeds the parser. The end of input sets {@code quit}, and a protocol error
+     * {@code broken}.
+     */
     private void read() throws IOException {
         final byte[] buffer = loop.buffer();
         final int length;
@@ -231,7 +239,10 @@ final class RequestBatch {
         return more;
     }
 
-    /** Adds {@code request}, with its answer if {@code conversation} has one. Returns false if it ends the batch. */
+    /**
+     * Adds {@code request}, with its answer if {@code conversation} has one. Returns false if it ends the batch. RESET
+     * also cancels the subscriptions, logs the client out and ends the batch.
+     */
     private boolean take(Request request) {
         final Optional<KvReply> answer = conversation.take(request);
         if (!conversation.isAnswered()) {
@@ -249,7 +260,10 @@ final class RequestBatch {
         return accept(request);
     }
 
-    /** Adds {@code request} as a slot or as {@link #last}. Returns false if it ends the batch. */
+    /**
+     * Adds {@code request} as a slot or as {@link #last}. Returns false if it ends the batch. {@code BALSA.AS} changes
+     * the caller at once. Requests about transactions or the connection's settings must have been handled before.
+     */
     private boolean accept(Request request) {
         switch (request) {
             case Request.Immediate immediate -> slots.add(Slot.answered(immediate.reply()));
@@ -303,6 +317,10 @@ final class RequestBatch {
         return true;
     }
 
+    /**
+     * Applies {@code control} and adds its slot, or makes STATUS or NODES the {@code last} request. Returns false if it
+     * ends the batch, as all but AGE and SHARED do.
+     */
     private boolean accept(Control control) {
         switch (control) {
             case STATUS, NODES -> last = control;
@@ -329,13 +347,20 @@ final class RequestBatch {
         return false;
     }
 
-    /** Tells whether the reply to {@link #last} is to be sent, which {@code CLIENT REPLY} may have turned off. */
+    /**
+     * Tells whether the reply to {@link #last} is to be sent, which {@code CLIENT REPLY} may have turned off.
+     * Subscribing and unsubscribing are always answered.
+     */
     boolean isLastAnswered() {
         return !unanswered.get(slots.size()) || last instanceof NodeRequest.Subscribe
             || last instanceof NodeRequest.Unsubscribe;
     }
 
-    /** Writes the reply to the slot at {@code position}. Returns false if the socket is congested afterwards. */
+    /**
+     * Writes the reply to the slot at {@code position}. Returns false if the socket is congested afterwards. The slot's
+     * {@code shown} transforms the reply first, and {@code BALSA.AGE} gets the age of the last read instead. Nothing is
+     * written if {@code CLIENT REPLY} has turned that reply off.
+     */
     boolean answer(int position, KvReply reply) throws IOException {
         final Slot slot = slots.get(position);
         conversation.reads().answered(slot.call, reply);

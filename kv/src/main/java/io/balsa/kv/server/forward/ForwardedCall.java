@@ -13,7 +13,7 @@ final class ForwardedCall extends ReplicaCall {
     private static final Result UNSENT = Route.Unsent.OVERLOADED.await(0);
     private static final Result DROPPED = new Result.Lost("this node had no room for the reply");
 
-    /** Counts the replies of one round. */
+    /** Counts the replies of one round: the calls that one client's connection sends to the leader together. */
     interface Round {
         /**
          * Charges a reply, or returns false if it must be dropped; {@code isLook} is true for a read that bypasses the

@@ -23,7 +23,10 @@ public final class Forwarder {
     /** The connect timeout is short, since a dead host never answers, and another member may lead by then. */
     private static final long CONNECT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Says how the last round of a batch ended. */
+    /**
+     * Says how the last round of a batch ended. A round is one attempt to send the batch's unanswered calls to the
+     * leader.
+     */
     public enum LastRound {
         /** This is the first round, or the last one succeeded. */
         FINE,
@@ -49,7 +52,9 @@ public final class Forwarder {
             new ForwardBatcher(deadlineNs -> remote(replica.leadership(), null, LastRound.FINE, true, deadlineNs));
     }
 
-    /** Returns where clients reach the leader, if that is another member. */
+    /**
+     * Returns where clients reach the leader, if that is another member. It is also empty while the address is unknown.
+     */
     public static Optional<HostPort> leaderAddress(Leadership known) {
         return known.leads() || known.address().isEmpty() ? Optional.empty()
             : Optional.of(HostPort.parse(known.address()));
@@ -57,7 +62,7 @@ public final class Forwarder {
 
     /**
      * Returns a route to the leader over a connection that it uses alone, or empty if no other member is known to lead.
-     * It may block to connect; {@code room} may be null.
+     * It may block to connect; {@code room} may be null. If connecting fails, the route refuses every call.
      */
     public Optional<Route> route(Leadership known, ReplyRoom room, LastRound last, long deadlineNs) {
         return remote(known, room, last, false, deadlineNs);
@@ -83,7 +88,12 @@ public final class Forwarder {
         batcher.dispatch();
     }
 
-    /** Borrows a connection to the leader, if one is known. If connecting fails, the route refuses every call. */
+    /**
+     * Borrows a connection to the leader, if one is known. If connecting fails, the route refuses every call. It
+     * returns empty if this node leads. After a FINE round the leader has {@code CONNECT_NS} to answer a new
+     * connection; after any other it has until the deadline, while it leads. After a LOST round the connection is
+     * always new. {@code isShared} tells the leader that it carries several clients' calls.
+     */
     private Optional<Route> remote(Leadership known, ReplyRoom room, LastRound last, boolean isShared,
                                    long deadlineNs) {
         final Optional<HostPort> address = leaderAddress(known);

@@ -41,18 +41,25 @@ public final class LeaderPath {
         this.connector = connector;
     }
 
-    /** Counts the leader as unreached until a probe succeeds. Later outages have the time of an election to end. */
+    /**
+     * Counts the leader as unreached until a probe succeeds or this member leads. From now on a fault counts as lasting
+     * after two election timeouts, or {@code MIN_GRACE} if that is longer.
+     */
     public void begin(Duration electionTimeout) {
         // Duration.multipliedBy initialises BigDecimal, for which JDK 25 squares large numbers: a member starts later.
         unreachable = outagesAfter(Collections.max(List.of(MIN_GRACE, electionTimeout.plus(electionTimeout))));
         isUnproven = true;
     }
 
+    /** Returns a new record of outages, in which a fault counts as lasting after {@code grace}. */
     private static UnreachablePeers outagesAfter(Duration grace) {
         return new UnreachablePeers("this node is not ready, since that is its leader", grace);
     }
 
-    /** Tells whether this member follows a leader, and has reached none since its start. For any thread. */
+    /**
+     * Tells whether this member follows a leader, and has neither reached one nor led since {@code begin}. It is false
+     * before {@code begin}. For any thread.
+     */
     public boolean isUnproven() {
         final Leadership known = replica.leadership();
         return isUnproven && known.hasLeader() && !known.leads();
@@ -63,7 +70,11 @@ public final class LeaderPath {
         return isUnproven && last.isEmpty();
     }
 
-    /** Probes the leader, unless a recent probe has succeeded. It blocks, and only one thread may call it. */
+    /**
+     * Probes the leader, unless a recent probe has succeeded. It blocks, and only one thread may call it. A new leader
+     * is probed at once. There is no probe while the leader's address is unknown or this member leads; leading clears
+     * {@code isUnproven}.
+     */
     public void poll(long nowNs) {
         final Leadership known = replica.leadership();
         if (known.leads()) {
@@ -82,7 +93,11 @@ public final class LeaderPath {
         return last.filter(probe -> address.equals(Optional.of(probe.address))).flatMap(Probe::fault);
     }
 
-    /** Connects to the leader and asks for its status. Returns the fault, or empty if the leader is reachable. */
+    /**
+     * Connects to the leader and asks for its status. Returns the fault, or empty if the leader is reachable. A leader
+     * that refuses for too many clients counts as reachable. The result is recorded in {@code unreachable}, and success
+     * clears {@code isUnproven}.
+     */
     private Optional<Fault> attempt(int leader, HostPort address, long nowNs) {
         final long answerByNs = System.nanoTime() + TIMEOUT_NS;
         try (RespConnection connection = connector.open(address, answerByNs, answerByNs + TIMEOUT_NS)) {

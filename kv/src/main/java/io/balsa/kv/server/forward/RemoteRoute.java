@@ -22,7 +22,10 @@ import io.balsa.kv.store.Effects;
 import io.balsa.kv.store.Needs;
 import io.balsa.kv.store.PackedReply;
 
-/** Sends calls to the leader's client port, with their session numbers, so that a retry is not executed twice. */
+/**
+ * Sends calls to the leader's client port, with their session numbers, so that a retry is not executed twice. An
+ * instance serves one round: calls that are buffered, sent by {@code flush}, and then awaited in order.
+ */
 final class RemoteRoute implements Route {
     private static final byte[] DO = "BALSA.DO".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] OPEN = "BALSA.OPEN".getBytes(StandardCharsets.US_ASCII);
@@ -79,7 +82,7 @@ final class RemoteRoute implements Route {
         connection.takeMemoryFrom(this::makeRoom);
     }
 
-    /** Notes that a late answer in this round is no sign of a dead connection. */
+    /** Asks for a receipt in this round, so that a late answer is not taken for a dead connection. */
     void expectDelay() {
         needsReceipt = true;
     }
@@ -92,6 +95,10 @@ final class RemoteRoute implements Route {
         }
     }
 
+    /**
+     * Sets the caller of later calls. A holder of the cluster key becomes anonymous if this connection has not proved
+     * the key.
+     */
     @Override
     public void actFor(Caller next) {
         // before there are users, the leader may still lack the key that a client has shown here
@@ -112,6 +119,7 @@ final class RemoteRoute implements Route {
         return send(words, command.hasNeeds());
     }
 
+    /** Buffers a call without session numbers. Throws {@code IllegalArgumentException} for an update. */
     @Override
     public Attempt submit(Call call) {
         needsReceipt |= call instanceof Call.Range
@@ -126,6 +134,7 @@ final class RemoteRoute implements Route {
         };
     }
 
+    /** Sends the buffered calls, if any. A failure breaks the route, and its attempts then report a lost answer. */
     @Override
     public void flush() {
         try {
@@ -137,7 +146,11 @@ final class RemoteRoute implements Route {
         }
     }
 
-    /** Reserves memory for an incoming reply of {@code bytes}, and tells whether it succeeded. It may block. */
+    /**
+     * Reserves memory for an incoming reply of {@code bytes}, and tells whether it succeeded. It may block. A small
+     * reply needs no reservation, nor does any without a {@code room}; a packed one counts twice. The wait extends the
+     * deadline.
+     */
     private boolean makeRoom(long bytes) {
         if (room == null || bytes <= ReadBudget.SMALL_BYTES) {
             return true;
@@ -148,7 +161,10 @@ final class RemoteRoute implements Route {
         return !lacksRoom;
     }
 
-    /** Returns the connection to the pool, or closes it if it is broken or has replies outstanding. */
+    /**
+     * Returns the connection to the pool, or closes it if it is broken or has replies outstanding. It also closes the
+     * idle connections to the leader if this round heard nothing, or broke for another reason than lack of memory.
+     */
     @Override
     public void close() {
         connection.takeMemoryFrom(bytes -> true);
@@ -166,7 +182,10 @@ final class RemoteRoute implements Route {
         return send(words, false);
     }
 
-    /** Buffers a request until {@link #flush}; {@code isPacked} asks for a {@link PackedReply}. */
+    /**
+     * Buffers a request until {@link #flush}; {@code isPacked} asks for a {@link PackedReply}. If the connection cannot
+     * act for {@code caller}, it buffers nothing and returns {@code WITHOUT_KEY}.
+     */
     private Attempt send(List<byte[]> words, boolean isPacked) {
         if (!connection.canActFor(caller)) {
             return WITHOUT_KEY;
@@ -179,7 +198,10 @@ final class RemoteRoute implements Route {
         return new RemoteAttempt(sent, isPacked);
     }
 
-    /** Waits for the next reply; returns null after the deadline, or when the connection is broken. */
+    /**
+     * Waits for the next reply; returns null after the deadline, or when the connection is broken. A change of the
+     * leader during the wait counts as a break.
+     */
     private KvReply receive(long deadlineNs) {
         while (!broken && !(silent && silentUntilNs == deadlineNs)) {
             try {
@@ -202,6 +224,7 @@ final class RemoteRoute implements Route {
         return null;
     }
 
+    /** Once the round is overdue, breaks the route if nothing has arrived, or else starts keepalive probes. */
     private void checkSilence() {
         try {
             upstream.checkSilence(upstreams.clock.nowNs());
@@ -219,6 +242,11 @@ final class RemoteRoute implements Route {
         }
     }
 
+    /**
+     * Classifies a reply. Values, errors of the command and errors of its session are answers, UNKNOWN is a lost
+     * answer, and the other errors are refusals. Only NOTLEADER, OVERLOADED and UNAVAILABLE are marked for a retry,
+     * with the exception of {@code Effects.OUTDATED}.
+     */
     private static Result resultOf(KvReply reply) {
         if (!(reply instanceof KvReply.Failure failure)) {
             return new Result.Answered(reply);
@@ -241,11 +269,16 @@ final class RemoteRoute implements Route {
             this.position = position;
         }
 
+        /** Returns false, since a refusal by the leader shows only in {@code await}. */
         @Override
         public boolean isRefused() {
             return false;
         }
 
+        /**
+         * Waits for this attempt's reply, and discards unread earlier ones. So the answer is lost if it was consumed
+         * before, as well as after the deadline or a break.
+         */
         @Override
         public Result await(long deadlineNs) {
             if (received >= position) {

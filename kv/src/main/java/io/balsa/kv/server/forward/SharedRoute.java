@@ -16,8 +16,8 @@ import io.balsa.kv.store.Needs;
 import io.balsa.kv.wire.OpCode;
 
 /**
- * Hands one round of a connection to the {@link ForwardBatcher}, and counts its replies until it is closed.
- * Nothing here waits.
+ * Hands one round of a connection to the {@link ForwardBatcher}, and counts its replies until it is closed. Nothing
+ * here waits. A round is the calls that are submitted before the one {@code flush}.
  */
 final class SharedRoute implements Route, ForwardedCall.Round {
     private static final int MAX_CALLS = 64;
@@ -45,6 +45,7 @@ final class SharedRoute implements Route, ForwardedCall.Round {
 
     /**
      * Tells whether {@code slots} are small and quick enough to share a route; {@code view} gives the sizes of values.
+     * Every unanswered slot must be an update or a point read that needs neither a run at the leader nor much effort.
      */
     static boolean takes(List<Slot> slots, KvView view) {
         if (slots.size() > MAX_CALLS) {
@@ -69,7 +70,9 @@ final class SharedRoute implements Route, ForwardedCall.Round {
 
     /**
      * Estimates how many bytes of a key's value the reply holds, if the word is a key. The reply of a logged command
-     * may be impossible to get again, so such a command counts with the whole value, unless it adds data.
+     * may be impossible to get again, so such a command counts with the whole value, unless it adds data. Otherwise, as
+     * for a read that bypasses the log ({@code isLook}), the estimate is an average element for each argument beyond
+     * the second, and at least one.
      */
     private static long replyBytes(KvView view, Command command, byte[] word, boolean isLook) {
         final boolean showsValues = command.hasNeeds() || command.op() == OpCode.GET || command.op() == OpCode.MGET;
@@ -127,6 +130,7 @@ final class SharedRoute implements Route, ForwardedCall.Round {
         return true;
     }
 
+    /** Releases the memory of the replies, and refuses further reservations. It cancels no call. */
     @Override
     public synchronized void close() {
         isClosed = true;

@@ -49,7 +49,11 @@ public final class Upstream {
         handshakeIsReceipt = true;
     }
 
-    /** Starts a round: requests a receipt if one is due, and sends the buffered commands. */
+    /**
+     * Starts a round: requests a receipt if one is due, and sends the buffered commands. One is due with
+     * {@code needsReceipt}, after {@code SUCCESSION_NS} since the last round began, or with much to send, unless a
+     * handshake stands for it.
+     */
     void begin(boolean needsReceipt, long nowNs) throws IOException {
         final boolean followsQuickly = nowNs - begunNs < SUCCESSION_NS;
         begunNs = nowNs;
@@ -62,7 +66,7 @@ public final class Upstream {
         connection.flush(SENDERS);
     }
 
-    /** Tells whether anything has arrived in this round. */
+    /** Tells whether anything has arrived in this round. A handshake that stands for the receipt counts too. */
     boolean isHeard() {
         return connection.bytesReceived() > bytesBefore;
     }
@@ -76,7 +80,10 @@ public final class Upstream {
         return nowNs - begunNs >= SILENCE_NS;
     }
 
-    /** Checks a round whose answer is overdue: throws if no byte has arrived, or else starts TCP keepalive probes. */
+    /**
+     * Checks a round whose answer is overdue: throws if no byte has arrived, or else starts TCP keepalive probes. It
+     * does nothing before {@code SILENCE_NS} have passed, or once the probes run.
+     */
     void checkSilence(long nowNs) throws IOException {
         if (isOverdue(nowNs) && !probing) {
             if (!isHeard()) {
@@ -87,7 +94,7 @@ public final class Upstream {
         }
     }
 
-    /** Ends a round that has all its answers. */
+    /** Ends a round that has all its answers. It stops the keepalive probes. */
     void end() throws IOException {
         handshakeIsReceipt = false;
         if (probing) {

@@ -45,7 +45,11 @@ public final class Upstreams implements AutoCloseable {
         this.connector = connector;
     }
 
-    /** Returns an idle connection, or else a new one. The exception names peer, port and likely cause. */
+    /**
+     * Returns an idle connection, or else a new one. The exception names peer, port and likely cause. On a new
+     * connection the peer must first answer by {@code answerByNs}, and finish the login by {@code loginByNs}. An idle
+     * one is not checked, and may be dead.
+     */
     public Upstream borrow(int peer, HostPort address, long answerByNs, long loginByNs) throws IOException {
         final Upstream kept = takeIdle(address);
         return kept != null ? kept : open(peer, address, answerByNs, loginByNs);
@@ -53,7 +57,8 @@ public final class Upstreams implements AutoCloseable {
 
     /**
      * Borrows a connection, and waits for a slow peer while it leads. A new connection with the same short timeout
-     * would only join the back of its queue.
+     * would only join the back of its queue. The deadline ends the wait too. A connection that opens after the wait
+     * goes to the pool.
      *
      * @param mayBeIdle false after a lost round: an idle connection would be given up again after a short silence
      */
@@ -94,11 +99,13 @@ public final class Upstreams implements AutoCloseable {
         }
     }
 
+    /** Removes and returns the connection to {@code address} that was given back last, or null. */
     private synchronized Upstream takeIdle(HostPort address) {
         final ArrayDeque<Upstream> free = idle.get(address);
         return free == null ? null : free.poll();
     }
 
+    /** Connects and logs in, and records the success or failure in {@code unreachable}. */
     private Upstream open(int peer, HostPort address, long answerByNs, long loginByNs) throws IOException {
         try {
             final RespConnection connection = connector.open(address, answerByNs, loginByNs);
@@ -109,7 +116,10 @@ public final class Upstreams implements AutoCloseable {
         }
     }
 
-    /** Takes back a connection that has no reply outstanding. */
+    /**
+     * Takes back a connection that has no reply outstanding. It closes the connection instead if the pool is closed or
+     * has {@code MAX_IDLE} for that address, or if ending the round fails.
+     */
     public void giveBack(HostPort address, Upstream upstream) {
         try {
             upstream.end();
@@ -127,7 +137,7 @@ public final class Upstreams implements AutoCloseable {
         upstream.connection.close();
     }
 
-    /** Logs that a connection was found dead. */
+    /** Logs that a connection was found dead. The warning is rate-limited. */
     void fellSilent(int peer, HostPort address, IOException failure) {
         silences.log(System.nanoTime(), "a connection to node " + peer + " at TCP " + address + " is dead ("
             + Causes.of(failure) + "); its requests are repeated on a new one. Unless that node has stopped or "
@@ -145,6 +155,7 @@ public final class Upstreams implements AutoCloseable {
         }
     }
 
+    /** Closes the idle connections. A borrowed one is closed when it is given back. */
     @Override
     public void close() {
         final Map<HostPort, ArrayDeque<Upstream>> left;

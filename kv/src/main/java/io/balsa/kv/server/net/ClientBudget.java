@@ -38,6 +38,7 @@ public final class ClientBudget {
     }
 
     private final long total;
+    /** The bound on overdrawing, which is 1.75 times {@code total}. */
     private final long ceiling;
     private final long timeoutNs;
     private final LongSupplier clockNs;
@@ -78,6 +79,7 @@ public final class ClientBudget {
 
     /**
      * Evicts clients stalled for over {@code stalledLongerNs}, the longest first, until at most {@code bytes} are used.
+     * It stops short of that if no such client is left.
      */
     private void evictDownTo(long bytes, long stalledLongerNs, long nowNs) {
         while (used() > bytes) {
@@ -97,6 +99,10 @@ public final class ClientBudget {
         }
     }
 
+    /**
+     * Closes the account and its connection, and leaves a warning for {@code warn}, in which {@code how} says what the
+     * client did. The caller holds the monitor.
+     */
     private void evict(Account victim, String how) {
         warning.set("the client at " + victim.holder.name() + " " + how + " " + (victim.held >> 10) + " KiB, and the "
             + (total >> 10) + " KiB for all clients are used up; its connection is closed. Let it read its replies, "
@@ -139,6 +145,11 @@ public final class ClientBudget {
             return reserve(bytes, false, false);
         }
 
+        /**
+         * Evicts clients stalled for longer than both {@code STALL_NS} and this one if room is lacking, and reserves if
+         * the bytes then fit. The limit is {@code total}, or {@code ceiling} with {@code hasTurn} if no other account
+         * holds replies. A closed account gets nothing.
+         */
         private boolean reserve(long bytes, boolean isReply, boolean hasTurn) {
             final boolean isTaken;
             synchronized (ClientBudget.this) {

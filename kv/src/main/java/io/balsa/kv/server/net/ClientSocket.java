@@ -98,6 +98,10 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         stalledAtNs = BUSY;
     }
 
+    /**
+     * Returns how long the client has counted as stalled. It is negative while the client waits for the node, and
+     * during the grace that {@code startStallTimer} gives.
+     */
     @Override
     public long stalledNs(long nowNs) {
         final long sinceNs = stalledAtNs;
@@ -132,7 +136,10 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         return channel.isOpen();
     }
 
-    /** Turns the selector's interest in input from this socket on or off. For the loop's thread. */
+    /**
+     * Turns the selector's interest in input from this socket on or off. For the loop's thread. Either way it drops any
+     * interest in writing.
+     */
     public void listen(boolean listens) {
         final int wanted = listens ? SelectionKey.OP_READ : 0;
         try {
@@ -181,7 +188,9 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
 
     /**
      * Tells, without blocking, whether the client has closed the connection. The close shows only after all input, so
-     * this method reads ahead. That input stays readable, unless it exceeds the budget for the whole timeout.
+     * this method reads ahead. That input stays readable, unless it exceeds the budget for the whole timeout. While
+     * that input takes memory from the budget, the stall timer runs. An I/O failure or a local close gives true as
+     * well.
      */
     public boolean clientHasLeft() {
         try {
@@ -204,6 +213,10 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         }
     }
 
+    /**
+     * Parks until input comes, the socket closes, the deadline passes or an interrupt comes. The loop's thread must not
+     * call it.
+     */
     @Override
     public void awaitInput(long deadlineNs) {
         await(SelectionKey.OP_READ, deadlineNs);
@@ -260,6 +273,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
 
     /**
      * Appends {@code data} to {@code kept}, which grows with spare capacity since a long reply comes in many pieces.
+     * The position of {@code data} stays as it is.
      */
     private void keep(ByteBuffer data) {
         final int length = data.remaining();
@@ -306,7 +320,11 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         LockSupport.parkNanos(this, REST_NS - Math.floorMod(System.nanoTime(), REST_PERIOD_NS));
     }
 
-    /** Waits a while for the socket to become writable, and reads ahead if the client has stopped reading. */
+    /**
+     * Waits a while for the socket to become writable, and reads ahead if the client has stopped reading. It runs
+     * {@code onStall} when that is due. If the budget is used up and the client has read nothing for {@code timeoutNs},
+     * the client loses the requests that exceed it.
+     */
     private void awaitRoom(long unreadSinceNs) throws IOException {
         final long nowNs = System.nanoTime();
         final long unreadNs = nowNs - unreadSinceNs;
@@ -367,6 +385,9 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         }
     }
 
+    /**
+     * Ends TLS, if it is in use, and closes the sending side. Output that is still buffered should be flushed first.
+     */
     public void shutdownOutput() throws IOException {
         endTls();
         channel.shutdownOutput();
@@ -380,10 +401,12 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         return new HostPort(channel.socket().getLocalAddress().getHostAddress(), channel.socket().getLocalPort());
     }
 
+    /** Returns the client's address. Unlike {@code remoteAddress}, it throws once the socket is closed. */
     public SocketAddress client() throws IOException {
         return channel.getRemoteAddress();
     }
 
+    /** Closes the channel and wakes a waiting thread. It neither flushes, ends TLS nor releases what was read ahead. */
     @Override
     public void close() throws IOException {
         channel.close();
