@@ -59,7 +59,7 @@ public final class BufferGrowth {
         share = hostShare;
     }
 
-    /** Returns whether the last call got no buffer because of the host's budget. */
+    /** Returns whether the last {@code poll} or {@code demand} got no buffer because of the host's budget. */
     public boolean isOverBudget() {
         return isOverBudget;
     }
@@ -81,12 +81,18 @@ public final class BufferGrowth {
 
     /**
      * Returns the buffer that an earlier call asked for, without waiting. Otherwise returns null, and has
-     * {@code allocator} make one of {@code bytes}, unless that is under way or was refused within a minute.
+     * {@code allocator} make one of {@code bytes}, unless that is under way or was refused within a minute. It also
+     * starts nothing if the host's budget denies the bytes. A returned buffer has the size that the earlier call asked
+     * for, which may differ from {@code bytes}.
      */
     public synchronized @Nullable ByteBuffer poll(int bytes, IntFunction<ByteBuffer> allocator) {
         return poll(bytes, allocator, false);
     }
 
+    /**
+     * Takes the ready buffer, or else may begin an allocation and returns null. With {@code isNeeded}, a request that
+     * the budget denies waits in the budget's queue.
+     */
     private @Nullable ByteBuffer poll(int bytes, IntFunction<ByteBuffer> allocator, boolean isNeeded) {
         final ByteBuffer taken = ready;
         ready = null;
@@ -103,7 +109,8 @@ public final class BufferGrowth {
 
     /**
      * Polls for a buffer that the caller cannot do without. Returns null until the buffer is ready. On a host the
-     * request queues for the budget, but the call does not block.
+     * request queues for the budget, but the call does not block. The buffer may stem from an earlier request, so check
+     * its size.
      *
      * @throws OutOfMemoryError where it was refused within five seconds
      */
@@ -129,6 +136,7 @@ public final class BufferGrowth {
         }
     }
 
+    /** Starts the allocation on {@code executor}. Lack of memory for a thread counts as a refusal. */
     private void begin(int bytes, IntFunction<ByteBuffer> allocator) {
         final CompletableFuture<Void> over = new CompletableFuture<>();
         try {
@@ -141,6 +149,9 @@ public final class BufferGrowth {
         }
     }
 
+    /**
+     * Calls {@code allocator}, records the result, and completes {@code over}. Lack of memory is logged as a warning.
+     */
     private void allocate(int bytes, IntFunction<ByteBuffer> allocator, CompletableFuture<Void> over) {
         try {
             end(bytes, allocator.apply(bytes), null);
@@ -154,6 +165,10 @@ public final class BufferGrowth {
         }
     }
 
+    /**
+     * Ends the attempt with {@code made} or {@code error}. An error returns {@code bytes} to the budget, and starts the
+     * back-off.
+     */
     private synchronized void end(int bytes, @Nullable ByteBuffer made, @Nullable OutOfMemoryError error) {
         ready = made;
         refusal = error;

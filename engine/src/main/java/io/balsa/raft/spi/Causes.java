@@ -34,7 +34,8 @@ public final class Causes {
 
     /**
      * Returns the cause in one line, such as "/data/vote: permission denied". Only a defect of a program, such as a
-     * null pointer, keeps the name of its class, which its report needs.
+     * null pointer, keeps the name of its class, which its report needs. Wrappers without a message of their own are
+     * skipped; the first exception that has one is described, or else the innermost. Null gives "no reason was given".
      */
     public static String of(@Nullable Throwable thrown) {
         if (thrown == null) {
@@ -51,6 +52,10 @@ public final class Causes {
         return text(cause).strip().lines().findFirst().orElse("");
     }
 
+    /**
+     * Returns the message of {@code cause}, or {@code toString()} for a defect. The kind of failure replaces a missing
+     * message, and is added to a bare file or host name and to the message of an {@code OutOfMemoryError}.
+     */
     private static String text(Throwable cause) {
         if (isDefect(cause)) {
             return cause.toString();
@@ -65,6 +70,7 @@ public final class Causes {
             : cause instanceof OutOfMemoryError ? "out of memory: " + message : message;
     }
 
+    /** Returns whether the type of {@code cause} points to a bug in a program rather than to its surroundings. */
     private static boolean isDefect(Throwable cause) {
         return cause instanceof NullPointerException || cause instanceof IndexOutOfBoundsException
             || cause instanceof ClassCastException || cause instanceof ArithmeticException
@@ -72,6 +78,7 @@ public final class Causes {
             || cause instanceof ReflectiveOperationException;
     }
 
+    /** Returns a few words for the type of {@code cause}, and ignores its message. */
     private static String kind(Throwable cause) {
         return switch (cause) {
             case NoSuchFileException missing -> "no such file or directory";

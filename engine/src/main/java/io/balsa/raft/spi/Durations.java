@@ -22,17 +22,19 @@ public final class Durations {
     private final long[] counts;
     private final long[] sumsNs;
 
+    /** Takes the count and the sum of each bucket, without copying the arrays. */
     Durations(long[] counts, long[] sumsNs) {
         this.counts = counts;
         this.sumsNs = sumsNs;
     }
 
+    /** Returns the first bucket whose bound is at least {@code durationNs}. */
     static int bucketOf(long durationNs) {
         final int found = Arrays.binarySearch(BOUNDS_NS, durationNs);
         return found >= 0 ? found : -found - 1;
     }
 
-    /** Returns the longest duration that belongs to a bucket. */
+    /** Returns the longest duration that belongs to a bucket. For the last bucket that is {@code Long.MAX_VALUE}. */
     public static long boundNs(int bucket) {
         return bucket < BOUNDS_NS.length ? BOUNDS_NS[bucket] : Long.MAX_VALUE;
     }
@@ -57,7 +59,10 @@ public final class Durations {
         return sumsNs[bucket];
     }
 
-    /** Returns what was recorded after an earlier reading, or everything if the recorder has started anew since. */
+    /**
+     * Returns what was recorded after an earlier reading, or everything if the recorder has started anew since. A new
+     * start is noticed only if some bucket's count is lower than in {@code earlier}.
+     */
     public Durations since(Durations earlier) {
         final Durations added = new Durations(new long[BUCKETS], new long[BUCKETS]);
         for (int i = 0; i < BUCKETS; i++) {
@@ -72,7 +77,7 @@ public final class Durations {
 
     /**
      * Estimates a quantile (0 to 1) by interpolation within its bucket, as Prometheus does. The result is empty if
-     * nothing was recorded.
+     * nothing was recorded. A quantile in the last, unbounded bucket is reported as 70 s.
      */
     public OptionalLong quantileNs(double quantile) {
         double rank = quantile * count();

@@ -2,7 +2,7 @@ package io.balsa.raft.spi;
 
 /**
  * Computes the numbers that tell one founding of a group from another. They are stored, so the rules must stay as they
- * are.
+ * are. A <i>founding</i> is the start of a new group, which may reuse the cluster id of an earlier one.
  *
  * @hidden
  */
@@ -16,7 +16,10 @@ public final class Foundings {
     private Foundings() {
     }
 
-    /** Returns an id for {@link Membership#founding()}, made of a random number. */
+    /**
+     * Returns an id for {@code Membership.founding()}, which is never 0. Its top 16 bits are a hash of
+     * {@code clusterId}, and the others come from the random number {@code chance}.
+     */
     public static long idOf(long clusterId, long chance) {
         return ((clusterId * GOLDEN_RATIO) & CLUSTER_BITS) | Math.max(1, chance & ~CLUSTER_BITS);
     }
@@ -29,10 +32,12 @@ public final class Foundings {
     /**
      * Returns what a restore adds to the index of its backup.
      *
-     * <p>A session's id is the index of the entry that opened it. The group that was backed up may have gone on and
+     * <p>A session's id derives from the index of the entry that opened it. The backed-up group may have gone on and
      * opened sessions since, and so may others restored from the same file: their clients must not meet a session of
      * other clients under their own number. So each restored group continues at an index far above those that the
      * others will reach.
+     *
+     * <p>The shift is 1 to 1,000 times 10^12, chosen by {@code clusterId}, so two clusters may get the same one.
      *
      * @param clusterId of the restored group
      */

@@ -20,7 +20,7 @@ public final class GuardedLogger implements System.Logger {
         this.logger = logger;
     }
 
-    /** Returns the logger of this class. */
+    /** Returns a guarded logger with the name of {@code type}. */
     public static System.Logger of(Class<?> type) {
         return of(type.getName());
     }
@@ -30,6 +30,10 @@ public final class GuardedLogger implements System.Logger {
         return new GuardedLogger(backend(name));
     }
 
+    /**
+     * Returns the unguarded logger: a {@code JdkLogger} if {@code java.util.logging} is in use, and otherwise the
+     * system's.
+     */
     private static System.Logger backend(String name) {
         final Module finder = System.LoggerFinder.getLoggerFinder().getClass().getModule();
         return "java.logging".equals(finder.getName()) ? new JdkLogger(name) : System.getLogger(name);
@@ -62,10 +66,14 @@ public final class GuardedLogger implements System.Logger {
         queue(format, null, () -> logger.log(level, bundle, format, values));
     }
 
+    /**
+     * Queues {@code logging} for the shared thread. {@code message} and {@code trace} are printed only if it throws.
+     */
     private static void queue(@Nullable String message, @Nullable Throwable trace, Runnable logging) {
         QUEUE.add(() -> guard(message, trace, logging));
     }
 
+    /** Warns that so many {@code lines} were dropped. The warning bypasses the queue. */
     private static void writeGap(long lines) {
         try {
             final String message = lines + " log lines were dropped while a log handler blocked; check what reads "
@@ -76,6 +84,10 @@ public final class GuardedLogger implements System.Logger {
         }
     }
 
+    /**
+     * Runs {@code logging}, and prints {@code message} and {@code trace} to standard error if it throws. Clears the
+     * interrupt flag, unless it was set before.
+     */
     private static void guard(@Nullable String message, @Nullable Throwable trace, Runnable logging) {
         final boolean wasInterrupted = Thread.currentThread().isInterrupted();
         try {

@@ -63,7 +63,8 @@ public final class Levels {
     }
 
     /**
-     * Stops a node that could misread what its group has stored.
+     * Throws if the group's {@code level} exceeds {@code known}, since the node could misread what its group has
+     * stored.
      *
      * @param known the highest level that the node's program and storage know
      * @throws RaftException when the group's level is higher

@@ -62,7 +62,10 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     private static final int MAX_ADDRESS_LENGTH = 255;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
-    /** Sorts the members by id, and checks each value against its bounds. */
+    /**
+     * Sorts the members by id, and checks each value against its bounds. It also refuses a repeated id, and a lease,
+     * priority or founding that {@code level} does not allow.
+     */
     public Membership {
         members = members.stream().sorted(Comparator.comparingInt(Member::id)).toList();
         require(level >= 1 && level <= 0xFF, "level: 1 to 255, not " + level);
@@ -170,7 +173,10 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         return Optional.empty();
     }
 
-    /** Returns the same members at another level. */
+    /**
+     * Returns the same members at another level. Below {@code Levels.FOUNDING} the id of the founding is dropped. Below
+     * {@code Levels.LEADER_POLICY}, a lease or a priority causes an {@code IllegalArgumentException}.
+     */
     public Membership withLevel(int newLevel) {
         return new Membership(newLevel, members, lease, newLevel < Levels.FOUNDING ? NO_FOUNDING : founding);
     }
@@ -194,6 +200,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         return level >= Levels.FOUNDING ? Long.BYTES : 0;
     }
 
+    /** Returns whether there is a lease, or a member with a priority above 0. */
     private static boolean hasPolicy(List<Member> members, Duration lease) {
         return !lease.isZero() || members.stream().anyMatch(member -> member.priority > 0);
     }
@@ -251,6 +258,10 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         }
     }
 
+    /**
+     * Decodes bytes whose version and level the caller has checked. A wrong length throws {@code RaftException}, and an
+     * invalid value {@code IllegalArgumentException}.
+     */
     private static Membership decodeSound(DirectBuffer bytes, int offset, int length) {
         final int level = bytes.getByte(offset + 1) & 0xFF;
         final int count = bytes.getShort(offset + 2, ORDER) & 0xFFFF;

@@ -17,6 +17,8 @@ import org.jspecify.annotations.NullMarked;
  * equal part are asked to release theirs. A reserve of the same size serves the others until the memory has come back,
  * and the needs that a member cannot do without.
  *
+ * <p>A <i>host</i> runs members of many groups in one process. A <i>need</i> is a request by {@code borrowInTurn}.
+ *
  * @hidden
  */
 @NullMarked
@@ -78,7 +80,8 @@ public final class MemoryBudget {
 
     /**
      * Grants the waiting requests in order, until the reserve is used up. The last grant may exceed the reserve, so
-     * that a small budget still admits the longest entry.
+     * that a small budget still admits the longest entry. After a stall, {@code overdraftBytes} extends the reserve
+     * until {@code usedBytes} is back within {@code softBytes}.
      */
     private void serveWaiters() {
         while (!waiting.isEmpty() && usedBytes < 2 * softBytes + overdraftBytes) {
@@ -129,7 +132,10 @@ public final class MemoryBudget {
             return heldBytes;
         }
 
-        /** Records how much the member holds now, whatever the budget allows. */
+        /**
+         * Records how much the member holds now, whatever the budget allows. Memory that this frees is granted to
+         * waiting shares.
+         */
         public void hold(long bytes) {
             if (isOpen && bytes != heldBytes) {
                 synchronized (MemoryBudget.this) {
@@ -148,6 +154,10 @@ public final class MemoryBudget {
             }
         }
 
+        /**
+         * Sets {@code heldBytes} to {@code bytes}, and updates the budget's totals without serving the waiters. The
+         * caller holds the budget's monitor.
+         */
         @SuppressWarnings("NonAtomicVolatileUpdate") // all writers hold the budget's monitor
         private void count(long bytes) {
             if (isOpen) {
@@ -158,11 +168,18 @@ public final class MemoryBudget {
             }
         }
 
+        /**
+         * Returns {@code softBytes} divided by the number of shares that hold memory, counting this one even if it is
+         * empty.
+         */
         private long equalPart() {
             return softBytes / Math.max(1, holders + (heldBytes == 0 ? 1 : 0));
         }
 
-        /** Returns whether the member may take {@code bytes} more. Half of the reserve is left for needs. */
+        /**
+         * Returns whether the member may take {@code bytes} more, without reserving them. Beyond {@code softBytes} in
+         * all, it must stay within its equal part, and half of the reserve is left for needs.
+         */
         public boolean allows(long bytes) {
             final long after = usedBytes + bytes;
             return !isOpen || after <= softBytes || (after <= softBytes / 2 * 3 && heldBytes + bytes <= equalPart());
@@ -199,7 +216,11 @@ public final class MemoryBudget {
             }
         }
 
-        /** Queues this share for {@code bytes}, and serves the queue. It does not block. */
+        /**
+         * Queues this share for {@code bytes}, and serves the queue. It does not block. A share that waits already
+         * keeps its place, with the new size. If the queue has stood still for {@code STALL_NS}, its first request may
+         * exceed the budget.
+         */
         private void await(long bytes) {
             if (waiting.isEmpty()) {
                 servedNs = clock.getAsLong();
@@ -218,7 +239,10 @@ public final class MemoryBudget {
             return awaitedBytes > 0;
         }
 
-        /** Repays all that was borrowed. Unless it {@code keepsTurn}, the member also leaves the queue. */
+        /**
+         * Repays all that was borrowed. Unless it {@code keepsTurn}, the member also leaves the queue. With
+         * {@code keepsTurn}, a grant that {@code borrowInTurn} has yet to fetch stays held.
+         */
         public void repay(boolean keepsTurn) {
             synchronized (MemoryBudget.this) {
                 if (!keepsTurn) {
@@ -231,7 +255,10 @@ public final class MemoryBudget {
             }
         }
 
-        /** Returns whether the member is to give its memory back as soon as it can. */
+        /**
+         * Returns whether the member is to give its memory back as soon as it can. That is true of every holder while
+         * any share waits, and of those above an equal part while {@code softBytes} is exceeded.
+         */
         public boolean isRecalled() {
             return heldBytes > 0 && (hasWaiters || (usedBytes > softBytes && heldBytes > equalPart()));
         }

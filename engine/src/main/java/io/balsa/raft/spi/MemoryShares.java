@@ -6,7 +6,8 @@ import io.balsa.raft.spi.MemoryBudget.Share;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Names one member's shares of the budgets of its host.
+ * Names one member's shares of the budgets of its host. A host runs members of many groups in one process, and has a
+ * {@code MemoryBudget} for each kind of memory.
  *
  * @param replies   for the replies of sessions
  * @param tail      for the log's tail
@@ -24,6 +25,7 @@ public record MemoryShares(Share replies, Share tail, Share proposals, Share cop
                            Share deferred, Share forwarded) {
     /** Is a transport that belongs to a host. As a {@link Shrinkable} it stands for its queues of unsent frames. */
     public interface Source extends Shrinkable {
+        /** Returns the shares of the member that uses this transport. */
         MemoryShares shares();
 
         /** Lets the member receive {@code bytes} at a time, whatever the budget allows. */

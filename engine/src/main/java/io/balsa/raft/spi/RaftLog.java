@@ -27,7 +27,10 @@ public interface RaftLog extends AutoCloseable {
      * see {@link Timed}.
      */
     byte TIME = 3;
-    /** The kind of an entry that opens a client session, or carries a command of one. It needs level 2. */
+    /**
+     * The kind of an entry that opens or closes a client session, carries a command of one, or enables the feed of
+     * committed commands. It needs at least {@code Levels.SESSIONS}.
+     */
     byte SESSION = 4;
     /** The upper limit of a command's length in any group: 2 MiB, less room for a header. */
     int MAX_COMMAND_BYTES = (2 << 20) - 64;
@@ -196,7 +199,7 @@ public interface RaftLog extends AutoCloseable {
     /**
      * Ends the batch, and writes and forces it on the calling thread if the log's own thread still sleeps. That saves
      * two wake-ups. It is the one method that waits for the disk. It throws nothing: {@link #pollPersisted} reports the
-     * outcome.
+     * outcome. By default it only calls {@code endBatch}.
      *
      * @param beforeWait runs just before the disk I/O, and only if this thread does the I/O. From then on another
      *     thread may take over the loop and call this log, while this call continues

@@ -53,7 +53,8 @@ public interface SnapshotStore {
     Snapshot save(long index, long term, long stateHash, SortedSet<Integer> members, StateMachine.View view);
 
     /**
-     * Saves a snapshot with the membership from the log. Needs {@link Storage#newestLevel} 2.
+     * Saves a snapshot with the membership from the log. By default it throws {@code UnsupportedOperationException}, so
+     * a storage whose {@code newestLevel()} is 2 or more must override it.
      *
      * @param members as of entry {@code index}
      */
@@ -96,7 +97,7 @@ public interface SnapshotStore {
 
     /**
      * Deletes the snapshots up to {@code index}, since a durable {@link StateMark} covers them. The thread that saves
-     * calls it. A store that keeps them only takes more room.
+     * calls it. A store that keeps them only takes more room. By default it deletes nothing.
      */
     default void discardUpTo(long index) {
     }

@@ -72,8 +72,8 @@ public interface StateMachine<R extends @Nullable Object> {
     }
 
     /**
-     * Returns a few words that identify a command, for the message of a node that stops because the command threw.
-     * They appear in logs and in the status, so they should hold no secret.
+     * Returns a few words that identify a command, for the message of a node that stops because the command threw. They
+     * appear in logs and in the status, so they should hold no secret. By default they give only the command's length.
      */
     default String describe(DirectBuffer command, int offset, int length) {
         return length + " bytes";
@@ -94,7 +94,8 @@ public interface StateMachine<R extends @Nullable Object> {
     /**
      * Replaces the whole state by the one that some member's view wrote: nothing of the present state may be left.
      * Where others read the state meanwhile, they must see the old one or the new one, never half of it. The node calls
-     * this method under the same rules as {@link #apply}, and it may be slow.
+     * this method under the same rules as {@link #apply}, and it may be slow. By default it throws
+     * {@code UnsupportedOperationException}.
      *
      * @param state what {@link View#writeTo} wrote, to its end; closed by the caller
      * @throws IOException or anything else stops this node, since its state may be incomplete
@@ -105,7 +106,7 @@ public interface StateMachine<R extends @Nullable Object> {
 
     /**
      * Restores the state; the node calls this in place of {@link #restore}. Only a state machine that reads snapshots
-     * of a lossy format overrides it.
+     * of a lossy format overrides it. By default it calls {@code restore}, and returns empty.
      *
      * @return a sentence that names what this snapshot may have lost when it was written: the node then warns, and does
      *     not stop, if the state contradicts the snapshot's {@link #stateHash()}; empty for a whole snapshot

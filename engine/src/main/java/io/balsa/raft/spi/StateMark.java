@@ -34,7 +34,8 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
     private static final int FIXED_BYTES = 8 * Long.BYTES + 4 * Integer.BYTES;
 
     /**
-     * Opens {@code state} and returns the mark of its last checkpoint, or empty if it has none.
+     * Opens {@code state} and returns the mark of its last checkpoint, or empty if it has none. Opening drops the
+     * uncommitted changes of {@code state}.
      *
      * @throws StorageException when the state cannot be opened
      * @throws RaftException as {@link #decode} does
@@ -70,6 +71,7 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
             in.getLong(), in.getLong(), members(in), new UnsafeBuffer(bytes, in.position(), end - in.position()));
     }
 
+    /** Consumes the index, length and bytes of the membership. Returns empty if that length is 0. */
     private static Optional<Membership.Entry> members(ByteBuffer in) {
         final long index = in.getLong();
         final int length = in.getInt();
@@ -102,7 +104,7 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
     }
 
     /**
-     * Refuses the state of another member.
+     * Refuses the state of another member. It does not compare {@code storeId}.
      *
      * @throws RaftException when the cluster or the node differs
      */

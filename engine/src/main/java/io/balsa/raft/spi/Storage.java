@@ -3,7 +3,12 @@ package io.balsa.raft.spi;
 import java.util.Optional;
 import java.util.Set;
 
-/** Holds all durable state of one node, as one locked directory. */
+/**
+ * Holds all durable state of one node, as one locked directory.
+ *
+ * <p>To <i>found</i> a group is to start it for the first time, and its <i>founders</i> are the members that it starts
+ * with. The default methods store and check nothing.
+ */
 public interface Storage extends AutoCloseable {
     /** The {@link #groupName()} of a group that was given none. */
     String DEFAULT_GROUP_NAME = "balsa";

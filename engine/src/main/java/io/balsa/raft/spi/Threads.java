@@ -16,7 +16,8 @@ public final class Threads {
     }
 
     /**
-     * Starts a task on a thread of the program's factory, and returns the thread once it runs the task.
+     * Starts a task on a thread of the program's factory, and returns the thread once it runs the task. The thread gets
+     * {@code name}, and has ten seconds to reach the task.
      *
      * @throws RaftException when the factory or its thread fails; the task then never runs
      */
@@ -58,7 +59,8 @@ public final class Threads {
 
     /**
      * Runs {@code task} with the calling thread's interrupt flag cleared, and restores the flag afterwards. With the
-     * flag set, the task's first use of a file channel would close that channel.
+     * flag set, the task's first use of a file channel would close that channel. An interrupt that arrives while the
+     * task runs still reaches it.
      */
     public static <T> T uninterrupted(Supplier<T> task) {
         final boolean interrupted = Thread.interrupted();

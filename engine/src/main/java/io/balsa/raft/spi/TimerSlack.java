@@ -14,7 +14,7 @@ public final class TimerSlack {
     private TimerSlack() {
     }
 
-    /** Asks for the least slack for the calling platform thread. */
+    /** Asks for the least slack for the calling platform thread. A failure is ignored silently. */
     public static void lower() {
         try {
             // thread-self must be resolved first: the file is opened by whatever thread the name then means

@@ -64,7 +64,8 @@ public final class Trees {
     }
 
     /**
-     * Deletes one entry of a folder as {@link #delete} does, where the folder must be no link either.
+     * Deletes one entry of a folder as {@link #delete} does, where the folder must be no link either. A missing entry
+     * is no failure.
      *
      * @throws IOException also when the folder is missing, or is a link or a file
      */
@@ -85,7 +86,11 @@ public final class Trees {
         }
     }
 
-    /** Returns whether an entry exists and belongs to this account, which may have no name in a container. */
+    /**
+     * Returns whether an entry exists and belongs to this account, which may have no name in a container. Unless the
+     * entry has the owner of {@code /proc/self}, this creates and deletes a probe file beside it. An I/O failure gives
+     * false.
+     */
     public static boolean isOwn(Path entry) {
         try {
             final UserPrincipal owner = Files.getOwner(entry, NOFOLLOW_LINKS);
@@ -110,6 +115,10 @@ public final class Trees {
         }
     }
 
+    /**
+     * Deletes the entries of {@code folder} that {@code which} accepts, with all that is in them, and keeps the folder.
+     * {@code seen} holds the folder's attributes from before it is opened.
+     */
     private static void empty(Path folder, BasicFileAttributes seen, DirectoryStream.Filter<Path> which)
         throws IOException {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder.resolve(ITSELF), which)) {
@@ -121,6 +130,10 @@ public final class Trees {
         }
     }
 
+    /**
+     * Deletes the entries of {@code open}, whose path is {@code folder}. It throws first if {@code open} is another
+     * folder than the one that {@code seen} describes, or if {@code depth} exceeds {@code MAX_DEPTH}.
+     */
     private static void empty(SecureDirectoryStream<Path> open, Path folder, BasicFileAttributes seen, int depth)
         throws IOException {
         if (!Objects.equals(seen.fileKey(),
@@ -142,6 +155,10 @@ public final class Trees {
         });
     }
 
+    /**
+     * Deletes {@code entry}, with all that is in it, by its name within {@code open}. That folder lies {@code depth}
+     * below the top.
+     */
     private static void delete(SecureDirectoryStream<Path> open, Path entry, int depth) throws IOException {
         final Path name = entry.getFileName();
         final BasicFileAttributes found =
@@ -171,6 +188,10 @@ public final class Trees {
         return named;
     }
 
+    /**
+     * Runs {@code deletion} for every entry, and only then throws the first failure. An entry that is gone is no
+     * failure.
+     */
     private static void deleteEach(DirectoryStream<Path> folder, Deletion deletion) throws IOException {
         final List<Path> entries = new ArrayList<>();
         try {

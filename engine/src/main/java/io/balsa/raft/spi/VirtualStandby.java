@@ -6,6 +6,9 @@ import java.util.concurrent.Executor;
  * Stands in for the standby thread where an agent runs in virtual time. The test kit passes one as the agent's
  * executor, and can then take the loop from a call of the state machine without a second thread.
  *
+ * <p>The <i>standby</i> thread takes over a node's loop while a slow call holds the loop's thread. The <i>agent</i>
+ * runs the node's duty cycles.
+ *
  * @hidden
  */
 @SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on a type

@@ -45,7 +45,9 @@ final class CborInput {
         return this;
     }
 
-    /** Consumes the next byte if it equals {@code value}, and returns whether it did. */
+    /**
+     * Consumes the next byte if it equals {@code value}, and returns whether it did. It throws at the end of the input.
+     */
     boolean skip(int value) {
         if (peek() != value) {
             return false;
@@ -112,6 +114,7 @@ final class CborInput {
         return (peek() & KIND) == Cbor.NEGATIVE ? ~head(Cbor.NEGATIVE, "a number") : head(Cbor.UNSIGNED, "a number");
     }
 
+    /** Reads a signed integer, and throws unless it lies between {@code lowest} and {@code highest}, inclusive. */
     long readLong(long lowest, long highest) {
         final long value = readLong();
         if (value < lowest || value > highest) {
@@ -126,6 +129,7 @@ final class CborInput {
         return bits(count);
     }
 
+    /** Reads a UTF-8 text, or a byte string as UTF-16, which is how a text with an unpaired surrogate is written. */
     String text() {
         if ((peek() & KIND) == Cbor.BYTES) {
             return ByteBuffer.wrap(bytes()).asCharBuffer().toString();
@@ -151,11 +155,12 @@ final class CborInput {
         return -1;
     }
 
-    /** Returns the name that was read just now. */
+    /** Returns the name that {@code name} has just read. Call it before any further read, which moves the position. */
     String lastName() {
         return new String(bytes, at - nameLength, nameLength, UTF_8);
     }
 
+    /** Throws if any byte is left in the whole input. On a stream it may block to find that out. */
     void requireEnd() {
         if (has(1)) {
             throw new IllegalArgumentException("bytes follow its end");
@@ -196,6 +201,7 @@ final class CborInput {
         return bits;
     }
 
+    /** Returns the next byte, unsigned, without consuming it. Throws at the end of the input. */
     private int peek() {
         require(1);
         return Byte.toUnsignedInt(bytes[at]);
@@ -207,6 +213,7 @@ final class CborInput {
         }
     }
 
+    /** Buffers {@code count} unread bytes, and throws if the input ends first. */
     private void require(int count) {
         if (!has(count)) {
             throw new IllegalArgumentException("the bytes end within a value");
@@ -215,7 +222,8 @@ final class CborInput {
 
     /**
      * Tries to buffer {@code count} unread bytes, and returns false if the input ends first. The buffer grows only as
-     * bytes arrive, so a corrupt length costs no memory.
+     * bytes arrive, so a corrupt length costs no memory. Reading from the stream moves the unread bytes to the front,
+     * which changes {@code at}.
      */
     private boolean has(int count) {
         if (limit - at >= count || stream == null) {

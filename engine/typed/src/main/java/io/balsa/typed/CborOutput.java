@@ -27,12 +27,18 @@ final class CborOutput {
         bytes = new byte[FIRST_BYTES];
     }
 
+    /**
+     * Writes to {@code stream} through a buffer of {@code bufferBytes}. The caller must call {@code flush} at the end.
+     */
     CborOutput(OutputStream stream, int bufferBytes) {
         this.stream = stream;
         bytes = new byte[bufferBytes];
     }
 
-    /** Empties the buffer for the next value, and replaces it if it has grown beyond {@code KEPT_BYTES}. */
+    /**
+     * Empties the buffer for the next value, and replaces it if it has grown beyond {@code KEPT_BYTES}. The effect of
+     * {@code trustConstructors} stays.
+     */
     void reset() {
         length = 0;
         depth = 0;
@@ -49,7 +55,10 @@ final class CborOutput {
         bytes[length++] = (byte) value;
     }
 
-    /** Begins an array or a map, which {@link #end} closes. */
+    /**
+     * Begins an array or a map, which {@link #end} closes. {@code kind} is its opening byte. Nesting beyond
+     * {@code Cbor.MAX_DEPTH} throws {@code IllegalArgumentException}.
+     */
     void begin(int kind) {
         if (++depth > Cbor.MAX_DEPTH) {
             throw new IllegalArgumentException("its values are nested more than " + Cbor.MAX_DEPTH + " deep");
@@ -118,6 +127,7 @@ final class CborOutput {
         return Math.min(wanted, bytes.length - length);
     }
 
+    /** Returns whether {@code text} is free of unpaired surrogates, starting at the index {@code from}. */
     private static boolean isWellFormed(String text, int from) {
         int at = from;
         while (at < text.length()) {
@@ -136,6 +146,7 @@ final class CborOutput {
         putAll(content);
     }
 
+    /** Writes {@code content} as it is, without a CBOR head. */
     void putAll(byte[] content) {
         if (content.length <= bytes.length - length) {
             System.arraycopy(content, 0, bytes, length, content.length);
@@ -170,7 +181,7 @@ final class CborOutput {
         }
     }
 
-    /** Passes what is buffered to the stream, if there is one. */
+    /** Passes what is buffered to the stream, if there is one. It does not flush the stream itself. */
     void flush() {
         if (stream != null) {
             try {
@@ -182,6 +193,7 @@ final class CborOutput {
         }
     }
 
+    /** Returns a copy of the buffered bytes. With a stream, those that were passed on are missing. */
     byte[] toByteArray() {
         return Arrays.copyOf(bytes, length);
     }

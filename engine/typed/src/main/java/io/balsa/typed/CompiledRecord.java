@@ -85,7 +85,10 @@ final class CompiledRecord {
             methodType(Object.class, target.type().parameterType(0)), new int[1 + suppliers.length]);
     }
 
-    /** Joins the steps in a balanced tree, since the JIT inlines only to a fixed depth. */
+    /**
+     * Joins the steps in a balanced tree, since the JIT inlines only to a fixed depth. It covers the non-empty range
+     * from {@code from} to just before {@code to}, and {@code pair} combines an earlier step with a later one.
+     */
     private static MethodHandle join(MethodHandle[] steps, int from, int to, BinaryOperator<MethodHandle> pair) {
         final int middle = (from + to) >>> 1;
         return to - from == 1 ? steps[from]
@@ -128,6 +131,9 @@ final class CompiledRecord {
         }
     }
 
+    /**
+     * Throws {@code failure} unchanged, even if it is checked. The return type only lets callers write {@code throw}.
+     */
     private static AssertionError rethrow(Throwable failure) {
         LangUtil.rethrowUnchecked(failure);
         return new AssertionError(failure);

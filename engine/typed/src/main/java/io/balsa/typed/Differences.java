@@ -22,8 +22,10 @@ final class Differences {
     }
 
     /**
-     * Returns the name of the first innermost component in which two values differ, or null when they are equal. A null
-     * optional may come back empty, as both forms store it.
+     * Returns the name of the first innermost component in which two values differ, or null when they are equal. Null
+     * in {@code one} matches an empty optional in {@code other}, since a null optional is stored as empty; the reverse
+     * is a difference. Collections are compared in iteration order, whatever their classes. A set matches only a set,
+     * and may have another order if {@code equals} holds.
      *
      * @param place the name to return if the difference lies in no record component
      */
@@ -53,6 +55,7 @@ final class Differences {
         return Objects.deepEquals(one, other) ? null : place;
     }
 
+    /** Returns the name of the first innermost component in which two records of one class differ, or null. */
     private static @Nullable String inRecords(Object one, Object other) {
         final RecordParts parts = RecordParts.of(one.getClass());
         for (int place = 0; place < parts.count(); place++) {
@@ -64,6 +67,7 @@ final class Differences {
         return null;
     }
 
+    /** Compares the key sets and then the values of each key, and returns the difference as {@code first} does. */
     private static @Nullable String inMaps(Map<?, ?> these, Map<?, ?> those, String place) {
         final String inKeys = first(these.keySet(), those.keySet(), place);
         if (inKeys != null) {
@@ -82,6 +86,7 @@ final class Differences {
         return null;
     }
 
+    /** Compares the elements in iteration order, as {@code first} does. Returns {@code place} if the sizes differ. */
     private static @Nullable String inOrder(Collection<?> these, Collection<?> those, String place) {
         if (these.size() != those.size()) {
             return place;

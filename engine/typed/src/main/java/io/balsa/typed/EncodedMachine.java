@@ -21,7 +21,9 @@ import org.agrona.DirectBuffer;
 
 /**
  * Adapts a {@link TypedMachine} to the engine's {@link StateMachine}: it decodes commands, and encodes replies and
- * snapshots. The group's level selects which of the two forms of {@link RecordCodec} it writes.
+ * snapshots. The group's level selects which of the two forms of {@link RecordCodec} it writes. From the feature level
+ * {@code Levels.EXACT_RECORDS} on, that is the <i>exact form</i>; below it, the <i>former form</i>, which may lose
+ * values. Until {@code onLevel} is called it writes the exact form.
  */
 class EncodedMachine<C, R, S> implements StateMachine<R> {
     private static final System.Logger LOGGER = GuardedLogger.of(TypedNode.class);
@@ -85,7 +87,10 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return Codec.of(this::encodeReply, codecs.replies::decode);
     }
 
-    /** Records the group's level, and warns once if the form of that level may lose values of the declared types. */
+    /**
+     * Records the group's level, and warns once if the form of that level may lose values of the declared types. It
+     * warns only with {@code keepsToLevel}, and never below {@code Levels.SESSIONS}.
+     */
     @Override
     public void onLevel(int newLevel) {
         level = newLevel;
@@ -115,11 +120,13 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return machine.apply(index, decode(command, offset, length, commandReader));
     }
 
+    /** Returns the whole {@code toString()} of the decoded command, and throws if the bytes do not decode. */
     @Override
     public String describe(DirectBuffer command, int offset, int length) {
         return String.valueOf(decode(command, offset, length, new CborInput()));
     }
 
+    /** Decodes a command in place with {@code reader} if an array backs the buffer, and otherwise from a copy. */
     private C decode(DirectBuffer command, int offset, int length, CborInput reader) {
         final byte[] array = command.byteArray();
         if (array != null) {
@@ -130,7 +137,10 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return codecs.commands.decode(bytes);
     }
 
-    /** Encodes {@code reply} for the session's cache. It rethrows each failure, and logs the first one. */
+    /**
+     * Encodes {@code reply} for the session's cache, in the form that {@code level} and {@code keepsToLevel} select. It
+     * throws each failure, and logs the first {@code IllegalArgumentException}.
+     */
     private byte[] encodeReply(R reply) {
         try {
             if (level >= Levels.EXACT_RECORDS) {
@@ -162,6 +172,11 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return machine instanceof OnDisk disk ? Optional.of(disk) : Optional.empty();
     }
 
+    /**
+     * Returns a view that encodes {@code machine.snapshot()} for the present level, or the own view of a
+     * {@code TypedOnDisk}. A state that cannot be encoded fails only when the view is written, with a
+     * {@code StorageException}.
+     */
     @Override
     public Optional<View> freeze() {
         if (machine instanceof TypedOnDisk<?, ?> streamed) {
@@ -197,6 +212,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         codecs.states.writeExact(state, out);
     }
 
+    /** Decodes a state in either form, and restores it. A {@code TypedOnDisk} reads the stream itself. */
     @Override
     public void restore(InputStream state) throws IOException {
         if (machine instanceof TypedOnDisk<?, ?> streamed) {
@@ -206,6 +222,10 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         }
     }
 
+    /**
+     * Restores the state, and names what a snapshot in the former form may have lost. It reports losses only with
+     * {@code keepsToLevel} and below {@code Levels.EXACT_RECORDS}, and never for a {@code TypedOnDisk}.
+     */
     @Override
     public Optional<String> restoreWithLosses(InputStream state) throws IOException {
         if (machine instanceof TypedOnDisk) {

@@ -27,6 +27,9 @@ import org.agrona.DirectBuffer;
  * Applies the command of a session to the program's state machine, unless it was applied before. A snapshot consists of
  * the magic bytes {@link #MARK}, the {@link SessionTable} and the state machine's state. While the table is in its
  * initial state, the first two are left out.
+ *
+ * <p>An entry's {@code origin} and {@code ticket} identify the submission that waits for it. The <i>feed</i> gives
+ * consumers the committed commands, so it must know which of them had no effect.
  */
 public class SessionMachine<R> implements StateMachine<R> {
     private static final byte[] MARK = HexFormat.of().parseHex("8942616c736153657373696f6e730d0a");
@@ -100,7 +103,10 @@ public class SessionMachine<R> implements StateMachine<R> {
         return budget.read();
     }
 
-    /** Keeps the replies within a host's budget, unless the program has set a bound of its own. */
+    /**
+     * Keeps the replies within a host's budget, unless the program has set a bound of its own. A bound that equals the
+     * default counts as not set.
+     */
     public void shareReplies(MemoryBudget.Share share) {
         if (limits.replyBytes() == SessionLimits.DEFAULT.replyBytes()) {
             budget.borrowFrom(share);
@@ -125,18 +131,21 @@ public class SessionMachine<R> implements StateMachine<R> {
         return inUse;
     }
 
+    /** Passes a command without a session straight to the state machine, with no check for duplicates. */
     @Override
     public R apply(long index, long term, DirectBuffer command, int offset, int length) {
         return machine.apply(index, term, command, offset, length);
     }
 
+    /** Applies a session entry, and returns the answer, which the next entry overwrites. */
     public Answer apply(long index, long term, SessionEntry entry) {
         return apply(index, term, entry, false);
     }
 
     /**
      * Applies a session entry, and returns the reused answer. With {@code passesOver}, a command is kept from the state
-     * machine but uses up its sequence, as if its reply were lost.
+     * machine but uses up its sequence, as if its reply were lost. From {@code Levels.CLOSED_SESSIONS} on, a table that
+     * is left without sessions returns to the default limits.
      */
     public Answer apply(long index, long term, SessionEntry entry, boolean passesOver) {
         if (!inUse) { // a volatile write costs a fence
@@ -154,7 +163,10 @@ public class SessionMachine<R> implements StateMachine<R> {
         return answer.set(entry.origin(), entry.ticket(), outcome);
     }
 
-    /** Returns the result of {@link #applyOnce}, and records for the feed whether the command took effect. */
+    /**
+     * Returns the result of {@link #applyOnce}, and records for the feed whether the command took effect. An ordered
+     * command also switches the table to the expiry rule for streams, even if it has no effect.
+     */
     private SubmitOutcome<R> applyCommand(long index, long term, SessionEntry entry, boolean passesOver) {
         if (entry.isOrdered()) {
             table.noteStream();
@@ -192,14 +204,19 @@ public class SessionMachine<R> implements StateMachine<R> {
         return table.skipped().contains(index);
     }
 
-    /** Returns a copy of {@link #hasSkipped} as of now, which is safe to use while later entries are applied. */
+    /**
+     * Returns a copy of {@link #hasSkipped} as of now, which is safe to use while later entries are applied. It is
+     * always false if the feed is not enabled.
+     */
     public LongPredicate copyOfSkipped() {
         return table.skipped() == null ? index -> false : table.skipped().copy()::contains;
     }
 
     /**
      * Applies the command, leaves its reply in {@link #answer}, and returns null. If the command is a duplicate, is out
-     * of order, is passed over or has no session, it returns the outcome without applying it.
+     * of order, is passed over or has no session, it returns the outcome without applying it. The session keeps the
+     * encoded reply, which may make sessions expire. A command that is out of order gets {@code Unknown(TIMEOUT)}, and
+     * its sequence stays unused.
      */
     private SubmitOutcome<R> applyOnce(long index, long term, SessionEntry entry, boolean passesOver) {
         final long sequence = entry.sequence();
@@ -271,6 +288,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         return table.isEmpty() ? hash : StateHash.of(hash, table.digest());
     }
 
+    /** Returns the digest of the state and the sessions. It covers the sessions even if the state has no digest. */
     @Override
     public long stateHash() {
         return withSessions(machine.stateHash());
@@ -292,6 +310,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         return machine.describe(command, offset, length);
     }
 
+    /** Freezes the sessions and the state together. Returns empty if the state machine takes no snapshots. */
     @Override
     public Optional<View> freeze() {
         final boolean hasSessions = !table.isAsNew();
@@ -320,6 +339,10 @@ public class SessionMachine<R> implements StateMachine<R> {
         return machine.onDisk();
     }
 
+    /**
+     * Writes {@code header} and then {@code state}. Without sessions, it omits the header unless the state begins with
+     * {@code MARK}.
+     */
     private record WithSessions(View header, boolean hasSessions, View state, ReplyBudget budget) implements View {
         @Override
         public void writeTo(OutputStream out) throws IOException {
@@ -355,7 +378,10 @@ public class SessionMachine<R> implements StateMachine<R> {
         return machine.restoreWithLosses(restoreSessions(state));
     }
 
-    /** Replaces the session table with the snapshot's, and returns the rest of the stream for the state machine. */
+    /**
+     * Replaces the session table with the snapshot's, and returns the rest of the stream for the state machine. A
+     * snapshot that does not begin with {@code MARK} gives an empty table.
+     */
     public InputStream restoreSessions(InputStream state) throws IOException {
         final PushbackInputStream in = new PushbackInputStream(state, MARK.length);
         final byte[] first = in.readNBytes(MARK.length);

@@ -32,6 +32,9 @@ import io.balsa.raft.spi.StateMachine;
  * member keeps as many as it has room for.
  *
  * <p>A freeze copies one array of references. A session that a freeze has seen stays as it is: its next use copies it.
+ *
+ * <p>A <i>stream</i> is a session whose commands are applied in the order of their sequences. The <i>feed</i> gives
+ * consumers the committed commands. The {@code origin} and {@code ticket} of a request are the same in all its copies.
  */
 final class SessionTable {
     private static final int VERSION = 1;
@@ -92,6 +95,7 @@ final class SessionTable {
             this.firstUnanswered = firstUnanswered;
         }
 
+        /** Returns the lowest sequence whose reply the client may still ask for. */
         long firstUnanswered() {
             return firstUnanswered;
         }
@@ -148,7 +152,7 @@ final class SessionTable {
         }
     }
 
-    /** Notes an ordered command, which only a group of level 5 writes. */
+    /** Notes an ordered command, which changes the table's expiry rule, digest and snapshot version for good. */
     void noteStream() {
         hasStreams = true;
     }
@@ -177,7 +181,8 @@ final class SessionTable {
 
     /**
      * Returns the positive id of this request's session, and opens it if needed. The id depends on the index, so a late
-     * copy of the request cannot revive a session that has expired or is closed.
+     * copy of the request cannot revive a session that has expired or is closed. When a session opens,
+     * {@code newLimits} become the limits of the whole table, and other sessions may expire.
      */
     long open(long index, long origin, long ticket, SessionLimits newLimits) {
         final long opener = StateHash.of(origin, ticket);
@@ -204,7 +209,8 @@ final class SessionTable {
 
     /**
      * Returns session {@code id}, or null if it is not open. Records its use at {@code index}, and discards its replies
-     * below {@code firstUnanswered}.
+     * below {@code firstUnanswered}. The result may be a copy that replaces a frozen session, so earlier references to
+     * it are stale.
      */
     Session use(long id, long firstUnanswered, long index) {
         final Session found = newest != null && newest.id == id ? newest : sessions.get(id);
@@ -241,6 +247,7 @@ final class SessionTable {
         expire();
     }
 
+    /** Registers a session without replies as the most recently used one. The caller enforces the limits. */
     private void add(Session session) {
         session.place = packed.size();
         session.freezes = freezes;
@@ -251,7 +258,10 @@ final class SessionTable {
         sum += session.digest();
     }
 
-    /** Evicts sessions until the numbers of sessions and replies are within {@code limits}. Time plays no part. */
+    /**
+     * Evicts sessions until the numbers of sessions and replies are within {@code limits}. Time plays no part. If there
+     * are too many sessions, the least recently used go first.
+     */
     private void expire() {
         while (sessions.size() > limits.sessions()) {
             remove(sessions.firstEntry().getValue());
@@ -302,6 +312,7 @@ final class SessionTable {
         }
     }
 
+    /** Returns the digest of the sessions, the limits, {@code skipped} and {@code hasStreams}, in constant time. */
     long digest() {
         final long ofSessions = StateHash.of(sum, StateHash.of(limits.sessions(), limits.replies()));
         final long withFeed = skipped == null ? ofSessions : StateHash.of(ofSessions, skipped.digest());
@@ -383,12 +394,14 @@ final class SessionTable {
         return new SessionLimits(mostSessions, mostReplies);
     }
 
+    /** Throws unless {@code holds}. The message says that the table has {@code damage}. */
     private static void require(boolean holds, String damage) throws IOException {
         if (!holds) {
             throw new IOException("its table of sessions has " + damage);
         }
     }
 
+    /** Reads a reply's length and bytes. Returns null for a null reply, and {@code Reply.LOST} for a lost one. */
     private static byte[] readBytes(DataInputStream in) throws IOException {
         final int length = in.readInt();
         if (length == NULL) {

@@ -39,7 +39,7 @@ final class SkippedCommands {
         this.knownFrom = knownFrom;
     }
 
-    /** Returns the index after which the record is complete. */
+    /** Returns the index after which the record is complete. It rises whenever the oldest range is forgotten. */
     long knownFrom() {
         return knownFrom;
     }
@@ -78,7 +78,10 @@ final class SkippedCommands {
         isSkipping = end == OPEN;
     }
 
-    /** Returns whether the command at {@code index} had no effect. The index must exceed {@link #knownFrom}. */
+    /**
+     * Returns whether the command at {@code index} had no effect. The index must exceed {@link #knownFrom}. The result
+     * is meaningful only for a session's command: it is true for any other entry within a range, too.
+     */
     boolean contains(long index) {
         int low = 0;
         int high = count;

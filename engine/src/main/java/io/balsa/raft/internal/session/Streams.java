@@ -20,6 +20,9 @@ import io.balsa.raft.spi.Levels;
 /**
  * Runs the streams of this member's callers over {@link Submissions}. Only the loop thread calls a method, unless its
  * comment says otherwise.
+ *
+ * <p>A <i>stream</i> submits commands in a session of its own, and the group applies them in order. An <i>attempt</i>
+ * is one submission of such a command.
  */
 public final class Streams {
     /** {@link Submissions} repeats an attempt over losses and new leaders, until its stream cancels it. */
@@ -51,7 +54,10 @@ public final class Streams {
         maxCommandBytes = config.maxCommandBytes() - SessionEntry.COMMAND_HEADER;
     }
 
-    /** Returns a new stream, which the loop runs until it has ended. Any thread may call it. */
+    /**
+     * Returns a new stream, which the loop runs until it has ended. Any thread may call it. After {@code stop}, the new
+     * stream is stopped at once.
+     */
     public <R> StreamAgent<R> open() {
         final StreamAgent<R> stream = new StreamAgent<>(new OwnRoute<>(), window(), maxCommandBytes);
         opened.post(stream);
@@ -63,7 +69,10 @@ public final class Streams {
         return Math.clamp(submissions.shareOfReplies(), 1, StreamAgent.WINDOW);
     }
 
-    /** Runs each stream once, and returns the work count. It must precede {@link Submissions#doWork} in a cycle. */
+    /**
+     * Runs each stream once, and returns the work count. It must precede {@link Submissions#doWork} in a cycle. It
+     * stops the streams if this member is out of its group, and closes them after {@code refuseMore}.
+     */
     public int doWork(long nowNs) {
         cycleNs = nowNs;
         opened.drainTo(running);
@@ -104,8 +113,8 @@ public final class Streams {
     }
 
     /**
-     * Returns whether all streams have ended and closed their sessions. It waits for the sessions only while there is a
-     * leader, and for {@code leaveNs} at most.
+     * Returns whether all streams have ended and closed their sessions, without blocking. Sessions that are still open
+     * are ignored while there is no leader, and once {@code leaveNs} has passed since {@code activeNs}.
      */
     public boolean haveEnded() {
         return opened.isEmpty() && active == 0
@@ -124,6 +133,11 @@ public final class Streams {
         /** The highest sequence that has had an attempt. Sequences go on from one session to the next. */
         private long lastSequence;
 
+        /**
+         * Requests a session if the group's feature level allows ordered commands. Otherwise rejects at once: with
+         * {@code NO_LEADER} while that level may still come, so that the stream asks again, and else with
+         * {@code NOT_UPGRADED}.
+         */
         @Override
         public CompletableFuture<SubmitOutcome<Long>> openSession() {
             return switch (level.poll(cycleNs)) {
@@ -152,6 +166,11 @@ public final class Streams {
             return SessionEntry.COMMAND_HEADER;
         }
 
+        /**
+         * Submits an attempt without a timeout. The first attempt at a sequence writes its header into the front of
+         * {@code bytes}, and later ones copy the array. Once answered, the returned object may be reused for another
+         * command.
+         */
         @Override
         public StreamAgent.Attempt send(CommandId id, byte[] bytes, StreamAgent.Receiver<R> receiver) {
             final Submission<R> attempt = submissions.blankAttempt();

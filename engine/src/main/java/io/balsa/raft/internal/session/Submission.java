@@ -22,6 +22,9 @@ import io.balsa.raft.spi.Levels;
 /**
  * Holds one submitted command, or one request about a session or the feed. Only the loop writes the mutable fields,
  * except for {@code stage} and {@code waiter}.
+ *
+ * <p>An <i>attempt</i> is one submission of a command of an ordered stream. The member's <i>own session</i> carries the
+ * commands that come without an id. The <i>feed</i> gives consumers the committed commands.
  */
 public final class Submission<T> implements StreamAgent.Attempt {
     private static final int WAITING = 0;
@@ -66,7 +69,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
     long ticket;
     /** The member's own session when {@link #entry} was made. */
     long session;
-    /** The origin in its entry's header. */
+    /** The origin in its entry's header: the id of this run of the member, or the own session in a short header. */
     long origin;
     /** The entry reaches from {@link #entryStart} to the end of this array. */
     byte[] entry;
@@ -184,6 +187,10 @@ public final class Submission<T> implements StreamAgent.Attempt {
         return true;
     }
 
+    /**
+     * Drops the receiver of a stream's attempt, which is then done; an entry that was sent may still be applied. Has no
+     * effect on a submission with a future.
+     */
     @Override
     public void cancel() {
         receiver = null;
@@ -265,7 +272,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
 
     /**
      * Completes the submission as rejected with {@code ifUnsent}, or as unknown with {@code ifSent} if it was claimed
-     * for sending. An earlier outcome stays. Any thread may call it.
+     * for sending. An earlier outcome stays. Any thread may call it, but only the loop for a stream's attempt.
      */
     void abandon(SubmitOutcome.Reason ifUnsent, SubmitOutcome.Cause ifSent) {
         answer(leaveWaitingFor(WITHDRAWN) == SENT
@@ -295,7 +302,8 @@ public final class Submission<T> implements StreamAgent.Attempt {
 
     /**
      * Blocks until there is an outcome, and returns it. A timeout or an interrupt abandons the submission, and the
-     * interrupt flag stays set. If it times out unsent, {@code obstacle} supplies the reason.
+     * interrupt flag stays set. If it times out unsent, {@code obstacle} supplies the reason. The timeout counts from
+     * this call. Only one thread may wait, and only for a submission with a future.
      */
     public SubmitOutcome<T> await(Alarm alarm, Supplier<SubmitOutcome.Reason> obstacle) {
         waiter = Thread.currentThread(); // before the first check: the loop either sees it, or has answered

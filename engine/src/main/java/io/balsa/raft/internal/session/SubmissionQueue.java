@@ -49,12 +49,16 @@ final class SubmissionQueue {
         queue.post(submission);
     }
 
+    /** Completes {@code submission} as rejected, and counts it in the metrics. It frees no share of the bounds. */
     private void reject(Submission<?> submission, SubmitOutcome.Reason reason) {
         submission.answer(new SubmitOutcome.Rejected<>(reason));
         count(submission);
     }
 
-    /** Adds a submission's outcome to the metrics. */
+    /**
+     * Adds a submission's outcome to the metrics, if it has one. A submission that has bypassed this queue counts only
+     * if it is a command and was applied.
+     */
     void count(Submission<?> submission) {
         // A caller of the agent may have cancelled it. A stream repeats the attempts that fail.
         final SubmitOutcome<?> result = submission.result();

@@ -52,6 +52,9 @@ import org.agrona.collections.LongArrayQueue;
  *   <li>{@code unsent} is long enough to hold all pending submissions that are not sent, done or withdrawn.
  *   <li>{@code queue} still counts each early, held or pending submission that came through it.
  * </ol>
+ *
+ * <p>A <i>ticket</i> numbers an entry within this run of the member. The entry's <i>origin</i> names that run, or
+ * {@code ownSession} in a short header. A <i>level</i> is one of the group's feature {@code Levels}.
  */
 public final class Submissions {
     private static final long NO_SESSION = 0;
@@ -173,7 +176,8 @@ public final class Submissions {
 
     /**
      * Sends the request to close {@code ownSession}, without waiting for the outcome. Does nothing unless that session
-     * is open, another member leads, and the group's level can close sessions.
+     * is open, another member leads, and the group's level can close sessions. Then it forgets the session and
+     * runs {@code doWork} once, which may send other entries too.
      */
     public void closeOwnSession() {
         final Leadership known = leadership.get();
@@ -198,6 +202,7 @@ public final class Submissions {
 
     /**
      * Admits new submissions, and sends unsent ones as far as the route and the backlog allow. Returns the work count.
+     * After a change of the route, all pending entries are sent again.
      */
     public int doWork(long nowNs) {
         assert checkCounts();
@@ -268,7 +273,11 @@ public final class Submissions {
         return PER_CYCLE;
     }
 
-    /** Starts the timeout of a new submission, and then rejects it or makes it early, held or unsent. */
+    /**
+     * Starts the timeout of a new submission, and then rejects it or makes it early, held or unsent. It rejects with
+     * {@code NO_LEADER} if this member is out of its group, with {@code OVERLOADED} if the wait would be too long, and
+     * with {@code NOT_UPGRADED} a close that the group's level does not allow.
+     */
     private void admit(Submission<?> submission, long nowNs) {
         submission.takenNs = nowNs;
         if (route.isOut()) {
@@ -299,7 +308,10 @@ public final class Submissions {
             && Backlog.isTooLong(backlog.waitNs(sentCount(), unsent.size() + held.size()), submission.timeoutNs);
     }
 
-    /** Requests {@code ownSession} if held commands need it, and begins as many of them as the session has room for. */
+    /**
+     * Requests {@code ownSession} if held commands need it, and begins as many of them as the session has room for. It
+     * makes room by dropping the oldest {@code ownTickets} that are no longer pending.
+     */
     private void releaseHeld() {
         if (!held.isEmpty() && ownSession == NO_SESSION && opening == null) {
             opening = Submission.ofSession(ChronoUnit.FOREVER.getDuration());
@@ -313,7 +325,10 @@ public final class Submissions {
         }
     }
 
-    /** Gives {@code submission} a ticket, encodes its entry, and adds it to {@code pending} and {@code unsent}. */
+    /**
+     * Gives {@code submission} a ticket, encodes its entry, and adds it to {@code pending} and {@code unsent}. If a
+     * pending duplicate was sent, this one is claimed for sending at once, since that entry may answer it.
+     */
     private void begin(Submission<?> submission) {
         final long ticket = ++lastTicket;
         submission.ticket = ticket;
@@ -374,7 +389,8 @@ public final class Submissions {
 
     /**
      * Passes the entry to the route, unless the submission is done or cannot meet its timeout. Returns true if it can
-     * leave {@code unsent}, and false if the rest of its entry has to wait for room.
+     * leave {@code unsent}, and false if the rest of its entry has to wait for room. A submission that cannot meet its
+     * timeout is abandoned here. Sending a whole entry also claims its pending duplicates for sending.
      */
     private boolean send(Submission<?> submission, long nowNs) {
         if (nowNs - submission.takenNs > submission.timeoutNs) { // checkTimers removes it later
@@ -405,7 +421,9 @@ public final class Submissions {
 
     /**
      * Ends the submission that the leader has no memory for, since it would hold back later ones. The outcome is a
-     * rejection only if no copy can be in any log; otherwise it is unknown.
+     * rejection only if this member is that leader and no copy can be in any log; otherwise it is unknown. A refusal by
+     * another member may update {@code warningToLog}. Does nothing for {@code opening}, or for a ticket that is not
+     * pending.
      */
     public void refused(long itsOrigin, long ticket, int leaderId) {
         final Submission<?> submission = namedBy(itsOrigin, ticket);
@@ -425,8 +443,8 @@ public final class Submissions {
     }
 
     /**
-     * Returns the refusal to log a warning about, or null. It changes at most once in ten seconds. Any thread may call
-     * it.
+     * Returns the last recorded refusal, or null if there was none. Reading does not clear it, and it changes at most
+     * once in ten seconds. Any thread may call it.
      */
     public Refusal warningToLog() {
         return refusal;
@@ -438,8 +456,9 @@ public final class Submissions {
     }
 
     /**
-     * Returns the time at which to retry the unsent entries, or {@code Long.MAX_VALUE} if there are none. A transport
-     * that delivers earlier entries wakes the node sooner.
+     * Returns when to retry the entries in {@code unsent} or gathered in the route, or {@code Long.MAX_VALUE} if there
+     * are none. That is {@code nowNs}, or a quarter of a round trip later if the route is delivering and the backlog
+     * holds nothing back. A transport that delivers earlier entries wakes the node sooner.
      */
     public long dueNs(long nowNs) {
         if (unsent.isEmpty() && !route.hasGathered()) {
@@ -451,7 +470,9 @@ public final class Submissions {
 
     /**
      * Removes the submissions that are done or have timed out, and schedules overdue entries again, with exponential
-     * backoff. It is called once in a heartbeat interval.
+     * backoff. It is called once in a heartbeat interval. An overdue entry is repeated only once {@code appliedIndex}
+     * reaches its {@code backlogIndex}. The call also empties {@code blanks}, and drops {@code opening} if no held
+     * command needs it.
      */
     public void checkTimers(long nowNs, long appliedIndex) {
         blanks.clear();
@@ -487,7 +508,8 @@ public final class Submissions {
 
     /**
      * Returns whether {@code submission} is done or has timed out. If so, this method completes it and releases its
-     * room in {@code queue}, and the caller must remove it.
+     * room in {@code queue}, and the caller must remove it. An entry that was sent in full then counts in
+     * {@code abandoned}.
      */
     private boolean endIfOver(Submission<?> submission, long nowNs) {
         if (!submission.isDone() && nowNs - submission.takenNs < submission.timeoutNs) {
@@ -536,7 +558,7 @@ public final class Submissions {
 
     /**
      * Removes {@code submission} from {@code pending} and completes it, unless {@link #expired} moves it to a new
-     * session.
+     * session. The answer to {@code opening} sets {@code ownSession}, and a stream's attempt may go to {@code blanks}.
      */
     private void deliver(Submission<?> submission, SessionMachine.Answer answer) {
         pending.remove(submission);
@@ -563,7 +585,8 @@ public final class Submissions {
 
     /**
      * Handles a command whose entry found the own session expired. A member that saw every entry knows that the command
-     * was never applied, and holds it for a new session. If a snapshot may cover it, it ends with {@code unknown}.
+     * was never applied, and holds it for a new session. If a snapshot may cover it, it ends with {@code unknown}. In
+     * both cases {@code ownSession} is forgotten if it is still the expired one.
      */
     private void expired(Submission<?> submission, SubmitOutcome<?> unknown) {
         if (submission.session == ownSession) {
@@ -593,7 +616,10 @@ public final class Submissions {
         pending.forEach(submission -> submission.mayBeInSnapshot = true);
     }
 
-    /** Rejects new submissions, and completes all outstanding ones as stopped. */
+    /**
+     * Rejects new submissions, and completes all outstanding ones as stopped. It also closes this member's share of
+     * {@code alarm}, so call it only once.
+     */
     public void stop() {
         queue.stop();
         final Consumer<Submission<?>> abandon =

@@ -42,7 +42,8 @@ final class UnappliedCommands {
 
     /**
      * Records a command that is about to be appended at {@code index}, and forgets those up to {@code appliedIndex}.
-     * Returns false if a command with the same key is still unapplied.
+     * Returns false if a command with the same key is still unapplied. If {@code itsTerm} differs from the term of the
+     * last call, all earlier commands are forgotten first.
      */
     boolean add(long session, long sequence, long index, long itsTerm, long appliedIndex) {
         if (itsTerm != term) { // another leader may have replaced the entries
@@ -79,6 +80,7 @@ final class UnappliedCommands {
         }
     }
 
+    /** Adds {@code key} to the hash table and its queue, and returns true. Returns false if it is there already. */
     private boolean putIfAbsent(long key, long index) {
         return indexes.putIfAbsent(key, index) == ABSENT && keys.offerLong(key);
     }

@@ -48,7 +48,7 @@ public final class Alarm {
             }
         }
 
-        /** Ends the wait. */
+        /** Tells the alarm that the wait is over, so that it need not wake the thread. The waiting thread calls it. */
         public void leave() {
             if (thread != null) {
                 thread = null;
@@ -56,6 +56,7 @@ public final class Alarm {
         }
     }
 
+    /** Makes an alarm with a reference count of 1. Its thread starts only when a wait needs it. */
     public Alarm(ThreadFactory factory) {
         this.factory = factory;
     }
@@ -67,8 +68,9 @@ public final class Alarm {
     }
 
     /**
-     * Registers a wait of the calling thread of up to {@code timeoutNs}, without blocking. Platform threads and short
-     * waits get a sleeper that always sets a timer.
+     * Registers a wait of the calling thread of up to {@code timeoutNs}, and starts the alarm's thread if needed.
+     * Platform threads, waits below {@code LONG_WAIT_NS} and waits after the last {@code close} get a sleeper that
+     * always sets a timer.
      */
     public Sleeper enter(long timeoutNs) {
         if (!Thread.currentThread().isVirtual() || timeoutNs < LONG_WAIT_NS || closed) {
@@ -84,6 +86,9 @@ public final class Alarm {
         return sleeper;
     }
 
+    /**
+     * Starts the alarm's thread. If that throws an {@code Error}, wakes all sleepers, which then set their own timers.
+     */
     private void start() {
         try {
             final Thread thread = factory.newThread(this::run);
@@ -95,6 +100,7 @@ public final class Alarm {
         }
     }
 
+    /** Wakes the sleepers every {@code PERIOD_NS}, until a period passes without a new one or the alarm is closed. */
     private void run() {
         try {
             do {

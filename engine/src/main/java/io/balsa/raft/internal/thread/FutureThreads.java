@@ -79,7 +79,8 @@ public final class FutureThreads implements Executor {
 
     /**
      * Queues the task for a pooled thread, also after {@link #close}. Runs it on the calling thread only if no memory
-     * is left to queue it, or the pool has no thread and cannot start one.
+     * is left to queue it, or the pool has no thread and cannot start one. A node's thread that gathers its wake-ups
+     * wakes the pool only when it flushes them.
      */
     @Override
     public void execute(Runnable task) {
@@ -92,7 +93,10 @@ public final class FutureThreads implements Executor {
         NodeThread.callPool(dispatch);
     }
 
-    /** Ensures that a thread will take the queued tasks. Runs them here if the pool has none and cannot start one. */
+    /**
+     * Ensures that a thread will take the queued tasks. Runs them here if the pool has none and cannot start one. If no
+     * thread can start and all are busy, the tasks wait for one of those.
+     */
     private void dispatch() {
         while (!callThread()) {
             if (living.get() == 0) {
@@ -109,7 +113,10 @@ public final class FutureThreads implements Executor {
         }
     }
 
-    /** Wakes or starts a thread for the queued tasks, unless one is on its way. Returns false if the start failed. */
+    /**
+     * Wakes or starts a thread for the queued tasks, unless one is on its way. Returns false if the start failed. With
+     * an empty queue it does nothing, and returns true.
+     */
     public boolean callThread() {
         if (called.get() || tasks.isEmpty() || !called.compareAndSet(false, true)) {
             return true;
@@ -138,6 +145,10 @@ public final class FutureThreads implements Executor {
         }
     }
 
+    /**
+     * Runs one thread of the pool, which takes tasks, may stand guard, and waits for the next call. A task that throws
+     * ends the thread, and the remaining tasks are dispatched again.
+     */
     private void serve() {
         try {
             do {
@@ -154,12 +165,15 @@ public final class FutureThreads implements Executor {
         }
     }
 
-    /** Returns whether the queue is empty, and another thread besides the caller is free. */
+    /** Returns whether the pool is open, the queue is empty, and another thread besides the caller is free. */
     private boolean isSpare() {
         return !closed && tasks.isEmpty() && living.get() - busy.get() > 1;
     }
 
-    /** Runs tasks until the queue is empty, and returns their number. */
+    /**
+     * Runs tasks until the queue is empty, and returns their number. It first waits in {@code standBy}. Before each
+     * task, which may block, it calls another thread for the rest, unless a guard watches the queue.
+     */
     private long runTasks() {
         try {
             standBy();
@@ -224,7 +238,10 @@ public final class FutureThreads implements Executor {
         return Math.max(1, runnable) * stallNs;
     }
 
-    /** Waits until this idle thread is needed. Returns false if it should end instead. */
+    /**
+     * Waits until this idle thread is needed. Returns false if it should end instead: after {@code IDLE_SECONDS}, on an
+     * interrupt, or because the pool is closed.
+     */
     private boolean awaitCall() {
         if (!tasks.isEmpty() && called.compareAndSet(false, true)) {
             return true; // left to this thread while it was busy
@@ -249,6 +266,10 @@ public final class FutureThreads implements Executor {
         } while (!threads.isEmpty() && System.nanoTime() - deadlineNs < 0);
     }
 
+    /**
+     * Waits for {@code thread} for up to {@code POLL_NS}, but not past {@code deadlineNs}, and returns whether it has
+     * ended. A thread that is yet to start counts as alive.
+     */
     private static boolean hasEnded(Thread thread, long deadlineNs) {
         return thread.getState() != Thread.State.NEW
             && Threads.join(thread, Math.min(POLL_NS, deadlineNs - System.nanoTime()));

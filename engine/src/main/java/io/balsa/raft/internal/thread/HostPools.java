@@ -14,8 +14,12 @@ public final class HostPools {
     private static final long STALL_NS = 1_000_000;
     private static final long CHORE_STALL_NS = 5_000_000;
 
-    /** Runs the loop, and the visits beside it. Its threads are {@link NodeThread}s of this object. */
+    /**
+     * Runs the host's loop, and the members' duty cycles that run beside it. Its width is unbounded, and its threads
+     * are {@code NodeThread}s of this object.
+     */
     public final FutureThreads loops;
+    /** Forces the members' logs to disk. */
     public final FutureThreads forces;
     /** Prepares segments and checks files. */
     public final FutureThreads chores;
@@ -34,6 +38,10 @@ public final class HostPools {
         alarm = new Alarm(named(name + "-alarm-"));
     }
 
+    /**
+     * Returns an unstarted daemon thread, on which {@code NodeThread.leaveSharedLoop} reports that it belongs to a
+     * host.
+     */
     private Thread newLoopThread(String name, Runnable task) {
         final NodeThread thread = new NodeThread(this, name, task);
         thread.leaveSharedLoopBy(() -> {});

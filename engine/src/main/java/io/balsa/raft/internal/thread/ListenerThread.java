@@ -27,7 +27,10 @@ public final class ListenerThread {
         this.deliver = deliver;
     }
 
-    /** Schedules a run of {@code deliver}. Without a pool, the first call starts the thread. */
+    /**
+     * Schedules a run of {@code deliver}. Without a pool, the first call starts the thread. Signals that come before a
+     * run begins share that run. A signal after {@code end} still causes a run.
+     */
     public synchronized void signal() {
         isSignalled = true;
         if (isRunning) {
@@ -41,6 +44,10 @@ public final class ListenerThread {
         }
     }
 
+    /**
+     * Runs {@code deliver} after each signal. If {@code deliver} throws, {@code isRunning} stays set and nothing more
+     * is delivered.
+     */
     private void run() {
         thread = Thread.currentThread();
         while (awaitSignal()) {
@@ -74,7 +81,7 @@ public final class ListenerThread {
 
     /**
      * Waits for the deliveries to end, until {@code deadlineNs} of {@link System#nanoTime}. Returns at once if the
-     * listener itself calls.
+     * listener itself calls. Without a pool, call {@code end} first, since this waits for the thread itself.
      */
     public void awaitEnd(long deadlineNs) {
         final Thread last = thread;
@@ -88,6 +95,10 @@ public final class ListenerThread {
         }
     }
 
+    /**
+     * Waits until the pooled thread has left {@code run}, {@code deadlineNs} passes, or an interrupt comes, whose flag
+     * stays set.
+     */
     private synchronized void awaitReturn(long deadlineNs) {
         try {
             while (isRunning && deadlineNs - System.nanoTime() > 0) {

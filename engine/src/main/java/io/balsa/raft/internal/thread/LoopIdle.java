@@ -40,7 +40,9 @@ public final class LoopIdle {
     private long workedNs;
 
     /**
-     * Makes an idler that sleeps until it is woken, if both the log and the transport can wake it.
+     * Makes an idler that sleeps until it is woken, if both the log and the transport can wake it. The constructor
+     * registers {@code wake} with {@code log}, which returns whether it will call it. If either cannot wake the loop, a
+     * sleep lasts at most 0.5 ms, or 2 ms if {@code thrifty}.
      *
      * @param log     see {@link io.balsa.raft.spi.RaftLog#onProgress}
      * @param bell    see {@link Transport#bell}
@@ -75,7 +77,8 @@ public final class LoopIdle {
 
     /**
      * Sleeps for up to {@code restNs} after an idle cycle at {@code nowNs}, unless {@link #wake} was called since
-     * {@link #begin}. With an idle strategy, idles once by that strategy instead.
+     * {@link #begin}. With an idle strategy, idles once by that strategy instead. Before a sleep it clears the thread's
+     * interrupt flag.
      */
     public void rest(long nowNs, long restNs) {
         if (strategy.isPresent()) {

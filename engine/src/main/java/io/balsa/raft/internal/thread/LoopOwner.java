@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each step publishes what was written before it, hence the loop's state needs no lock, and what one call wrote the
  * next one sees, whatever threads make them. Calls come in batches: a call costs one compare-and-set, and waking the
  * watcher is paid once for the batch.
+ *
+ * <p>The <i>owner</i> is the thread that runs the node's loop at present. The <i>watcher</i> is a second thread, which
+ * polls for slow calls.
  */
 public final class LoopOwner {
     /** Means that the owner is in no call of the state machine. */
@@ -116,7 +119,10 @@ public final class LoopOwner {
         return Math.max(state.get(), FREE);
     }
 
-    /** Waits until a batch begins, if none is under way; at most for {@code timeoutNs}. */
+    /**
+     * Waits until a batch begins, if none is under way; at most for {@code timeoutNs}. It may return early without a
+     * batch.
+     */
     public void awaitCall(long timeoutNs) {
         resting = Thread.currentThread();
         if (!inBatch) {

@@ -34,7 +34,7 @@ public final class NodeLog {
     }
 
     /**
-     * Logs what ends the node.
+     * Logs what ends the node. Unlike the other methods it adds no name, so {@code message} must name the node.
      *
      * @param trace null where the message says all
      */

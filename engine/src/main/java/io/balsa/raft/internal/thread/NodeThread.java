@@ -44,7 +44,7 @@ public final class NodeThread {
     }
 
     /**
-     * Runs the task on a thread of this factory.
+     * Runs the task on a thread of {@code factory}, and waits until that thread has started.
      *
      * @throws io.balsa.raft.spi.RaftException when the factory fails; the task then never runs
      */
@@ -74,7 +74,7 @@ public final class NodeThread {
         return current() != null;
     }
 
-    /** Returns the calling thread, or null if it belongs to no node. */
+    /** Returns the wrapper of the calling thread, or null if that thread belongs to no node. */
     public static @Nullable NodeThread current() {
         final Thread current = Thread.currentThread();
         // A virtual thread is a caller, which would allocate a map for the thread-local lookup.
@@ -94,7 +94,8 @@ public final class NodeThread {
 
     /**
      * Passes a host's loop to another thread, if the calling thread runs it. The caller keeps its member, and may then
-     * wait for the disk without holding up other groups.
+     * wait for the disk without holding up other groups. On a host's thread it first calls {@code releaseWakeups}. A
+     * host runs members of many groups on one loop.
      *
      * @return whether the calling thread belongs to a host
      */
@@ -121,7 +122,8 @@ public final class NodeThread {
 
     /**
      * Ends {@link #enterUserCode}, and clears the interrupt flag. A flag that user code left set would end each park at
-     * once, and close the next file or socket that the thread uses.
+     * once, and close the next file or socket that the thread uses. Between {@code enterRun} and {@code leaveRun} the
+     * thread stays marked as in user code. The flag is cleared on any thread, even one without a node.
      */
     public static void leaveUserCode() {
         final NodeThread own = current();
@@ -144,7 +146,10 @@ public final class NodeThread {
         }
     }
 
-    /** Ends {@link #enterRun}, and stops deferring wake-ups without flushing them. */
+    /**
+     * Ends {@link #enterRun}, and stops deferring wake-ups without flushing them. On a node's thread it also leaves
+     * user code, which clears the interrupt flag.
+     */
     public static void leaveRun() {
         final NodeThread own = current();
         if (own != null) {
@@ -181,7 +186,10 @@ public final class NodeThread {
         }
     }
 
-    /** Runs {@code call}, which wakes a pool's thread: at once, or with the calling thread's deferred wake-ups. */
+    /**
+     * Runs {@code call}, which wakes a pool's thread: at once, or with the calling thread's deferred wake-ups. Only one
+     * pool's call can be deferred at a time, so that of a second pool runs at once.
+     */
     static void callPool(Runnable call) {
         final Wakeups gathering = gathering();
         if (gathering == null || !gathering.add(call)) {
@@ -199,7 +207,7 @@ public final class NodeThread {
         return inUserCode.get();
     }
 
-    /** Interrupts the program's code, if the thread is in it. */
+    /** Interrupts the program's code, if the thread is in it. Otherwise the interrupt is dropped. */
     public void interrupt() {
         synchronized (interrupts) {
             interrupting = true;
@@ -253,6 +261,7 @@ public final class NodeThread {
             .map(StackTraceElement::toString).findFirst().orElse("an unknown place");
     }
 
+    /** Runs the task if the program gives no factory. */
     private final class Own extends Thread {
         Own() {
             super(task, name);
@@ -262,11 +271,13 @@ public final class NodeThread {
             return NodeThread.this;
         }
 
+        /** Interrupts this thread only while it is in user code, whoever calls. */
         @Override
         public void interrupt() {
             NodeThread.this.interrupt();
         }
 
+        /** Interrupts this thread without the check for user code. */
         void setInterruptFlag() {
             super.interrupt();
         }

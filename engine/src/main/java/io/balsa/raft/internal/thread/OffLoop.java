@@ -20,7 +20,10 @@ public final class OffLoop {
         this.executor = executor;
     }
 
-    /** Runs the callbacks of the tasks that have finished, and returns their number. Only the loop calls it. */
+    /**
+     * Runs the callbacks of the tasks that have finished, and returns their number. Only the loop calls it. A lane's
+     * next task starts only once the result of its previous one is delivered here.
+     */
     public int deliver() {
         int delivered = 0;
         for (Runnable next = finished.poll(); next != null; next = finished.poll()) {
@@ -57,6 +60,10 @@ public final class OffLoop {
             next();
         }
 
+        /**
+         * Passes the oldest waiting task to {@code executor}, unless an earlier one is running or has an undelivered
+         * result.
+         */
         private void next() {
             if (!busy && !waiting.isEmpty()) {
                 busy = true;

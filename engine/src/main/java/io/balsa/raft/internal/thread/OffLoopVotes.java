@@ -29,6 +29,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
     private volatile boolean asked;
     private volatile boolean closed;
 
+    /** Wraps {@code store}, and makes an unstarted writer thread called {@code name}. */
     public OffLoopVotes(VoteStore store, Transport transport, String name) {
         this.store = store;
         this.transport = transport;
@@ -36,6 +37,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         writer = Thread.ofPlatform().name(name).daemon().unstarted(this::write);
     }
 
+    /** Starts the writer thread. A vote blocks while that thread is not running. */
     public void start() {
         writer.start();
     }
@@ -66,6 +68,11 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         store.demote(bootCounter);
     }
 
+    /**
+     * Hands the vote to the writer thread, and drives {@code transport} until the vote is durable, without a timeout.
+     * With {@code promote} the writer calls {@code store.promote} instead of {@code store.persist}. Its failure is
+     * thrown here.
+     */
     private void persist(long currentTerm, int candidateId, boolean promote) {
         term = currentTerm;
         votedFor = candidateId;

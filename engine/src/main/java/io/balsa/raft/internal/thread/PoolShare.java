@@ -8,7 +8,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs one group's tasks on a pool that groups share. The group has one place in the pool's queue at most, so a
- * thousand of its tasks that block delay another group's task no longer than one does.
+ * thousand of its tasks that block delay another group's task no longer than one does. The tasks may run concurrently,
+ * on several threads of the pool.
  */
 public final class PoolShare implements Executor {
     private static final int TASKS_PER_TURN = 64;
@@ -24,7 +25,10 @@ public final class PoolShare implements Executor {
         this.pool = pool;
     }
 
-    /** Queues the task for the pool. Runs it on the calling thread only if no memory is left to queue it. */
+    /**
+     * Queues the task for the pool. Runs it on the calling thread if no memory is left to queue it, or if {@code pool}
+     * itself falls back to that thread.
+     */
     @Override
     public void execute(Runnable task) {
         try {
@@ -43,7 +47,10 @@ public final class PoolShare implements Executor {
         }
     }
 
-    /** Runs up to {@code TASKS_PER_TURN} tasks on a thread of the pool. */
+    /**
+     * Runs up to {@code TASKS_PER_TURN} tasks on a thread of the pool. Before each task, which may block, it queues
+     * another turn for the remaining ones.
+     */
     private void turn() {
         isQueued.set(false);
         inTurn.add(Thread.currentThread());

@@ -57,7 +57,8 @@ final class QuickRuns {
 
     /**
      * Parks the caller as the guard while quick runs keep ending, and returns true; it must then check the queue.
-     * Returns false at once if no guard is needed.
+     * Returns false at once if {@code tickNs} is 0, the series is shorter than {@code SERIES}, or another thread is the
+     * guard.
      */
     boolean standGuard() {
         if (tickNs == 0 || series.get() < SERIES || !guard.compareAndSet(null, Thread.currentThread())) {

@@ -15,6 +15,7 @@ public final class SideTask implements Runnable {
         this.task = task;
     }
 
+    /** Runs the task on the calling thread, or returns at once if another call has begun it. */
     @Override
     public void run() {
         synchronized (this) {
@@ -35,12 +36,19 @@ public final class SideTask implements Runnable {
         }
     }
 
-    /** Waits up to {@code timeoutNs} for the task, and then interrupts it. Runs it here if it has not begun by then. */
+    /**
+     * Waits up to {@code timeoutNs} for the task, and then interrupts it. Runs it here if it has not begun by then. The
+     * interrupt takes effect only in user code, and the task may still be running when this method returns.
+     */
     public void finish(long timeoutNs) {
         awaitOrInterrupt(System.nanoTime() + timeoutNs);
         run();
     }
 
+    /**
+     * Waits uninterruptibly until the task ends or {@code deadlineNs} passes, and then interrupts {@code runner} if
+     * there is one. The caller's interrupt flag is preserved.
+     */
     private synchronized void awaitOrInterrupt(long deadlineNs) {
         boolean wasInterrupted = false;
         while (!hasEnded && System.nanoTime() - deadlineNs < 0) {

@@ -12,7 +12,11 @@ import io.balsa.raft.spi.RaftException;
 public record Stop(String reason, Throwable trace) {
     private static final int MAX_CHARS = 1_000;
 
-    /** Describes what a cycle of the loop has thrown. */
+    /**
+     * Describes what a cycle of the loop has thrown. Lack of memory gets advice. A plain {@code RaftException} gives
+     * its message, with its cause as the trace; its subclasses give only their message. Any other exception is its own
+     * trace.
+     */
     public static Stop because(Throwable thrown) {
         if (thrown instanceof OutOfMemoryError error) {
             return new Stop("this process is out of memory (" + oneLine(thrown) + "): this node stops; "
@@ -25,7 +29,10 @@ public record Stop(String reason, Throwable trace) {
         return new Stop(oneLine(thrown), thrown);
     }
 
-    /** Returns the first line of {@code thrown.toString()}, or the name of its class if that call throws. */
+    /**
+     * Returns the first line of {@code thrown.toString()}, or the name of its class if that call throws. The line is
+     * cut after {@code MAX_CHARS} characters.
+     */
     public static String oneLine(Throwable thrown) {
         try {
             return oneLine(thrown.toString());

@@ -26,6 +26,7 @@ public final class Wakeups {
 
     /**
      * Defers {@code call}, which wakes a pool. Returns false, and defers nothing, if another pool's call is pending.
+     * Adding the pending call again returns true, and it still runs only once.
      */
     @SuppressWarnings("ReferenceEquality") // each pool has one such object
     boolean add(Runnable call) {

@@ -15,7 +15,8 @@ public final class ElapsedTime {
 
     /**
      * Advances the state machine's date by {@link #dateAfter}, and then its time by {@code elapsedMs}. If the time is
-     * still 0 or no timer is set, the time also jumps forward to at least {@code earliestMs}.
+     * still 0 or no timer is set, the time also jumps forward to at least {@code earliestMs}. The true date lies
+     * between {@code earliestMs} and {@code latestMs}, and {@code index} is that of the log's time entry.
      */
     public static void tell(Timed machine, long index, long elapsedMs, long earliestMs, long latestMs) {
         final long dateMs = dateAfter(machine.date(), elapsedMs, earliestMs, latestMs);
@@ -29,7 +30,8 @@ public final class ElapsedTime {
 
     /**
      * Returns {@code dateMs + elapsedMs}, clamped between {@code earliestMs} and {@code latestMs}. A step back of at
-     * most {@code WAITS_MS} is not taken.
+     * most {@code WAITS_MS} is not taken. The result is then {@code dateMs}, even though that exceeds {@code latestMs}.
+     * It is never below {@code earliestMs}.
      */
     public static long dateAfter(long dateMs, long elapsedMs, long earliestMs, long latestMs) {
         final long runMs = Math.min(dateMs + elapsedMs, latestMs);
