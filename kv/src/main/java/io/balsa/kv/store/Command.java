@@ -12,7 +12,8 @@ import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.Levels;
 
 /**
- * Represents one operation on the store.
+ * Represents one operation on the store. A level is the version of the features that a group has committed to use; see
+ * {@code Levels}.
  *
  * @param arguments keys and values as {@link OpCode} says; never changed
  * @param number    what INCRBY adds, or the {@link Needs} of a command above level 1; see also {@link #allowing}
@@ -26,13 +27,16 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
      * Returns a CALL command for the {@code words} of a request, which begin with its name, and computes its
      * {@link Needs}.
      *
-     * @throws CommandException when the words are no such command
+     * @throws CommandException when the words are no such command, their count is wrong, or a key is too long
      */
     public static Command call(List<byte[]> words) {
         return new Command(OpCode.CALL, List.copyOf(words), Needs.of(words));
     }
 
-    /** Returns the name by which clients know this command. */
+    /**
+     * Returns the name by which clients know this command. That is EXEC for a transaction, EVAL for any effects, and
+     * BALSA.IF for a command with that prefix.
+     */
     public String name() {
         return switch (op) {
             case CALL -> CommandTable.name(arguments.getFirst());
@@ -93,11 +97,15 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
         return needs(Needs.LEADER_RUN);
     }
 
-    /** Tells whether this command is a read that a view can answer without the log. */
+    /**
+     * Tells whether this command is a read that a view can answer without the log. A transaction is none, nor is a read
+     * that needs the current time or a run at the leader.
+     */
     public boolean isLook() {
         return isRead() && op != OpCode.TRANSACTION && !needs(Needs.TIME | Needs.LEADER_RUN);
     }
 
+    /** Returns the first argument, which is the key only for a command of level 1. */
     byte[] key() {
         return arguments.get(0);
     }
@@ -118,7 +126,10 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
             + " arguments; make it several";
     }
 
-    /** Returns this command as the words of a RESP request, beginning with its name. */
+    /**
+     * Returns this command as the words of a RESP request, beginning with its name. A transaction begins with
+     * {@code Transaction.NAME} and effects begin with EFFECTS, unlike in {@code name()}.
+     */
     public List<byte[]> words() {
         if (op == OpCode.CALL) {
             return arguments;
@@ -132,6 +143,9 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
         return words;
     }
 
+    /**
+     * Tells whether this command needs no right to write. Such a command may still need the log; see {@code isLook}.
+     */
     public boolean isRead() {
         return switch (op) {
             case GET, EXISTS, STRLEN, MGET -> true;

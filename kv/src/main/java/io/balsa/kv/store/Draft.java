@@ -65,7 +65,12 @@ sealed class Draft implements Keyspace permits TracedDraft {
     private long elementsSeen;
     private long stringBytes;
 
-    /** Begins the draft of the entry at {@code index}. */
+    /**
+     * Begins the draft of the entry at {@code index}. That index is the revision of its changes. While the view has no
+     * time, they get {@code FIRST_REVISION}.
+     *
+     * @param seed seeds {@code random()}, and must be the same on every member if the draft is published
+     */
     Draft(KvView view, long index, long seed) {
         this.view = view;
         this.revision = view.knowsTime() ? index : Item.FIRST_REVISION;
@@ -99,12 +104,19 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return new Savepoint(view, events.size());
     }
 
+    /**
+     * Restores the view and drops the later events. The charged work, {@code elementsSeen} and {@code stringBytes}
+     * stay.
+     */
     final void rollBackTo(Savepoint savepoint) {
         view = savepoint.view;
         events.subList(savepoint.events, events.size()).clear();
     }
 
-    /** Removes keys that have expired, the earliest first. */
+    /**
+     * Removes keys that have expired, the earliest first. It stops after {@code maxKeys}, and leaves the view's
+     * {@code written} revision unchanged.
+     */
     final void removeExpired(int maxKeys) {
         final long written = view.written();
         for (int i = 0; i < maxKeys; i++) {
@@ -122,7 +134,10 @@ sealed class Draft implements Keyspace permits TracedDraft {
         lifetimes = new LongHashSet();
     }
 
-    /** Postpones by {@code millis} the expiry of each key whose TTL was set since {@link #noteLifetimes}. */
+    /**
+     * Postpones by {@code millis} the expiry of each key whose TTL was set since {@link #noteLifetimes}. Such keys are
+     * recognised by their expiry, so any changed key with an equal expiry is postponed too.
+     */
     final void lengthenLifetimes(long millis) {
         final Set<byte[]> lengthened = new TreeSet<>(Arrays::compareUnsigned);
         for (final Event event : events) {
@@ -177,6 +192,10 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return Integer.SIZE - Integer.numberOfLeadingZeros(size / events.size());
     }
 
+    /**
+     * Classifies a replacement. A write to an expired key is CREATED, and a collection that replaces one of its own
+     * type is always EDITED.
+     */
     private Change change(Item old, Item item) {
         if (item == null) {
             return Change.REMOVED;
@@ -188,6 +207,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return type != ValueType.STRING && type == old.value().type() ? Change.EDITED : Change.OVERWRITTEN;
     }
 
+    /** Returns the value or null, and adds the number of its parts to {@code elementsSeen}. */
     @Override
     public final Value get(byte[] key) {
         final Item item = item(key);
@@ -202,6 +222,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return item == null ? NEVER : item.expiresAt();
     }
 
+    /** Sets the key, or removes it if the expiry is due already. Throws if the key is too long. */
     @Override
     public final void put(byte[] key, Value value, long expiresAt) {
         Needs.checkKey(key);
@@ -228,11 +249,13 @@ sealed class Draft implements Keyspace permits TracedDraft {
         events.add(new Cleared());
     }
 
+    /** Returns the number of keys, including expired ones that are not yet removed. */
     @Override
     public int size() {
         return view.map().size();
     }
 
+    /** Iterates lazily over the unexpired keys of the view as it is now. Expired keys are charged too. */
     @Override
     public Iterable<byte[]> keysFrom(byte[] first) {
         final KvView walked = view;
@@ -252,11 +275,13 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return item == null ? 0 : item.revision();
     }
 
+    /** Returns the date that TIME shows, which may differ from the clock of TTLs, {@code KvView.now()}. */
     @Override
     public long now() {
         return view.moment().shownDate();
     }
 
+    /** Returns the expiry of a TTL, and records it if {@code noteLifetimes} was called. */
     @Override
     public final long after(long millis) {
         final long expiry = view.moment().expiryAfter(millis);
@@ -289,6 +314,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
         work = bounded;
     }
 
+    /** Returns the meter that {@code countIn} has set, or else one without bounds. */
     @Override
     public final Work work() {
         if (work == null) {
@@ -297,6 +323,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return work;
     }
 
+    /** Records a pub/sub message as an event. It does not publish the draft. */
     @Override
     public final void publish(byte[] channel, byte[] message) {
         events.add(new Published(channel, message));

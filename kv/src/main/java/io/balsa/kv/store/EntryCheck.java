@@ -21,7 +21,10 @@ final class EntryCheck {
     private long index;
     private int end;
 
-    /** Throws an {@link IllegalStateException} for a damaged command or an unknown operation. */
+    /**
+     * Throws an {@link IllegalStateException} for a damaged command or an unknown operation. A message of an unknown
+     * kind passes; the state machine checks that, and the contents of arguments.
+     */
     void requireWhole(long entryIndex, DirectBuffer entry, int offset, int length) {
         index = entryIndex;
         end = offset + length;
@@ -41,6 +44,11 @@ final class EntryCheck {
         }
     }
 
+    /**
+     * Checks that an Execute message has a known operation, a count of arguments that suits it, and all their bytes.
+     *
+     * @param group the offset of the arguments' header, right after the fixed block
+     */
     private void requireArguments(DirectBuffer entry, int group) {
         require(header.blockLength() >= ExecuteDecoder.BLOCK_LENGTH);
         int at = behind(group, ExecuteDecoder.ArgumentsDecoder.HEADER_SIZE);
@@ -61,6 +69,7 @@ final class EntryCheck {
         }
     }
 
+    /** Returns the operation of {@code execute}, or {@code NULL_VAL} if this version does not know it. */
     private OpCode operation() {
         try {
             return execute.op();

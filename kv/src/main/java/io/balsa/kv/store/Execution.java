@@ -15,7 +15,10 @@ import io.balsa.kv.data.Limits;
 import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.GuardedLogger;
 
-/** Executes commands on a draft. A command that fails leaves the draft as it was. */
+/**
+ * Executes commands on a draft. A command that fails leaves the draft as it was. A draft collects the unpublished
+ * changes of one entry.
+ */
 sealed class Execution permits ScriptRun {
     private static final System.Logger LOG = GuardedLogger.of(Execution.class);
     private static final KvReply.Failure TOO_LONG = KvReply.Failure.error("the reply would pass " + Limits.REPLY_BYTES
@@ -54,7 +57,11 @@ sealed class Execution permits ScriptRun {
         countsSteps = stepsToo;
     }
 
-    /** Executes {@code command}, and returns its reply. The caller has to check the watched keys of a transaction. */
+    /**
+     * Executes {@code command}, and returns its reply. The caller has to check the watched keys of a transaction. If
+     * the command has a memory allowance, that replaces any meter that {@code bound} has set. EFFECTS cannot be run
+     * here, and throws.
+     */
     final KvReply run(Command command) {
         if (command.allowance() > 0) {
             // A single write has no step limit: it scans at most one value, and must succeed on the longest.
@@ -69,6 +76,7 @@ sealed class Execution permits ScriptRun {
         }
     }
 
+    /** Executes the command by its operation. A CALL whose reply is too long is rolled back to {@code start}. */
     private KvReply dispatch(Command command, Draft.Savepoint start) {
         return switch (command.op()) {
             case GET, EXISTS, STRLEN, MGET, SET, APPEND, DEL, CAS, CASABSENT, MSET ->
@@ -109,7 +117,8 @@ sealed class Execution permits ScriptRun {
 
     /**
      * Executes the command in {@code words} if its leading revision conditions hold. Throws an
-     * {@link IllegalStateException} if {@link CommandTable} lacks the command, or its arity is wrong.
+     * {@link IllegalStateException} if {@link CommandTable} lacks the command, or its arity is wrong. An unmet
+     * condition gives an error reply.
      */
     final KvReply call(List<byte[]> words) {
         int first = 0;
@@ -125,6 +134,12 @@ sealed class Execution permits ScriptRun {
         return call(name, words.subList(first, words.size()));
     }
 
+    /**
+     * Executes a command without conditions, estimates its steps unless they are counted, and returns its reply through
+     * {@code asKept}. Throws for an unknown command or a wrong arity.
+     *
+     * @param words the whole command, beginning with its name
+     */
     KvReply call(String name, List<byte[]> words) {
         final CommandSpec spec = CommandTable.find(name);
         if (spec == null || !spec.takes(words.size())) {
@@ -139,7 +154,10 @@ sealed class Execution permits ScriptRun {
         return asKept.apply(reply);
     }
 
-    /** Adds to {@code estimatedSteps} the cost of a command that has accessed values with so many {@code elements}. */
+    /**
+     * Adds to {@code estimatedSteps} the cost of a command that has accessed values with so many {@code elements}. An
+     * ERR reply of any command but a lookup adds the cost of the longest reply.
+     */
     private void estimate(Effort effort, long elements, KvReply reply) {
         estimatedSteps += switch (effort) {
             case LOOKS_UP, LISTS -> 0;
@@ -151,7 +169,10 @@ sealed class Execution permits ScriptRun {
         }
     }
 
-    /** Tells whether the commands so far have used up what one entry may cost. */
+    /**
+     * Tells whether the commands so far have used up what one entry may cost. It checks only {@code estimatedSteps} and
+     * the bytes of strings; the draft's meter throws by itself.
+     */
     final boolean isExhausted() {
         return estimatedSteps > Work.STEPS || draft.stringBytes() > MAX_STRING_BYTES;
     }
@@ -170,7 +191,11 @@ sealed class Execution permits ScriptRun {
         }
     }
 
-    /** Runs the body of one command. If the body fails, rolls back its changes and returns the error reply. */
+    /**
+     * Runs the body of one command. If the body fails, rolls back its changes and returns the error reply. TOOLARGE
+     * becomes a plain error, and an unexpected exception is logged. A {@code Work.ExceededException} is rethrown, and
+     * the caller has to roll back.
+     */
     private KvReply execute(CommandSpec spec, List<byte[]> arguments) {
         final Draft.Savepoint start = draft.savepoint();
         try {

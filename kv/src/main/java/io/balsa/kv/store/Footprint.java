@@ -18,7 +18,10 @@ import io.balsa.kv.data.Limits;
 import io.balsa.kv.data.TableValue;
 import io.balsa.kv.wire.OpCode;
 
-/** Estimates the memory that a command needs, before it is executed. */
+/**
+ * Estimates the memory that a command needs, before it is executed. A table holds a collection's elements, in a compact
+ * layout, called packed, while they are few and short.
+ */
 public final class Footprint {
     /** What an argument may take beside its bytes as a key or as an element of a collection, generously. */
     private static final int ELEMENT_BYTES = 256;
@@ -34,7 +37,7 @@ public final class Footprint {
     private Footprint() {
     }
 
-    /** Tells whether a write answers with values, judged by its words. */
+    /** Tells whether a write answers with values, judged by its words. Every transaction counts as such. */
     public static boolean showsValues(Command write) {
         if (write.op() != OpCode.CALL) {
             return write.op() == OpCode.TRANSACTION;
@@ -50,7 +53,10 @@ public final class Footprint {
         return name.startsWith("GET") || name.contains("POP") || name.endsWith("LMOVE");
     }
 
-    /** Tells whether the reply to a logged command may be long, and only {@link #tryOut} can find how long. */
+    /**
+     * Tells whether the reply to a logged command may be long, and only {@link #tryOut} can find how long. It is false
+     * for a command that runs at the leader.
+     */
     public static boolean mayAnswerMuch(KvView view, Command command) {
         if (!command.needs(Needs.EFFORT) || command.runsAtLeader() || !(command.isRead() || showsValues(command))) {
             return false;
@@ -88,7 +94,11 @@ public final class Footprint {
         return left.get() < 0;
     }
 
-    /** Tells whether {@link #exceeds} needs a dry run of {@code command}. */
+    /**
+     * Tells whether {@link #exceeds} needs a dry run of {@code command}. Only a transaction, DEL, MSET or a CALL
+     * without {@code Needs.MEMORY} may need one: if it draws random elements, or its values and arguments may exceed
+     * the allowance.
+     */
     public static boolean mayExceed(KvView view, Command command, long allowance) {
         final boolean mayCopy = command.op() == OpCode.TRANSACTION || command.op() == OpCode.DEL
             || command.op() == OpCode.MSET || (command.op() == OpCode.CALL && !command.needs(Needs.MEMORY));
@@ -119,6 +129,7 @@ public final class Footprint {
 
     /**
      * Tells whether {@code command} may draw random elements. They can repeat, so the value does not bound the reply.
+     * Any argument that spells a name in {@code DRAWS} counts, even a key.
      */
     private static boolean draws(Command command) {
         return command.arguments().stream().anyMatch(word -> DRAWS.contains(CommandTable.name(word)));
@@ -129,7 +140,11 @@ public final class Footprint {
         return growth(KvView.EMPTY, command) + (command.op() == OpCode.APPEND ? HeapCost.HERE.regionBytes() : 0);
     }
 
-    /** Returns how many bytes more the state may take if this command were executed now; 0 where it would not grow. */
+    /**
+     * Returns how many bytes more the state may take if this command were executed now; 0 where it would not grow. A
+     * command with {@code Needs.MEMORY} is estimated from its arguments alone, unless it only renews an expiry. INCRBY
+     * of an existing key counts as 0.
+     */
     public static long growth(KvView view, Command command) {
         final List<byte[]> arguments = command.arguments();
         return Math.max(0, switch (command.op()) {
@@ -177,17 +192,22 @@ public final class Footprint {
         return bytes;
     }
 
+    /**
+     * Tells whether {@code added} more elements, and a margin for commands under way, exceed what a packed table holds.
+     */
     private static boolean mayOutgrowPacking(TableValue value, int added) {
         final int most = value.table().mostPacked();
         return value.size() + added + most / UNSEEN_SHARE > most;
     }
 
+    /** Tells whether the word ends in INCRBYFLOAT, as the names of the commands that store a sum of floats do. */
     private static boolean addsFloats(byte[] word) {
         return CommandTable.name(word).endsWith("INCRBYFLOAT");
     }
 
     /**
      * Tells whether {@code command} only changes an existing expiry. That takes no memory, so a full store allows it.
+     * It looks behind one BALSA.IF prefix at most.
      */
     private static boolean renewsLease(KvView view, Command command) {
         final int at = command.name().equals(Needs.IF) ? Needs.IF_WORDS : 0;
@@ -206,6 +226,10 @@ public final class Footprint {
             + (addsFloats(word) ? FLOAT_BYTES : 0);
     }
 
+    /**
+     * Returns the bytes that a string of {@code valueLength} under {@code key} adds, which is negative if it replaces a
+     * larger value.
+     */
     private static long growth(KvView view, byte[] key, int valueLength) {
         final Item old = view.map().get(key);
         return old == null ? HeapCost.HERE.pair(key.length, valueLength) + Item.Plain.BYTES

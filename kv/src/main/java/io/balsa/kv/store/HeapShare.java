@@ -49,7 +49,7 @@ public record HeapShare(long growth, long capacity) {
     }
 
     /**
-     * Refuses a state that does not fit.
+     * Throws if a state of so many bytes exceeds {@code capacity}.
      *
      * @throws OutOfMemoryError before the JVM has to throw one, wherever that may be
      */
@@ -61,7 +61,7 @@ public record HeapShare(long growth, long capacity) {
         }
     }
 
-    /** Returns a size as people read it. */
+    /** Formats a size in whole MiB, rounded down, such as "3 MiB". */
     public static String mebibytes(long bytes) {
         return (bytes >> 20) + " MiB";
     }

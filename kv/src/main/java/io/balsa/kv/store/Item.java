@@ -13,9 +13,13 @@ public sealed interface Item {
 
     Value value();
 
-    /** Returns the index of the log entry that changed the key last. */
+    /**
+     * Returns the index of the log entry that changed the key last, or {@code FIRST_REVISION} if the store had no time
+     * then.
+     */
     long revision();
 
+    /** Returns the expiry as {@code Moment} encodes it, which may be negative, or {@code Keyspace.NEVER}. */
     long expiresAt();
 
     static Item of(Value value, long revision, long expiresAt) {

@@ -91,7 +91,11 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return stateBytes.get() + keptBytes(snapshot.get());
     }
 
-    /** Returns an immutable view of the keys after the last applied command, in constant time. */
+    /**
+     * Returns an immutable view of the keys after the last applied command, in constant time. It is
+     * {@code KvView.REPLACED}, which must not be read, once {@code restore} has dropped the old state and until it
+     * succeeds.
+     */
     public KvView view() {
         return view;
     }
@@ -106,6 +110,10 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return sessionCount;
     }
 
+    /**
+     * Applies one entry and returns its reply. Throws, and so stops the node, if the entry is damaged or unknown to
+     * this version, or if the keys outgrow the capacity of {@code share}.
+     */
     @Override
     public KvReply apply(long index, long term, DirectBuffer command, int offset, int length) {
         check.requireWhole(index, command, offset, length);
@@ -205,6 +213,10 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         stateBytes.lazySet(pairs + sessions.heapBytes());
     }
 
+    /**
+     * Applies the message at {@code offset} by its kind. An AsUser prefix sets the caller of the message behind it. A
+     * change of users is applied without a check of rights.
+     */
     private KvReply execute(long index, DirectBuffer command, int offset, Caller caller) {
         header.wrap(command, offset);
         return switch (header.templateId()) {
@@ -265,7 +277,8 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
 
     /**
      * Replaces the state by a snapshot. Readers see the old state until the new one is complete, and also if loading
-     * fails. If the heap cannot hold both, the old state is dropped first.
+     * fails. If the heap cannot hold both, the old state is dropped first. Readers then see {@code KvView.REPLACED},
+     * even after a failure. The listeners are told of a success.
      */
     @Override
     public void restore(InputStream state) throws IOException {
@@ -280,7 +293,11 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         listeners.forEach(StoreListener::restored);
     }
 
-    /** Drops the old state if the heap cannot hold it beside the part of a snapshot that is restored so far. */
+    /**
+     * Drops the old state if the heap cannot hold it beside the part of a snapshot that is restored so far. That also
+     * abandons a snapshot that is being written. Throws if {@code pairBytes}, the heap of the restored keys and values,
+     * alone exceeds the capacity.
+     */
     private void makeRoomFor(Sessions restored, long pairBytes) {
         share.require(pairBytes);
         if (!view.isReplaced()
@@ -300,7 +317,10 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return reply;
     }
 
-    /** Checks the caller's rights and the session, and executes the command unless it is a duplicate. */
+    /**
+     * Checks the caller's rights and the session, and executes the command unless it is a duplicate. A refusal for lack
+     * of rights and outdated effects leave the sequence number unused.
+     */
     private KvReply applyExecute(long index, DirectBuffer buffer, int offset, Caller caller) {
         execute.wrapAndApplyHeader(buffer, offset, header);
         final Command command = decoded();
@@ -333,6 +353,10 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return new Command(op, arguments, number);
     }
 
+    /**
+     * Executes an admitted command, and publishes its changes. It changes nothing and returns {@code BEFORE_TIME} if
+     * the command has {@code Needs} and the state has no time, or a null array if a watched key has changed.
+     */
     private KvReply execute(long index, Command command) {
         if (command.hasNeeds() && !view.knowsTime()) {
             return BEFORE_TIME;
@@ -355,7 +379,10 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return reply;
     }
 
-    /** Applies the {@code effects} of a script, unless a watched key has changed or the effects are outdated. */
+    /**
+     * Applies the {@code effects} of a script, unless a watched key has changed or the effects are outdated. The reply
+     * is then a null array or {@code Effects.OUTDATED}, respectively.
+     */
     private KvReply execute(long index, Effects effects) {
         if (!removals.areUntouched(effects.watched(), view)) {
             return KvReply.Many.ABSENT;

@@ -18,7 +18,8 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * Holds the keys as they were at one moment, ordered as unsigned bytes. A view is immutable and thread-safe.
+ * Holds the keys as they were at one moment, ordered as unsigned bytes. A view is immutable and thread-safe. A revision
+ * is the index of the log entry that made a change, once the store knows the time.
  *
  * @param map       the items by key, including expired ones that are not yet removed
  * @param expiries  the keys that expire: those with a date, then those with a lifetime, each the earliest first
@@ -37,7 +38,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
     static final KvView REPLACED = EMPTY.at(Moment.NONE);
     private static final Expiry BEFORE_LIFETIMES = new Expiry(0, new byte[0]);
 
-    /** Says when a key expires. */
+    /** Says when a key expires. {@code Moment} describes how {@code at} is encoded. */
     @SuppressWarnings("ArrayRecordComponent") // compared by the set's comparator
     public record Expiry(long at, byte[] key) {
     }
@@ -85,12 +86,15 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         return item == null ? 0 : item.revision();
     }
 
-    /** Answers a command that only reads. */
+    /** Answers a command that only reads. Its work has no bound. Throws for a write. */
     public KvReply read(Command command) {
         return read(command, Work.unbounded());
     }
 
-    /** Executes a read-only command, and returns an error reply if it exceeds a bound of {@code work}. */
+    /**
+     * Executes a read-only command, and returns an error reply if it exceeds a bound of {@code work}. Throws for a
+     * write.
+     */
     public KvReply read(Command command, Work work) {
         if (!command.isRead()) {
             throw new IllegalArgumentException(command.name() + " does not only read");
@@ -105,7 +109,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
 
     /**
      * Returns the keys that start with {@code prefix}, in order, up to {@code limit} keys and
-     * {@link Limits#RANGE_BYTES}.
+     * {@link Limits#RANGE_BYTES}. Expired keys are skipped.
      *
      * @param after the key after which the range begins, or null to begin with the first
      */
@@ -144,7 +148,11 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         return new KvView(map, expiries, digest, heapBytes, moment, revision, newWritten);
     }
 
-    /** Returns the view in which a key has {@code item} in place of {@code old}; either may be null. */
+    /**
+     * Returns the view in which a key has {@code item} in place of {@code old}; either may be null. Both of the view's
+     * revisions become {@code newRevision}. The caller must pass as {@code old} what {@code map} holds, even if that
+     * has expired.
+     */
     KvView replace(byte[] key, Item old, Item item, long newRevision) {
         final long oldExpiry = old == null ? Keyspace.NEVER : old.expiresAt();
         final long expiry = item == null ? Keyspace.NEVER : item.expiresAt();
@@ -159,10 +167,12 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
             moment, newRevision, newRevision);
     }
 
+    /** Returns the view in which the key holds a string without an expiry. The revision does not advance. */
     KvView with(byte[] key, byte[] value) {
         return replace(key, map.get(key), new Item.Plain(value, revision), revision);
     }
 
+    /** Returns the view without the key. The revision does not advance. */
     KvView without(byte[] key) {
         return replace(key, map.get(key), null, revision);
     }

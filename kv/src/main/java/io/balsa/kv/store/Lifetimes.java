@@ -9,7 +9,10 @@ import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.data.KvReply;
 import io.balsa.raft.spi.Levels;
 
-/** Finds the commands that a group below {@link Levels#MONOTONIC_TIME} refuses while its time lags. */
+/**
+ * Finds the commands that a group below {@link Levels#MONOTONIC_TIME} refuses while its time lags. They are those that
+ * start a lifetime, a relative TTL, which would end early when the time catches up.
+ */
 public final class Lifetimes {
     public static final KvReply.Failure TIME_LAGS = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
         "the clocks of the nodes that answer disagree, so this lifetime could end early; not executed. Synchronise the "
@@ -46,6 +49,7 @@ public final class Lifetimes {
         };
     }
 
+    /** Tells whether a word from position {@code first} on is one of the upper-case options, ignoring its own case. */
     private static boolean hasOption(List<byte[]> words, int first, String... options) {
         return words.stream().skip(first).map(CommandTable::name).anyMatch(Set.of(options)::contains);
     }

@@ -6,7 +6,8 @@ import io.balsa.raft.spi.Timed;
 
 /**
  * Holds the store's two clocks, and reads expiries by them. A positive expiry is a value of {@code now}, and is what a
- * lifetime gives. A negative one is a date with the sign bit set, and is what EXAT gives once there is a date.
+ * lifetime gives. A negative one is a date with the sign bit set, and is what EXAT gives once there is a date. Both
+ * count milliseconds: TTLs run against {@code now}, and {@code date} is the wall clock.
  *
  * @param now  see {@link Timed#now}; 0 until the store is told a time, which is at level 2
  * @param date see {@link Timed#onDate}; 0 below {@link Levels#MONOTONIC_TIME}, where {@code now} serves as both
@@ -29,7 +30,10 @@ public record Moment(long now, long date) {
         return shownDate() - now;
     }
 
-    /** Returns the expiry of a TTL of {@code millis}. Throws an {@link ArithmeticException} on overflow. */
+    /**
+     * Returns the expiry of a TTL of {@code millis}. Throws an {@link ArithmeticException} on overflow. Once there is a
+     * date, the result is at least 0, since a negative one would be read as a date.
+     */
     long expiryAfter(long millis) {
         final long expiry = Math.addExact(now, millis);
         return hasDate() ? Math.max(0, expiry) : expiry;

@@ -14,7 +14,10 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 import io.balsa.raft.spi.Levels;
 
-/** Computes the flags that say what a command above level 1 needs to run. They are stored in its log entry. */
+/**
+ * Computes the flags that say what a command above level 1 needs to run. They are stored in its log entry. A level is
+ * the version of the features that a group has committed to use.
+ */
 public final class Needs {
     public static final long READ_RIGHT = 1;
     public static final long WRITE_RIGHT = 2;
@@ -47,7 +50,7 @@ public final class Needs {
     }
 
     /**
-     * Validates a command, and returns its flags.
+     * Validates a command, and returns its flags. An {@code IF} prefix adds {@code READ_RIGHT}.
      *
      * @throws CommandException when it is unknown, has too few or too many words, or a key that is too long
      */
@@ -74,7 +77,11 @@ public final class Needs {
         return first;
     }
 
-    /** Validates a command without {@link #IF} prefixes, and returns its flags. */
+    /**
+     * Validates a command without {@link #IF} prefixes, and returns its flags. Commands of scripts get
+     * {@code LEADER_RUN} and rights only, and their keys are not checked. Of them, EVAL, EVALSHA and SCRIPT FLUSH count
+     * as writes.
+     */
     private static long ofOne(List<byte[]> words) {
         final String name = CommandTable.name(words.getFirst());
         if (isOfScripts(name)) {

@@ -76,6 +76,7 @@ final class Session {
         return keptBytes;
     }
 
+    /** Returns a hash of the id, the sequence numbers and the kept replies, and of {@code owner} unless that is 0. */
     long digest() {
         final long digest = Digest.of(Digest.of(client, lastSequence), Digest.of(firstKept, keptDigest));
         return owner == 0 ? digest : Digest.of(digest, owner);
@@ -123,6 +124,7 @@ final class Session {
         firstKept++;
     }
 
+    /** Doubles the ring buffers. The caller has advanced {@code lastSequence}, and has yet to store its reply. */
     private void grow() {
         final KvReply[] oldReplies = replies;
         final long[] oldDigests = replyDigests;

@@ -34,7 +34,10 @@ public final class Sessions {
         public static final Bounds DEFAULT = new Bounds(16_384, 1_024, 1 << 20, 64 << 20);
     }
 
-    /** A session that keeps more reply bytes than this loses its replies before the others do. */
+    /**
+     * A session that keeps more reply bytes than this loses its replies before the others do. That holds only for
+     * entries with a memory allowance.
+     */
     private static final int LONG_BYTES = 16 << 10;
     /** {@code strings} is rebuilt after it has grown by this much plus {@code heapBytes() / STALE_PART}. */
     private static final int STALE_BYTES = 256 << 10;
@@ -120,7 +123,7 @@ public final class Sessions {
         }
     }
 
-    /** Forgets a session. Answers 1 if it was known, else 0. */
+    /** Forgets a session. Answers 1 if it was known, else 0. Another user's session counts as unknown, and stays. */
     KvReply close(long client, long owner) {
         final Session session = byClient.get(client);
         if (session == null || session.owner != owner) {
@@ -132,7 +135,8 @@ public final class Sessions {
 
     /**
      * Decides whether a command is to be executed now, and drops the replies up to {@code acknowledged}. Another user's
-     * session counts as unknown.
+     * session counts as unknown. A known session becomes the most recently used one, even if the command is refused. A
+     * gap in the numbers gives SEQUENCE and drops no reply; a duplicate whose reply is gone gives STALE.
      *
      * @return null if the caller has to execute the command and then call {@link #executed}; otherwise the stored reply
      *         of a duplicate, or an error
@@ -281,6 +285,10 @@ public final class Sessions {
         digest += sign * session.digest();
     }
 
+    /**
+     * Takes the session out of the order of use, and updates {@code digest} and {@code oldestKeeping}. It stays in the
+     * maps.
+     */
     private void unlink(Session session) {
         if (oldestKeeping == session) {
             oldestKeeping = session.newer;
@@ -290,6 +298,10 @@ public final class Sessions {
         session.newer.older = session.older;
     }
 
+    /**
+     * Appends the session to the order of use, and updates its {@code lastUse}, {@code digest} and
+     * {@code oldestKeeping}.
+     */
     private void linkNewest(Session session) {
         digest += order(ends.older, session) + order(session, ends) - order(ends.older, ends);
         session.older = ends.older;

@@ -61,7 +61,10 @@ public final class Users {
         return new User(version + 1, name, false, false, false, Set.of(), Passwords.NONE);
     }
 
-    /** Returns the caller's user; null when it is deleted, is off, or does not have the caller's password. */
+    /**
+     * Returns the caller's user; null when it is deleted, is off, or does not have the caller's password. A holder of
+     * the cluster key always gets the constant {@code User.DEFAULT}, however the default user was changed.
+     */
     public User of(Caller caller) {
         if (caller.holdsKey()) {
             return User.DEFAULT;
@@ -103,7 +106,10 @@ public final class Users {
         return allows(caller, Right.WRITE) || allows(caller, Right.READ);
     }
 
-    /** Returns, in Redis' words, why a caller lacks the right that a command needs. */
+    /**
+     * Returns, in Redis' words, why a caller lacks the right that a command needs. It never returns null: the error is
+     * NOAUTH if the caller has no valid user, and otherwise NOPERM.
+     */
     public KvReply.Failure refusal(Caller caller, Right right, String command) {
         final User user = of(caller);
         return user == null ? NOAUTH : new KvReply.Failure(KvReply.Code.NOPERM, user.rights().contains(right)
@@ -112,7 +118,10 @@ public final class Users {
                 + "' command");
     }
 
-    /** Returns the users after a change, or these where the change was made for another version or is impossible. */
+    /**
+     * Returns the users after a change, or these where the change was made for another version or is impossible. A
+     * change is impossible if it leaves more than {@code MAX_USERS} users, or two with one id.
+     */
     Users after(UsersChange change) {
         if (change.version() != version) {
             return this;

@@ -57,7 +57,10 @@ final class ReadAhead {
         return true;
     }
 
-    /** Appends an empty chunk. Returns false if the budget refuses it. */
+    /**
+     * Appends an empty chunk. Returns false if the budget refuses it. If {@code chunks} is empty, the new chunk is on
+     * the heap and needs no budget.
+     */
     private boolean addChunk() {
         if (chunks.isEmpty()) {
             chunks.add(ByteBuffer.allocate(overflowed ? CHUNK_BYTES : PROBE_BYTES).limit(0));
@@ -122,6 +125,7 @@ final class ReadAhead {
         }
     }
 
+    /** Frees an off-heap chunk at once and returns its bytes to {@code budget}. A heap chunk is left alone. */
     private void free(ByteBuffer chunk) {
         if (chunk.isDirect()) {
             BufferUtil.free(chunk);

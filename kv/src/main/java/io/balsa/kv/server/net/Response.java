@@ -37,6 +37,7 @@ public interface Response {
             Stream.of(fields).map(field -> field instanceof KvReply reply ? reply : text(field.toString())).toList());
     }
 
+    /** Returns an array reply with each text as a bulk string in UTF-8. */
     static KvReply texts(List<String> texts) {
         return new KvReply.Values(texts.stream().map(text -> text.getBytes(UTF_8)).toList());
     }

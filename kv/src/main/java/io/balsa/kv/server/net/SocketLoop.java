@@ -102,6 +102,11 @@ public final class SocketLoop implements AutoCloseable {
         }
     }
 
+    /**
+     * Serves until {@code close}, then abandons all connections and runs the remaining tasks. An unchecked failure of a
+     * turn goes to the uncaught exception handler, and the loop goes on. An I/O error of the selector is logged, and
+     * ends the loop without abandoning the connections.
+     */
     private void run() {
         try (selector) {
             while (!closed) {
@@ -137,6 +142,7 @@ public final class SocketLoop implements AutoCloseable {
         }
     }
 
+    /** Asks every handler for overdue answers and recomputes {@code answersDue}, at most once per {@code CHECK_MS}. */
     private void checkOverdue(long nowNs) {
         if (nowNs - checkAtNs >= 0) {
             checkAtNs = nowNs + CHECK_NS;
@@ -147,6 +153,7 @@ public final class SocketLoop implements AutoCloseable {
         }
     }
 
+    /** Clears {@code asleep}, which spares {@code execute} a wake-up, and passes the event to the key's handler. */
     private void ready(SelectionKey key) {
         if (asleep.getPlain()) {
             asleep.set(false);
@@ -154,6 +161,7 @@ public final class SocketLoop implements AutoCloseable {
         connection(key).ready();
     }
 
+    /** Runs up to {@code MAX_TASKS_PER_TURN} queued tasks, and leaves the rest in the queue. */
     private void runTasks() {
         Runnable task = tasks.poll();
         for (int done = 1; task != null; done++) {

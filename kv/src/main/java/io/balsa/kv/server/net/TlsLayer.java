@@ -167,7 +167,7 @@ final class TlsLayer {
         encrypt(nothing);
     }
 
-    /** Encrypts and sends all of {@code data}. */
+    /** Encrypts and sends all of {@code data}. Throws if the TLS session is closed. */
     void write(ByteBuffer data) throws IOException {
         while (data.hasRemaining()) {
             if (!encrypt(data)) {
@@ -189,7 +189,10 @@ final class TlsLayer {
         }
     }
 
-    /** Appends available input to {@code received}. Returns the byte count, or -1 at the end of input. */
+    /**
+     * Appends available input to {@code received}. Returns the byte count, or -1 at the end of input. Throws if
+     * {@code received} is full already, since its record is then longer than TLS allows.
+     */
     private int receive() throws IOException {
         if (received.remaining() == received.capacity()) {
             throw new SSLException("a record is longer than TLS allows");

@@ -22,11 +22,13 @@ import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Effects;
 
 /**
- * Brings one connection's requests to the leader and its answers back, in order, whoever leads meanwhile.
+ * Brings one connection's requests to the leader and its answers back, in order, whoever leads meanwhile. A slot holds
+ * one request, a batch is the list of slots that are served together, and a round is one try at its unanswered slots. A
+ * follower serves a batch of reads itself if their consistency allows that.
  *
- * <p>All requests of a batch are submitted before the first answer is awaited. When one must be retried, it and all
- * later ones are submitted again, under the same session and sequence numbers. A command that was executed already
- * gives its stored reply (thesis §6.3). These invariants follow:
+ * <p>All requests of a batch are submitted before the first answer is awaited, as far as their order allows. When one
+ * must be retried, it and all later ones are submitted again, under the same session and sequence numbers. A command
+ * that was executed already gives its stored reply (thesis §6.3). These invariants follow:
  * <ul>
  * <li>no number is submitted after one before it was refused, until that one was submitted again;
  * <li>a client's writes under two sessions are never under way at once, since no number keeps them in order;
@@ -41,7 +43,10 @@ public final class Pipeline {
     /** Takes the answers in order. */
     @FunctionalInterface
     public interface Answers {
-        /** Takes the reply to the slot at {@code position}. Returns false to ask for a pause before the next reply. */
+        /**
+         * Takes the reply to the slot at {@code position}. Returns false to ask for a pause before the next reply. Only
+         * {@code advance} heeds that, by returning {@code STUCK}; {@code run} goes on.
+         */
         boolean add(int position, KvReply reply) throws IOException;
     }
 
@@ -86,10 +91,12 @@ public final class Pipeline {
     private final Route nonBlockingRoute;
     private final ConnectionReads reads;
     private final SessionPool sessions;
+    /** The time that a batch may take. It is a duration, from which {@code deadlineNs} is computed. */
     private final long requestDeadlineNs;
     private final CallClock clock;
     private Caller caller = Caller.ANONYMOUS;
     private NodeSession session;
+    /** Whether a batch has started and has not ended. */
     private boolean running;
     private boolean direct;
     private LastRound lastRound = LastRound.FINE;
@@ -106,6 +113,7 @@ public final class Pipeline {
     /** Whether a script of this batch was outdated, after which the leader's state has a time within the batch. */
     private boolean wasOutdated;
 
+    /** Creates a pipeline for a blocking thread, which reads at the leader and has no budget for replies. */
     public Pipeline(Router router, SessionPool sessions, long requestDeadlineNs) {
         this(router, new ConnectionReads(), null, sessions, requestDeadlineNs, CallClock.SYSTEM);
     }
@@ -167,7 +175,9 @@ public final class Pipeline {
     }
 
     /**
-     * Passes the replies that have arrived to {@code answers}, in order. Does not block.
+     * Passes the replies that have arrived to {@code answers}, in order. Does not block. It returns {@code STUCK} for a
+     * slot that was not submitted, a refused or lost attempt, a session error, a reply above
+     * {@code MAX_COPIED_REPLY_BYTES}, or a pause that the receiver asked for.
      *
      * @param wake runs after {@link Progress#PENDING} when the batch can go on, perhaps more than once
      */
@@ -198,7 +208,10 @@ public final class Pipeline {
         return Progress.DONE;
     }
 
-    /** Blocks until every slot is answered, retrying until the deadline. Continues a batch that was begun. */
+    /**
+     * Blocks until every slot is answered, retrying until the deadline. Continues a batch that was begun. The deadline
+     * starts anew after each answered script, and an interrupt counts as its end.
+     */
     public void run(List<Slot> slots, Answers answers) throws IOException {
         if (!running) {
             start();
@@ -279,7 +292,7 @@ public final class Pipeline {
         }
     }
 
-    /** Opens a session and returns null, or returns the failure. */
+    /** Opens {@code session} and returns null, or returns the failure. It blocks, and retries until the deadline. */
     private KvReply openSession() {
         final Slot open = Slot.of(new Call.OpenSession());
         pauseNs = FIRST_PAUSE_NS;
@@ -305,11 +318,15 @@ public final class Pipeline {
         return open.reply;
     }
 
+    /** Returns {@code deadlineNs}, which is a time of {@code clock}, as a value of {@code System.nanoTime}. */
     private long systemDeadlineNs() {
         return clock.toSystemNs(deadlineNs);
     }
 
-    /** Sleeps before a retry, with a growing backoff that ends at the deadline. */
+    /**
+     * Sleeps before a retry, with a growing backoff that ends at the deadline. A {@code lastRound} of {@code FINE}
+     * becomes {@code REFUSED}.
+     */
     private void pause() {
         clock.pause(Math.min(pauseNs, deadlineNs - clock.nowNs()));
         pauseNs = Math.min(pauseNs + pauseNs / 8, MAX_PAUSE_NS); // a leadership transfer is short
@@ -318,7 +335,10 @@ public final class Pipeline {
         }
     }
 
-    /** Returns the route for the next round, or empty if the batch needs a leader and none is known. */
+    /**
+     * Returns the route for the next round, or empty if the batch needs a leader and none is known. A {@code direct}
+     * pipeline always gets the local route. This method sets the route's caller, and resets {@code lastRound}.
+     */
     private Optional<Route> route() {
         final Optional<Route> way =
             direct ? Optional.of(blockingRoute) : router.route(blockingRoute, reads, lastRound, systemDeadlineNs());
@@ -368,7 +388,10 @@ public final class Pipeline {
         }
     }
 
-    /** Reserves memory for the replies, and tells whether it succeeded. A wait extends the deadline by its length. */
+    /**
+     * Reserves memory for the replies, and tells whether it succeeded. A wait extends the deadline by its length. After
+     * one success it reserves no more for this batch.
+     */
     private boolean takeRoom(List<Slot> slots, boolean mayWait) {
         if (!hasRoom) {
             final long sinceNs = mayWait ? clock.nowNs() : 0;
@@ -387,7 +410,7 @@ public final class Pipeline {
 
     /**
      * Passes the reply of slot {@code next} to {@code answers}, advances {@code next}, and returns what {@code answers}
-     * returned.
+     * returned. The slot's reply is then overwritten with OK, so that a long value can be collected.
      */
     private boolean handOut(List<Slot> slots, Answers answers) throws IOException {
         final Slot slot = slots.get(next);
@@ -400,7 +423,10 @@ public final class Pipeline {
         return goesOn;
     }
 
-    /** Submits the unanswered slots from {@code first} on, and stops where a slot could overtake an earlier one. */
+    /**
+     * Submits the unanswered slots from {@code first} on, and stops where a slot could overtake an earlier one. If the
+     * group's entries cannot bound their memory yet, a local route also stops before a costly command behind a write.
+     */
     private void submit(Route way, List<Slot> slots, int first) {
         final boolean isLocal = way.equals(nonBlockingRoute) || way.equals(blockingRoute);
         Slot lastWrite = null;
@@ -440,7 +466,10 @@ public final class Pipeline {
         }
     }
 
-    /** Returns what {@code result} means for {@code slot}, and sets the slot's reply if the result is final. */
+    /**
+     * Returns what {@code result} means for {@code slot}, and sets the slot's reply if the result is final. A lost
+     * attempt marks a write as {@code unknown}, and outdated effects of a script are counted in the slot.
+     */
     private Verdict judge(Slot slot, Result result) {
         final boolean late = clock.nowNs() >= deadlineNs || Thread.currentThread().isInterrupted();
         return switch (result) {
@@ -463,6 +492,13 @@ public final class Pipeline {
         };
     }
 
+    /**
+     * Judges a reply of the state machine. An answered script restarts the batch's deadline. For a slot that this
+     * member numbers, a session error gives {@code EXPIRED} unless an attempt may have been executed; in that case a
+     * SEQUENCE error is retried while there is time. Any other session error ends the slot.
+     *
+     * @param late whether the deadline has passed or the thread is interrupted
+     */
     private Verdict judge(Slot slot, Result.Answered answered, boolean late) {
         final KvReply reply = answered.reply();
         final Code code = reply instanceof KvReply.Failure failure ? failure.code() : null;
@@ -500,7 +536,10 @@ public final class Pipeline {
             : new KvReply.Failure(Code.UNAVAILABLE, "no leader took it in time; not executed");
     }
 
-    /** Updates the session, and the later writes under it, after a verdict. */
+    /**
+     * Updates the session, and the later writes under it, after a verdict. It does nothing unless this member numbers
+     * the slot at {@code position}. {@code EXPIRED} also empties the pool of idle sessions.
+     */
     private void updateSession(Verdict verdict, List<Slot> slots, int position) {
         final Slot slot = slots.get(position);
         if (!slot.numberedHere) {
@@ -533,8 +572,10 @@ public final class Pipeline {
     }
 
     /**
-     * Renumbers the writes behind one that was refused for lack of memory or as a script, since that reason need not
-     * hold for them. None of them was executed: a session executes its numbers in order.
+     * Clears the numbers of the writes behind one that was refused for lack of memory or as a script, since that reason
+     * need not hold for them. None of them was executed: a session executes its numbers in order. It briefly awaits
+     * their attempts, and a write with a final refusal of its own keeps that as its reply. The session is given up if
+     * an attempt may yet reach the log.
      */
     private void renumberAfter(List<Slot> slots, int position) {
         final long untilNs = Settlement.deadlineNs(clock);
@@ -560,7 +601,10 @@ public final class Pipeline {
         }
     }
 
-    /** Settles each write behind one whose outcome is unknown, by the result of its own attempt. */
+    /**
+     * Settles each write behind one whose outcome is unknown, by the result of its own attempt. A write gets its reply
+     * or UNKNOWN; if it certainly was not executed, it is left to be numbered anew.
+     */
     private void settleAfter(List<Slot> slots, int position) {
         final long untilNs = Settlement.deadlineNs(clock);
         for (final Slot later : slots.subList(position + 1, slots.size())) {

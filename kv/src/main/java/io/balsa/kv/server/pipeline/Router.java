@@ -31,7 +31,10 @@ import io.balsa.raft.Leadership;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Levels;
 
-/** Chooses the route to the member that serves a batch. For any thread. */
+/**
+ * Chooses the route to the member that serves a batch. For any thread. A level is the version of the features that the
+ * group has committed to use; see {@code Levels}.
+ */
 public final class Router {
     private final Replica replica;
     private final KvStateMachine machine;
@@ -43,6 +46,7 @@ public final class Router {
     private final KeyWaiters waiters = new KeyWaiters();
     private volatile boolean usersAreConfirmed = true;
 
+    /** Creates the member's gates and script runner, and adds {@code waiters} as a listener of {@code machine}. */
     public Router(Replica replica, KvStateMachine machine, Forwarder forwarder) {
         this.replica = replica;
         this.machine = machine;
@@ -77,7 +81,10 @@ public final class Router {
         return gate;
     }
 
-    /** Tells whether this member has learnt the users since its start, from its directory or from a leader. */
+    /**
+     * Tells whether this member has learnt the users since its start, from its directory or from a leader. It is true
+     * until {@code setUsersConfirmed} says otherwise.
+     */
     public boolean usersAreConfirmed() {
         return usersAreConfirmed;
     }
@@ -144,9 +151,11 @@ public final class Router {
     }
 
     /**
-     * Returns {@code local} if this member serves the batch, or else a route to the leader; empty if none is known.
+     * Returns {@code local} if this member serves the batch, or else a route to the leader; empty if none is known. A
+     * member that has failed also returns the local route, which reports the failure.
      *
      * @param local the connection's route to the replica in this process
+     * @param last how the connection's previous round of calls ended
      */
     Optional<Route> route(Route local, ConnectionReads reads, LastRound last, long deadlineNs) {
         final Leadership known = replica.leadership();

@@ -25,12 +25,15 @@ public final class SessionPool {
         return null;
     }
 
-    /** Drops all sessions: the most recently used one has expired, so the older ones have too. */
+    /** Drops the idle sessions of all users, since one in use has expired and the idle ones are likely to be older. */
     synchronized void forget() {
         idle.clear();
     }
 
-    /** Adds an idle session, and drops the least recently used one if the pool is over its capacity. */
+    /**
+     * Adds an idle session, and drops the least recently used one if the pool is over its capacity. A dropped session
+     * stays open in the store until it expires.
+     */
     synchronized void giveBack(NodeSession session) {
         idle.push(session);
         if (idle.size() > capacity) {

@@ -36,7 +36,8 @@ final class Settlement {
 
     /**
      * Briefly awaits the attempts from slot {@code start} on, and sets {@code unknown} on each write that may have been
-     * executed. Call it before their sequence numbers are forgotten.
+     * executed. Call it before their sequence numbers are forgotten. It clears the attempts and discards their replies,
+     * so even a write that surely was executed is marked, and needs a retry.
      */
     static void settleFrom(List<Slot> slots, int start, CallClock clock) {
         final long untilNs = deadlineNs(clock);

@@ -46,6 +46,7 @@ public final class ConnectionReads {
         return room;
     }
 
+    /** Returns the consistency that the client chose for its reads; {@code needed} may be stricter. */
     public Reading chosen() {
         return chosen;
     }
@@ -58,7 +59,11 @@ public final class ConnectionReads {
         ofBatch = null;
     }
 
-    /** Admits {@code request} to the batch. Returns false if it needs another consistency, and so the next batch. */
+    /**
+     * Admits {@code request} to the batch. Returns false if it needs another consistency, and so the next batch. Reads
+     * ask for {@code chosen}; writes, read index requests, steps of a transaction and commands in a client's own
+     * session ask for the leader. Other requests fit any batch.
+     */
     public boolean admit(Request request) {
         return switch (request) {
             case Request.Plain(Call call) ->
@@ -72,6 +77,7 @@ public final class ConnectionReads {
         };
     }
 
+    /** Tells whether the batch has this consistency. The first call of a batch sets {@code ofBatch} to it. */
     private boolean admit(Reading reading) {
         if (ofBatch == null) {
             ofBatch = reading;
@@ -90,7 +96,10 @@ public final class ConnectionReads {
         return behindOwnWrites && ofBatch.maxAge().isPresent() ? Reading.ANYWHERE : ofBatch;
     }
 
-    /** Notes the age of the replica's state. Called before the state is read: it can only become newer. */
+    /**
+     * Notes the age of the replica's state. Called before the state is read: it can only become newer. A linearizable
+     * read has age 0, and a bounded one has at most its bound.
+     */
     void serving(Reading reading, Replica replica) {
         servedHere = true;
         if (reading.equals(Reading.LEADER) || reading.equals(Reading.ANYWHERE)) {
@@ -102,7 +111,10 @@ public final class ConnectionReads {
         servedAgeMs = ageMs == Long.MAX_VALUE ? ReadingWords.UNKNOWN_AGE : ageMs;
     }
 
-    /** Records the age of a read, or that this member may lack a write. Call it for each reply, in order. */
+    /**
+     * Records the age of a read, or that this member may lack a write. Call it for each reply, in order. A read of age
+     * 0 that this member served clears {@code behindOwnWrites}, unless its batch was for the leader.
+     */
     public void answered(Call call, KvReply reply) {
         if (call instanceof Call.Update update && !update.command().isRead()) {
             behindOwnWrites = true;
@@ -117,7 +129,10 @@ public final class ConnectionReads {
         servedHere = false;
     }
 
-    /** Returns the answer to {@code BALSA.AGE}. */
+    /**
+     * Returns the answer to {@code BALSA.AGE}: the age in milliseconds of the state that the last read saw. It is
+     * {@code UNKNOWN_AGE} before the first read, after a failed one, or if the replica could not tell.
+     */
     public KvReply lastAge() {
         return new KvReply.Int(lastAgeMs);
     }

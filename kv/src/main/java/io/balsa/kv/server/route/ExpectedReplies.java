@@ -45,7 +45,11 @@ public final class ExpectedReplies {
         return bytes;
     }
 
-    /** Estimates the bytes of the reply to {@code command}, and updates {@code longestWritten} for a write. */
+    /**
+     * Estimates the bytes of the reply to {@code command}, and updates {@code longestWritten} for a write. A cheap read
+     * is executed on {@code view} to measure its reply. A script counts as 1, and a command with {@code Needs.EFFORT}
+     * counts only as {@code longestWritten}; neither updates that field.
+     */
     private long of(Command command, KvView view) {
         if (command.op() == OpCode.TRANSACTION) {
             long bytes = 0;
@@ -76,7 +80,10 @@ public final class ExpectedReplies {
         return shown;
     }
 
-    /** Returns the longest string that the words name, or the mean element of a collection times a pop's count. */
+    /**
+     * Returns the most bytes, at least 1, that one value may add to the reply, taking every word as a key. A string
+     * counts in full; a collection counts as its mean element times a pop's count, which is the last word.
+     */
     private static long longestElement(List<byte[]> words, KvView view) {
         final byte[] last = words.getLast();
         final long count = words.size() > 2 && Decimal.isNumber(last) ? Decimal.parse(last) : 1;

@@ -57,7 +57,7 @@ public final class GrowthGate {
         return growth == 0 || tryReserve(growth) ? growth : REFUSED;
     }
 
-    /** Returns by how many bytes the state may still grow. */
+    /** Returns by how many bytes the state may still grow. The reservations in {@code underWay} are not subtracted. */
     public long room() {
         return Math.max(0, limit() - machine.heapBytes());
     }
@@ -67,7 +67,10 @@ public final class GrowthGate {
         return HeapShare.allowance(machine.heapBytes(), Math.max(0, room() - underWay.get()));
     }
 
-    /** Reserves {@code growth} bytes until {@link #settled}, and returns false if they would exceed the limit. */
+    /**
+     * Reserves {@code growth} bytes until {@link #settled}, and returns false if they would exceed the limit. In that
+     * case nothing stays reserved.
+     */
     boolean tryReserve(long growth) {
         if (machine.heapBytes() + underWay.addAndGet(growth) <= limit()) {
             return true;

@@ -62,11 +62,18 @@ public final class LevelGate {
         return true;
     }
 
+    /** Tells whether the slot is unanswered and its call may not be submitted yet. */
     private boolean isHeld(Slot slot) {
         return slot.reply == null && !passes(slot.call);
     }
 
-    /** Waits until all slots may be submitted, or refuses those that may not. */
+    /**
+     * Waits until all slots may be submitted, and sets an error as the reply of those that may not. A follower that
+     * will forward the batch leaves the wait for the cluster time to the leader. It also skips the wait for
+     * {@code STORE_TYPES} if its membership has that level.
+     *
+     * @param reading the batch's consistency; {@code LEADER} means that a follower forwards it
+     */
     public void await(List<Slot> slots, Reading reading, long deadlineNs) {
         final List<Slot> held = slots.stream().filter(this::isHeld).toList();
         if (held.isEmpty()) {
@@ -149,6 +156,7 @@ public final class LevelGate {
         return known.hasLeader() && !known.leads();
     }
 
+    /** Tells whether the deadline has passed or this thread is interrupted. */
     private static boolean isLate(long deadlineNs) {
         return System.nanoTime() - deadlineNs >= 0 || Thread.currentThread().isInterrupted();
     }

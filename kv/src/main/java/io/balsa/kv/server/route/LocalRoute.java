@@ -23,7 +23,10 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.spi.Levels;
 
-/** Hands calls to the replica in this process. */
+/**
+ * Hands calls to the replica in this process. A look is a read that bypasses the log, and a level is the version of the
+ * features that the group has committed to use.
+ */
 public final class LocalRoute implements Route {
     public static final KvReply.Failure UNCONFIRMED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
         "this node could not learn from a leader who has access; not executed. Try later, or with the cluster key");
@@ -45,6 +48,7 @@ public final class LocalRoute implements Route {
     /** One read index serves all reads of a round: it is requested after all of them arrived. */
     private ReadBarrier barrier;
 
+    /** Creates a blocking route that has no budget for replies, and takes the users as confirmed. */
     public LocalRoute(Replica replica, KvStateMachine machine, GrowthGate gate) {
         this(replica, machine, gate, null, new ConnectionReads(), () -> true);
     }
@@ -72,7 +76,11 @@ public final class LocalRoute implements Route {
         encoder.actFor(next.holdsKey() && machine.users().isInitial() ? Caller.ANONYMOUS : next);
     }
 
-    /** Proposes {@code command}, unless it needs too much memory or would start a TTL while the cluster time lags. */
+    /**
+     * Proposes {@code command}, unless it needs too much memory or would start a TTL while the cluster time lags. See
+     * {@code checksAdmission} for the refusals that a follower skips. Below {@code COUNTED_WORK} the memory check may
+     * execute the command as a dry run on this thread.
+     */
     @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
         if (couldEndEarly(command)) {
@@ -96,6 +104,7 @@ public final class LocalRoute implements Route {
 
     /**
      * Proposes the {@code effects} of a script run, which has measured that they add {@code growth} bytes to the state.
+     * It refuses them if the store lacks that room, or if they start a TTL while the cluster time lags.
      */
     public Attempt submit(long client, long sequence, long acknowledged, Command effects, long growth) {
         if (couldEndEarly(effects)) {
@@ -131,6 +140,7 @@ public final class LocalRoute implements Route {
         return shared != null;
     }
 
+    /** Proposes a change of sessions or users, or starts a read. Throws for an update, which needs a session. */
     @Override
     public Attempt submit(Call call) {
         return switch (call) {
@@ -147,6 +157,7 @@ public final class LocalRoute implements Route {
         // Each call was offered to the replica when it was submitted.
     }
 
+    /** Forgets {@code barrier}, so that the next round gets a new read index. The route stays usable. */
     @Override
     public void close() {
         barrier = null;
@@ -182,6 +193,10 @@ public final class LocalRoute implements Route {
             return barrier.wakeWhenDone(wake);
         }
 
+        /**
+         * Awaits the barrier and, if that succeeds, executes the read anew at each call. A stale read is refused while
+         * the users are unconfirmed, unless the caller holds the cluster key.
+         */
         @Override
         public Result await(long deadlineNs) {
             final Result result = barrier.await(deadlineNs);
@@ -195,6 +210,12 @@ public final class LocalRoute implements Route {
             return route.reads.build(memory -> answer(readIndex, memory));
         }
 
+        /**
+         * Notes the state's age in {@code reads}, checks the caller's rights, and reads the current view. The result is
+         * {@code Lost} if the state was dropped to make room for a snapshot.
+         *
+         * @param memory grants or denies the bytes that a point read takes
+         */
         private Result answer(long readIndex, LongPredicate memory) {
             route.reads.serving(barrier.reading, route.replica);
             final KvView view = route.machine.view();
@@ -228,12 +249,14 @@ public final class LocalRoute implements Route {
             this.mayRetry = mayRetry;
         }
 
+        /** Releases the reserved {@code growth} and publishes the outcome. It must be called only once. */
         @Override
         public void complete(Result outcome) {
             gate.settled(growth);
             super.complete(outcome);
         }
 
+        /** Completes with the reply, except that NOAUTH and NOPERM become refusals. */
         @Override
         public void onCommitted(long index, KvReply reply) {
             // A command that its caller may not run has used no number of its session.

@@ -34,6 +34,10 @@ public abstract class ReplicaCall implements Attempt {
         return result == null; // the waiter is published first, so complete() sees it or this sees the result
     }
 
+    /**
+     * Waits for the result. At the deadline it returns {@code overdue()}, and on an interrupt it returns {@code Lost}.
+     * Neither is stored here, so the real result may still arrive.
+     */
     @Override
     public final Result await(long deadlineNs) {
         final Thread thread = Thread.currentThread();
@@ -79,7 +83,10 @@ public abstract class ReplicaCall implements Attempt {
         complete(Result.Refused.because(reason));
     }
 
-    /** Publishes {@code outcome}, and runs the registered callbacks on the calling thread. */
+    /**
+     * Publishes {@code outcome}, and runs the registered callbacks on the calling thread. Unlike with a future, a
+     * second call replaces the result.
+     */
     public void complete(Result outcome) {
         result = outcome;
         for (Waiter waiter = waiters.getAndSet(null); waiter != null; waiter = waiter.next) {

@@ -8,7 +8,8 @@ import io.balsa.raft.Outcome;
 
 /**
  * Takes one round of calls to the member that is believed to lead. The calls are submitted in order, then awaited in
- * the same order. Not for several threads.
+ * the same order. Not for several threads. A round lasts until {@code close}. Reads that need no leader may go to the
+ * local replica.
  */
 public interface Route extends AutoCloseable {
     /** Sets the caller of later calls. No call may be in flight. */
@@ -22,7 +23,8 @@ public interface Route extends AutoCloseable {
 
     /**
      * Submits a command that may be a retry. {@code outdated} counts the script runs whose effects were rejected
-     * because they no longer held when their entry was applied; it is 0 if there were none.
+     * because they no longer held when their entry was applied; it is 0 if there were none. By default the count is
+     * ignored.
      */
     default Attempt resubmit(long client, long sequence, long acknowledged, Command command, int outdated) {
         return submit(client, sequence, acknowledged, command);
@@ -56,7 +58,8 @@ public interface Route extends AutoCloseable {
         /**
          * Waits for the result.
          *
-         * @param deadlineNs by {@link System#nanoTime}; when it passes, the result is {@link Result.Lost}
+         * @param deadlineNs by {@link System#nanoTime}; when it passes, the result is {@link Result.Lost}, or a refusal
+         *     if the call could still be withdrawn
          */
         Result await(long deadlineNs);
     }
@@ -89,6 +92,7 @@ public interface Route extends AutoCloseable {
 
         /** This attempt did nothing and never will. */
         record Refused(KvReply.Failure failure, boolean mayRetry) implements Result {
+            /** Returns the refusal for the engine's reason. Only NOT_LEADER and OVERLOADED may be retried. */
             public static Refused because(Outcome.Reason reason) {
                 return switch (reason) {
                     case NOT_LEADER -> of(KvReply.Code.NOTLEADER, "this node does not lead; not executed", true);

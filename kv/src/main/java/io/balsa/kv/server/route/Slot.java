@@ -17,6 +17,7 @@ public final class Slot {
     public long client;
     /** The sequence number in session {@code client}, or 0 until one is assigned. */
     public long sequence;
+    /** The number up to which a client with its own session has the replies. It is unused if {@code numberedHere}. */
     public long acknowledged;
     /** Whether some attempt may have been executed, or may yet be. */
     public boolean unknown;
@@ -24,7 +25,7 @@ public final class Slot {
     public int outdated;
     /** The attempt in flight, or null. */
     public Route.Attempt attempt;
-    /** The reply, or null until it is known. */
+    /** The reply, or null until it is known. The pipeline overwrites it with OK after handing it out. */
     public KvReply reply;
     /** Converts {@code reply} into what the client gets, in the connection's order; null if nothing is converted. */
     public UnaryOperator<KvReply> shown;
@@ -49,10 +50,12 @@ public final class Slot {
         return slot;
     }
 
+    /** Returns a slot for {@code call}. This member numbers it if it is a {@code Call.Update}. */
     public static Slot of(Call call) {
         return new Slot(call, call instanceof Call.Update);
     }
 
+    /** Returns a slot for a command that carries the client's own session and sequence number. */
     public static Slot inSession(Request.InSession request) {
         final Slot slot = new Slot(new Call.Update(request.command()), false);
         slot.client = request.client();
@@ -109,14 +112,18 @@ public final class Slot {
             || (call instanceof Call.Update(Command command) && command.needs(Needs.EFFORT));
     }
 
-    /** Tells whether a repeat does no harm: a read changes nothing, and a surplus session expires. */
+    /**
+     * Tells whether a repeat does no harm: a read changes nothing, and a surplus session expires. A read that goes
+     * through the log uses a sequence number, and so does not count.
+     */
     public boolean isHarmless() {
         return call instanceof Call.Look || call instanceof Call.OpenSession;
     }
 
     /**
      * Tells whether this slot can be submitted while {@code write}, which may be null, is in flight, without breaking
-     * the order that the client relies on.
+     * the order that the client relies on. That holds for a harmless call, for two shared slots, and for two commands
+     * of one session. A SCRIPT command, however, may follow no write but another SCRIPT.
      */
     public boolean mayFollow(Slot write) {
         if (write != null && isOfScriptCache() && !write.isOfScriptCache()) {
@@ -126,6 +133,7 @@ public final class Slot {
             || (call instanceof Call.Update && write.call instanceof Call.Update && client == write.client);
     }
 
+    /** Tells whether the command is SCRIPT, with any subcommand. */
     private boolean isOfScriptCache() {
         return call instanceof Call.Update(Command command) && command.runsAtLeader()
             && command.name().equals("SCRIPT");

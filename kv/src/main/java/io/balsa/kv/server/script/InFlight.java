@@ -20,7 +20,7 @@ final class InFlight {
     /** The cluster time advances only by entries, so it counts as stale once the log has been idle for this long. */
     private static final long MAX_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Holds one proposal. */
+    /** Holds one proposal. Its {@code serial} counts the proposals listed here, and is no log index. */
     static final class Entry {
         private final long serial;
         private final Command command;
@@ -61,7 +61,7 @@ final class InFlight {
         appliedNs = nowNs - 2 * MAX_IDLE_NS;
     }
 
-    /** Lists a command just before it is offered. */
+    /** Lists a command just before it is offered. If the list was empty, the current view becomes {@code applied}. */
     synchronized Entry add(Command command, long nowNs) {
         final long serial = lastSerial + 1;
         if (isEmpty()) {
@@ -77,7 +77,11 @@ final class InFlight {
         entry.hasFailed = true;
     }
 
-    /** Records the outcome of {@code entry}. Takes no lock, since the node's loop calls it right after applying. */
+    /**
+     * Records the outcome of {@code entry}. Takes no lock, since the node's loop calls it right after applying. A
+     * refused, lost or outdated entry, or a session error, sets {@code isUnreliable}. The speculative state is dropped
+     * if it lacks the entry.
+     */
     void settled(Entry entry, Result result, long nowNs) {
         if (result instanceof Result.Answered answered && !answered.reply().equals(Effects.OUTDATED)
             && !answered.isSessionError()) {
@@ -103,16 +107,21 @@ final class InFlight {
         return commitNs;
     }
 
-    /** Tells whether the speculative state grew too large, or builds on an entry that had no effect. */
+    /**
+     * Tells whether, since the last {@code clear}, a speculative state grew too large or an entry was settled without a
+     * sure effect.
+     */
     boolean isUnreliable() {
         return isUnreliable;
     }
 
+    /** Removes the leading entries that are applied or have failed, and tells whether none is left. */
     synchronized boolean isEmpty() {
         dropUpTo(applied);
         return entries.isEmpty();
     }
 
+    /** Tells whether the effects of a script are still listed, after pruning the list as {@code isEmpty} does. */
     synchronized boolean hasScripts() {
         return !isEmpty() && entries.stream().anyMatch(entry -> entry.command.op() == OpCode.EFFECTS);
     }
@@ -137,7 +146,7 @@ final class InFlight {
         return lastSerial != speculatedSerial;
     }
 
-    /** Forgets all entries, and lets go of the states. */
+    /** Forgets all entries, and lets go of the states. It also resets {@code isUnreliable}. */
     synchronized void clear() {
         entries.clear();
         applied = null;
@@ -147,7 +156,8 @@ final class InFlight {
 
     /**
      * Returns the state as it will be after all listed entries, at the last applied cluster time. The state is rebuilt
-     * once as many entries were applied as are in flight, so on average an entry is executed here at most twice.
+     * once as many entries were applied as are in flight, so on average an entry is executed here at most twice. No
+     * entry is executed on a state that has no time yet. A result of null sets {@code isUnreliable}.
      *
      * @param isEager   whether to rebuild the state after every applied entry
      * @param allowance the bytes that the speculative state may keep in addition to the applied one
@@ -202,6 +212,9 @@ final class InFlight {
         return entry != null && entry.serial > speculatedSerial ? entry : null;
     }
 
+    /**
+     * Restarts speculation from {@code view}, which includes the entries up to {@code serial}, and returns that state.
+     */
     private SpeculativeState beginAt(long serial, KvView view) {
         baseSerial = serial;
         speculatedSerial = serial;

@@ -10,7 +10,10 @@ import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Effects;
 import io.balsa.raft.Outcome;
 
-/** Holds a script or a plain write on its way through the {@link WriteOrder}. */
+/**
+ * Holds a script or a plain write on its way through the {@link WriteOrder}. A round is the writes that one connection
+ * submits together. A script's run is outdated if its effects no longer hold when their entry is applied.
+ */
 final class QueuedWrite extends ReplicaCall {
     static final Result BUSY = Result.Refused.because(Outcome.Reason.OVERLOADED);
     /** Bounds the scripts' entries of one round, since their replies wait in memory until the client reads them. */
@@ -67,6 +70,7 @@ final class QueuedWrite extends ReplicaCall {
         complete(isOutdated(result) ? new Result.Refused(Effects.OUTDATED, true) : result);
     }
 
+    /** Cancels a write that is still unclaimed, and returns the refusal {@code BUSY}. A claimed one counts as lost. */
     @Override
     protected Result overdue() {
         return claim() ? BUSY : super.overdue();

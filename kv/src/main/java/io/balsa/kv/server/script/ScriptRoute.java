@@ -24,6 +24,10 @@ public final class ScriptRoute implements Route {
         return resubmit(client, sequence, acknowledged, command, 0);
     }
 
+    /**
+     * Gives a command to {@code runner}, behind {@code last}, if it runs at the leader or the runner is active. Any
+     * other goes straight to {@code local}.
+     */
     @Override
     public Attempt resubmit(long client, long sequence, long acknowledged, Command command, int outdated) {
         if (!command.runsAtLeader() && !runner.isActive()) {
@@ -35,6 +39,7 @@ public final class ScriptRoute implements Route {
         return write;
     }
 
+    /** Bypasses {@code runner}, even for a change of sessions or users. */
     @Override
     public Attempt submit(Call call) {
         return local.submit(call);
@@ -46,6 +51,7 @@ public final class ScriptRoute implements Route {
         local.actFor(next);
     }
 
+    /** Ends the chain of this round's writes, so that the next write does not wait for {@code last}. */
     @Override
     public void flush() {
         last = null;

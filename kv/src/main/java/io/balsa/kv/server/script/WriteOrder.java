@@ -13,7 +13,7 @@ import io.balsa.kv.store.Command;
 /**
  * Proposes all writes of a member in one order while it runs scripts, and lists them in {@link InFlight}. A plain write
  * is proposed at once, unless it follows a script of its connection or a script holds writes back. The class is
- * thread-safe.
+ * thread-safe. A round is the writes that one connection submits together.
  */
 final class WriteOrder {
     private final LocalRoute local;
@@ -60,7 +60,10 @@ final class WriteOrder {
         return activates;
     }
 
-    /** Lets plain writes bypass this order again, unless a script is queued. Returns true if it is now inactive. */
+    /**
+     * Lets plain writes bypass this order again, unless a script is queued. Returns true if it is now inactive.
+     * Deactivating also clears {@code inFlight}.
+     */
     synchronized boolean deactivate() {
         if (scripts.isEmpty()) {
             inFlight.clear();
@@ -88,7 +91,13 @@ final class WriteOrder {
         }
     }
 
-    /** Offers a script's effects. If other writes were offered during its run, holds writes back and returns null. */
+    /**
+     * Offers a script's effects. If other writes were offered during its run, holds writes back and returns null. A
+     * script whose caller has given up is refused as OVERLOADED. Otherwise the script is claimed, and its effects are
+     * charged to the round's byte budget.
+     *
+     * @param growth the bytes that the effects add to the state
+     */
     synchronized Attempt offerUnlessOvertaken(QueuedWrite script, Command effects, long growth) {
         if (inFlight.hasNewEntries()) {
             hold();
@@ -113,7 +122,11 @@ final class WriteOrder {
         advance(behind(script));
     }
 
-    /** Proposes the writes of a round from {@code first} on, until one has to be queued as a script or held back. */
+    /**
+     * Proposes the writes of a round from {@code first} on, until one has to be queued as a script or held back. A
+     * write is refused as OVERLOADED if the round's byte budget is spent, and a plain one also if its caller has given
+     * up.
+     */
     private void advance(QueuedWrite first) {
         for (QueuedWrite write = first; write != null; write = behind(write)) {
             if (write.roundBytes <= 0) {
@@ -144,6 +157,7 @@ final class WriteOrder {
         return next;
     }
 
+    /** Proposes a plain write for its caller, and lists it in {@code inFlight} if this order is active. */
     private Attempt offer(QueuedWrite write) {
         final InFlight.Entry entry =
             isActive ? inFlight.add(local.withAllowance(write.command), clockNs.getAsLong()) : null;

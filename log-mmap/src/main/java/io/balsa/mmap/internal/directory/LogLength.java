@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the number of durable records outside the log, so that recovery notices a log that has lost its end. Each
- * stored count is called a note, and a run lasts from opening the log to closing it.
+ * stored count is called a note, and a run lasts from opening the log to closing it. The preparer is the background
+ * worker that allocates segments.
  *
  * <p>The notes lie behind the two slots of the {@link VoteFile}. A program that does not know them passes over them,
  * and a rebuild, which empties the log, makes the file anew. They speak of one run: once a later one has been counted,
@@ -157,6 +158,7 @@ public final class LogLength implements AutoCloseable {
         }
     }
 
+    /** Returns the offset of a page in the vote file. */
     private static long place(int page) {
         return (long) page * VoteFile.SLOT_DISTANCE;
     }
@@ -174,7 +176,7 @@ public final class LogLength implements AutoCloseable {
 
     /**
      * Sets the flag of a failed force, which stays until a start has rewritten what the disk may lack. The flag is not
-     * forced, since it matters only while the page cache hides such a loss.
+     * forced, since it matters only while the page cache hides such a loss. An I/O error is only logged.
      */
     static void distrust(Path dir, Disk disk) {
         final Path file = VoteFile.path(dir);
@@ -199,7 +201,8 @@ public final class LogLength implements AutoCloseable {
 
     /**
      * Notes {@code durableRecords} without a force. The writer calls it before it reports those records to the loop
-     * thread.
+     * thread. It wakes the preparer at the first growth since the last forced note. A failed write is logged the first
+     * time, and otherwise ignored.
      */
     public void reached(long durableRecords) {
         records = durableRecords;
@@ -220,7 +223,9 @@ public final class LogLength implements AutoCloseable {
     }
 
     /**
-     * Makes a note that outlives a power failure, if the log has grown and it is time. Called by the preparer.
+     * Makes a note that outlives a power failure, if the log has grown and it is time. Called by the preparer. It is
+     * time {@code FORCE_NANOS} after the first call that saw the growth. Nothing is due once the vote file has failed,
+     * and a failed force fails the log.
      *
      * @return the nanoseconds until it is time, or {@link #NOTHING_DUE}
      */
@@ -243,6 +248,10 @@ public final class LogLength implements AutoCloseable {
         return NOTHING_DUE;
     }
 
+    /**
+     * Writes {@code records} over the older forced note, and forces it. A failed write is ignored, but a failed force
+     * fails the log.
+     */
     private void force() {
         final long place = place(FORCED + (forces++ & 1));
         try {
@@ -274,6 +283,7 @@ public final class LogLength implements AutoCloseable {
         VoteFile.write(channel, bytes, place, disk);
     }
 
+    /** Encodes a note with its checksum into {@code bytes}, and leaves that buffer ready to be written. */
     private void fill(ByteBuffer bytes, CRC32C sum, long durableRecords) {
         bytes.clear();
         bytes.putInt(4, VERSION).putLong(8, MAGIC).putLong(16, run).putLong(24, durableRecords);
@@ -281,6 +291,7 @@ public final class LogLength implements AutoCloseable {
         bytes.clear();
     }
 
+    /** Returns the checksum of a note without its first four bytes, and moves the buffer's position to its end. */
     private static int crc(CRC32C sum, ByteBuffer bytes) {
         sum.reset();
         bytes.limit(LENGTH).position(Integer.BYTES);

@@ -4,7 +4,8 @@ import io.balsa.raft.spi.Levels;
 
 /**
  * Decides whether the log may use the forms of {@link Levels#BATCHES}: records of several entries, and files that were
- * used before. It may once that level is committed and the {@link VoteFile} says so durably.
+ * used before. It may once that level is committed and the {@link VoteFile} says so durably. A level is the version of
+ * the features that the group uses. If the vote file allows the forms at the start, they may be used at once.
  */
 public final class LogLevel {
     private final VoteFile votes;

@@ -143,7 +143,8 @@ public final class ChronicleLibrary {
 
     /**
      * Drops the clean pages of a range from the page cache, as a best effort. It first removes them from
-     * {@code mapping}, because the cache keeps a page while it is mapped.
+     * {@code mapping}, because the cache keeps a page while it is mapped. If that fails, as on every system but Linux,
+     * nothing is dropped.
      */
     static void dropPages(Path file, long mapping, int from, int to) {
         if (advise(mapping, from, to, MAdviseFlag.MADV_DONTNEED.value())) {

@@ -49,7 +49,7 @@ public interface Disk {
 
     /**
      * Makes pages of a mapped file writable by a call, in place of a fault for each. The call reports a page that
-     * cannot be read or has no space, where a fault may end the process.
+     * cannot be read or has no space, where a fault may end the process. The default does nothing and returns false.
      *
      * @param mapping the address of the file's first byte
      * @return false where the system has no such call, so that nothing is known of the pages
@@ -69,21 +69,31 @@ public interface Disk {
         return false;
     }
 
-    /** Advises the kernel to take the clean pages of a range out of a mapping and out of the page cache. */
+    /**
+     * Advises the kernel to take the clean pages of a range out of a mapping and out of the page cache. The default
+     * does nothing.
+     */
     default void dropPages(Path file, long mapping, int from, int to) {
     }
 
-    /** Advises the kernel to read the missing pages of a range in the background, each as a folio of its own. */
+    /**
+     * Advises the kernel to read the missing pages of a range in the background, each as a folio of its own. The
+     * default does nothing.
+     */
     default void loadPages(long mapping, int from, int to) {
     }
 
-    /** Returns whether a file may be written over: it has one name only, and this process does not map it. */
+    /**
+     * Returns whether a file may be written over: it has one name only, and this process does not map it. The default
+     * is false for every file.
+     */
     default boolean isUnshared(Path file) throws IOException {
         return false;
     }
 
     /**
-     * As {@link #preallocate}, for a file that keeps its blocks and their bytes. None of it is cached afterwards.
+     * As {@link #preallocate}, for a file that keeps its blocks and their bytes. None of it is cached afterwards. The
+     * default always throws.
      *
      * @throws IOException where the file cannot have all that space for itself
      */
@@ -94,7 +104,10 @@ public interface Disk {
     /** Makes {@code file} occupy {@code bytes} bytes, so that writing to them cannot fail for lack of space. */
     void preallocate(Path file, long bytes) throws IOException;
 
-    /** Returns the usable bytes of the file system that holds {@code file}. */
+    /**
+     * Returns the usable bytes of the file system that holds {@code file}. It asks the parent directory, so the file
+     * need not exist.
+     */
     default long usableBytes(Path file) throws IOException {
         return Files.getFileStore(file.toAbsolutePath().getParent()).getUsableSpace();
     }
@@ -137,8 +150,11 @@ public interface Disk {
     }
 
     /**
-     * Writes zeros where a record is to come later, one page at a time: of several the page cache would make one large
-     * folio, and each force of a record in it would write all of that.
+     * Writes all remaining bytes of {@code zeros} where a record is to come later. It does not split them into pages.
+     * Of several pages in one call the page cache may make one large folio, and each force of a record in it would
+     * write all of that.
+     *
+     * @param position the file offset that corresponds to index 0 of the buffer
      */
     default void zero(FileChannel channel, ByteBuffer zeros, long position) throws IOException {
         while (zeros.hasRemaining()) {
@@ -184,7 +200,10 @@ public interface Disk {
         Trees.delete(tree);
     }
 
-    /** Makes a directory that must not be there yet; durable once the one it lies in is forced. */
+    /**
+     * Makes a directory that must not be there yet; durable once the one it lies in is forced. Only its owner has
+     * access.
+     */
     default void createDirectory(Path directory) throws IOException {
         OwnerOnly.createDirectory(directory);
     }

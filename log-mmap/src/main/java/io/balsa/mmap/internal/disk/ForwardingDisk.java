@@ -8,7 +8,10 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Forwards every call to another {@link Disk}, so that a subclass overrides only the calls that it changes. */
+/**
+ * Forwards every call to another {@link Disk}, so that a subclass overrides only the calls that it changes. Compound
+ * calls are forwarded whole: {@code preallocateIfRoom}, for example, bypasses a subclass's {@code preallocate}.
+ */
 public abstract class ForwardingDisk implements Disk {
     private final Disk disk;
 

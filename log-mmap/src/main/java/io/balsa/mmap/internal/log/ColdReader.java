@@ -23,7 +23,7 @@ import io.balsa.raft.spi.StorageException;
 /**
  * Reads entries that are no longer in memory from the segments, and verifies each record. Keeps a few windows into the
  * files open and remembers where the last few reads ended, so that followers which catch up side by side read on in
- * sequence.
+ * sequence. Such an end is called a cursor. An anchor is an entry whose location the index map holds.
  *
  * <p>Belongs to the loop thread.
  */
@@ -79,6 +79,7 @@ public final class ColdReader implements AutoCloseable {
         }
     }
 
+    /** Does the work of {@code read}: scans from a cursor or the nearest anchor, and leaves a cursor where it ends. */
     private long walk(long firstIndex, long lastIndex, EntryConsumer consumer) {
         anchor = indexMap.anchorBefore(firstIndex);
         final int cursor = cursorBefore(firstIndex);
@@ -110,7 +111,7 @@ public final class ColdReader implements AutoCloseable {
 
     /**
      * Closes the windows into the segments before {@code segment}, because a deleted file keeps its space while it is
-     * open.
+     * open. It also forgets all cursors.
      */
     void dropBefore(int segment) {
         forgetCursors();
@@ -166,6 +167,7 @@ public final class ColdReader implements AutoCloseable {
         }
     }
 
+    /** Starts a read at the entry {@code atIndex}, which lies in the record at {@code location}. */
     private void begin(long atIndex, long location) {
         index = atIndex;
         payload = IndexMap.payload(location);
@@ -173,7 +175,10 @@ public final class ColdReader implements AutoCloseable {
         enter();
     }
 
-    /** Moves to the entry {@code index} in the record at {@code location}, and keeps the window within one segment. */
+    /**
+     * Moves to the entry {@code index} in the record at {@code location}. It takes another window only if the segment
+     * changes.
+     */
     private void go(long location) {
         if (location == IndexMap.location(view.segment(), payload) && entries.next()) {
             return;
@@ -242,6 +247,7 @@ public final class ColdReader implements AutoCloseable {
             && RecordEntries.areIn(view.buffer(), record);
     }
 
+    /** Describes why {@code findEntry} failed: a wrong checksum, or else a missing entry. */
     private String problem() {
         if (!view.fits(payload) || view.isRecord(payload) || !isHeaderOfEntries()) {
             return "no entry where it was written";
@@ -261,6 +267,7 @@ public final class ColdReader implements AutoCloseable {
         return -1;
     }
 
+    /** Stores where a read ended in the slot {@code cursor} or, if that is negative, in the next slot in turn. */
     private void remember(int cursor, long atIndex, long location) {
         final int slot = cursor >= 0 ? cursor : nextCursor++ % CURSORS;
         cursorIndex[slot] = atIndex;

@@ -7,7 +7,8 @@ import org.agrona.BitUtil;
 /**
  * Finds entries by index. The newest, called hot, are in the {@link Tail}, at a position. Older ones, called cold, are
  * only on disk, at a location (or place) that the {@link IndexMap} leads to. A durable hot entry has both. Only the
- * loop thread uses this class.
+ * loop thread uses this class. An item is one record in the tail, and may hold several entries. An anchor is an entry
+ * whose location the index map holds.
  */
 final class EntryPlaces {
     private final Tail tail;
@@ -30,7 +31,11 @@ final class EntryPlaces {
         return new long[BitUtil.findNextPositivePowerOfTwo(Tail.maxEntries(tailBytes))];
     }
 
-    /** Makes room for the entries of a larger tail. The positions are repeated, so that the new mask finds them. */
+    /**
+     * Makes room for the entries of a larger tail. The positions are repeated, so that the new mask finds them.
+     *
+     * @param wider the new table, from {@code positionsFor}, which this object keeps
+     */
     void widenTo(long[] wider) {
         for (int at = 0; at < wider.length; at += positions.length) {
             System.arraycopy(positions, 0, wider, at, positions.length);
@@ -61,6 +66,8 @@ final class EntryPlaces {
     /**
      * Moves the entries {@code first} to {@code last} to the index map, because their item at {@code position} leaves
      * the tail. It skips entries that a truncation or a compaction has removed.
+     *
+     * @param lastOfLog the log's current last index
      */
     void evict(long first, long last, long lastOfLog, long position) {
         final long location = tail.location(position);
@@ -79,6 +86,9 @@ final class EntryPlaces {
         indexMap.breakRun();
     }
 
+    /**
+     * Forgets the cold entries from {@code index} on. The positions of hot ones stay until {@code add} overwrites them.
+     */
     void truncateFrom(long index) {
         if (index < firstHot) {
             firstHot = index;
@@ -86,6 +96,7 @@ final class EntryPlaces {
         }
     }
 
+    /** Forgets the entries before {@code index}, but keeps the anchor that leads to that entry. */
     void dropBefore(long index) {
         firstHot = Math.max(firstHot, index);
         indexMap.dropBefore(index);

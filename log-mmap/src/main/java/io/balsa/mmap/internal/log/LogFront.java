@@ -32,6 +32,7 @@ final class LogFront {
         return firstIndex;
     }
 
+    /** Returns the term of the entry before {@code firstIndex}. */
     long baseTerm() {
         return baseTerm;
     }
@@ -41,7 +42,10 @@ final class LogFront {
         return announcedFirstIndex;
     }
 
-    /** Makes the log begin after the entry with {@code index} and {@code term}, at once. */
+    /**
+     * Makes the log begin after the entry with {@code index} and {@code term}, at once. It overwrites the announced
+     * index and term too.
+     */
     void moveTo(long index, long term) {
         firstIndex = index + 1;
         baseTerm = term;
@@ -51,7 +55,7 @@ final class LogFront {
 
     /**
      * Notes a record, in the tail from {@code position} to {@code end}, which makes the log begin after the entry
-     * {@code index}.
+     * {@code index}. It replaces an earlier announcement, even one that is due.
      *
      * @param needed the disk location from which the segments must be kept, or {@link #OWN_PLACE}
      */
@@ -66,7 +70,7 @@ final class LogFront {
 
     /**
      * Notes that the tail is durable up to the position {@code durable}. It must be called before those items are
-     * evicted.
+     * evicted. Once that covers the announcing record, {@code isDue} becomes true and {@code OWN_PLACE} is resolved.
      */
     void durable(long durable, Tail tail) {
         if (durable >= recordEnd) {

@@ -57,6 +57,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private static final int QUICK_BYTES = 16 << 10;
 
     private final Tail tail;
+    /** Packs consecutive entries of a batch into one item, called a run. An item is one record in the tail. */
     private final TailRun run;
     private final Progress progress;
     private final LogWriter writer;
@@ -93,6 +94,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private long appended;
     private long durable;
     private long durableEntry = Progress.NO_ENTRY;
+    /** The tail position after the latest truncation record; {@code resetEnd} is the same for a reset. */
     private long truncationEnd;
     private long resetEnd;
     /** Whether {@link #pollPersisted} has yet to report {@code persistedIndex}. */
@@ -198,6 +200,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return maxCommandLength;
     }
 
+    /**
+     * Answers as {@code room} does. {@code BUSY} also requests a force, and any refusal wakes a pooled preparer that is
+     * due.
+     */
     @Override
     public Room roomFor(int bytes) {
         final Room room = room(bytes);
@@ -212,7 +218,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
 
     /**
      * Returns whether both the tail and the disk have room for {@code bytes}, and grows the tail if needed.
-     * {@code BUSY} means that the caller should ask again later.
+     * {@code BUSY} means that the caller should ask again later. {@code DISK_FULL} comes only once all items are
+     * durable. After it even shorter commands are refused, until the preparer gets space.
      */
     private Room room(int bytes) {
         refreshDurable();
@@ -271,7 +278,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return index;
     }
 
-    /** Puts an entry into a new item of the tail, and returns the item's position. */
+    /**
+     * Puts an entry into a new item of the tail, and returns the item's position. In a batch, a short entry begins a
+     * run if the writer packs entries. This method advances {@code appended}.
+     */
     private long appendItem(long index, long term, byte kind, DirectBuffer command, int offset, int length) {
         final boolean beginsRun = inBatch && TailRun.takes(length) && writer.packs();
         final long start = makeRoom(beginsRun ? TailRun.recordLength(length) : Records.ENTRY_OVERHEAD + length);
@@ -285,6 +295,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return start;
     }
 
+    /**
+     * Drops the entries from {@code index} on by appending a truncation record, or does nothing if there are none.
+     * Throws for an index that a compaction covers, even a pending one.
+     */
     @Override
     public void truncateFrom(long index) {
         progress.checkHealthy();
@@ -308,6 +322,11 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         truncationEnd = appended;
     }
 
+    /**
+     * Announces that the entries up to {@code index} may go, but for about {@code keepBytes} of them. The first index
+     * moves only in a later {@code pollPersisted}. Returns false if the tail has no room for the record, and true even
+     * if nothing can go. Throws if the entry is not durable.
+     */
     @Override
     public boolean compact(long index, long keepBytes) {
         progress.checkHealthy();
@@ -353,6 +372,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return index <= lastIndex && places.isDurable(index, durable);
     }
 
+    /** Empties the log at once, and appends a reset record. The disk space is freed once that is durable. */
     @Override
     public void reset(long index, long term) {
         progress.checkHealthy();
@@ -381,6 +401,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
+    /** Asks for a force of all that is appended, without the usual pause. In a batch, the request waits for its end. */
     @Override
     public void forceSoon() {
         urgent = appended;
@@ -389,6 +410,9 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
+    /**
+     * Wakes the writer if the group's committed feature level allows new forms that the vote file has yet to record.
+     */
     @Override
     public void onLevel(int committed) {
         if (level.commit(committed)) {
@@ -415,6 +439,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         handOver();
     }
 
+    /**
+     * Tells whether the loop may force the batch itself: it is not empty and has at most {@code QUICK_BYTES}, the log
+     * is lendable, and the writer is parked and quick.
+     */
     @Override
     public boolean isBatchQuick() {
         return published != appended && appended - published <= QUICK_BYTES && isLendable && progress.parked()
@@ -423,7 +451,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
 
     /**
      * Ends the batch, and writes and forces it on the calling thread, after running {@code beforeWait}. If the log
-     * thread's work cannot be borrowed, it only calls {@link #endBatch}.
+     * thread's work cannot be borrowed, it only calls {@link #endBatch}. The same holds for an empty batch.
      */
     @Override
     public void forceBatch(Runnable beforeWait) {
@@ -442,7 +470,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
-    /** Gives the log thread what was appended, with one fence and one wake-up for all of it. */
+    /**
+     * Gives the log thread what was appended, with one fence and one wake-up for all of it. It also ends the pause
+     * between forces if items are urgent or the tail is filling.
+     */
     private void handOver() {
         if (published != appended) {
             run.close();
@@ -478,7 +509,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
 
     /**
      * Evicts durable items, or grows the tail, until a record fits after {@code appended}. Returns the position for its
-     * item.
+     * item. It first closes the open run.
      *
      * @throws IllegalStateException when the tail is full of unforced items and cannot grow
      */
@@ -506,6 +537,13 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         growth.borrowFrom(share);
     }
 
+    /**
+     * Evicts all items, returns the tail's borrowed memory to the host, and tells whether it did. It declines while the
+     * entry for which the memory was granted is still to come. If items are unforced or an allocation is under way, it
+     * requests a force and returns false.
+     *
+     * @param drains whether, in that last case, commands get {@code BUSY} until the next call
+     */
     @Override
     public boolean giveBack(boolean drains) {
         isDraining = false;
@@ -526,11 +564,16 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return true;
     }
 
+    /** Returns the growth of the buffers of the writer and of {@code coldReader}. The tail is not counted. */
     @Override
     public long grownBytes() {
         return writer.grownBytes() + coldReader.grownBytes();
     }
 
+    /**
+     * Drops the idle, enlarged windows of {@code coldReader}, and asks the writer to shrink its buffers. The tail
+     * stays.
+     */
     @Override
     public void shrink() {
         coldReader.shrink();
@@ -562,6 +605,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         head = tail.next(head);
     }
 
+    /**
+     * Reads evicted entries from disk, on this thread, and the rest from the tail. Reading evicted entries that were
+     * appended since the log was opened may make the tail grow.
+     */
     @Override
     public long read(long firstIndex, long lastIndex, EntryConsumer consumer) {
         if (firstIndex < firstIndex() || lastIndex > this.lastIndex) {
@@ -617,6 +664,11 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return next - 1;
     }
 
+    /**
+     * Reports the newest persisted entry, if there is news, and returns 1 or 0. It also completes a durable compaction
+     * or reset and, for a pooled log, wakes the preparer when due and closes unused files. Throws if the log has
+     * failed.
+     */
     @Override
     public int pollPersisted(PersistedConsumer consumer) {
         progress.checkHealthy();
@@ -688,7 +740,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
 
     /**
      * Updates {@code durable}, {@code persistedIndex} and {@code persistedTerm} from the writer's progress. Items are
-     * evicted only up to {@code durable}, so the last durable entry is still in the tail when it is first seen here.
+     * evicted only up to {@code durable}, so the last durable entry is still in the tail when it is first seen here. It
+     * also informs {@code front}, and sets {@code unreported} for a new entry unless a reset has dropped it.
      */
     private void refreshDurable() {
         durable = progress.durable();
@@ -709,6 +762,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return true;
     }
 
+    /**
+     * Ends any batch, waits for the writer to finish, and stops the preparer. Throws a failure of the log that was not
+     * reported yet. A second call does nothing.
+     */
     @Override
     public void close() {
         if (closed) {

@@ -12,7 +12,8 @@ import org.agrona.BitUtil;
 
 /**
  * Enlarges the {@link Tail} step by step up to {@link MmapConfig#tailBytes}. On a host it borrows the memory, and gives
- * it back. Belongs to the loop thread.
+ * it back. Belongs to the loop thread. A host runs many groups within one memory budget. The parameters
+ * {@code appended} and {@code durable} are the tail positions up to which items exist and are forced.
  */
 final class TailGrowth {
     private static final int FIRST_BYTES = 1 << 20;
@@ -55,6 +56,7 @@ final class TailGrowth {
         return new Tail(FIRST_POOLED_BYTES);
     }
 
+    /** Charges later growth to {@code hostShare}, and notes the current buffer as the one to shrink back to. */
     void borrowFrom(MemoryBudget.Share hostShare) {
         share = hostShare;
         first = tail.memory();
@@ -63,7 +65,7 @@ final class TailGrowth {
 
     /**
      * Returns whether {@code needed} bytes fit after {@code appended}, and grows the tail for them if possible. It
-     * never waits.
+     * never waits. A margin must stay free, so the tail grows, or the answer is false, well before it is full.
      *
      * @throws OutOfMemoryError when the bytes are too long for the empty tail, and a larger one was refused
      */
@@ -82,7 +84,10 @@ final class TailGrowth {
         return tail.capacity() < maxBytes || appended + needed + fullReserve - durable <= maxBytes;
     }
 
-    /** Borrows the smallest tail that can hold {@code needed} bytes, and says whether the tail is that long now. */
+    /**
+     * Borrows a tail of at least {@code 3 * (needed + SLACK_BYTES)} bytes, up to {@code maxBytes}, and says whether the
+     * tail is that long now. It updates {@code isAsked} and {@code servedAt} for {@code isAwaited}.
+     */
     private boolean borrowFor(long needed, long appended) {
         final int minBytes = (int) Math.min(maxBytes, 3 * (needed + SLACK_BYTES));
         isAsked |= minBytes > first.capacity();
@@ -166,6 +171,7 @@ final class TailGrowth {
         return (int) Math.min(maxBytes, (long) FACTOR * tail.capacity());
     }
 
+    /** Allocates the buffer of a larger tail, and stores its position table in {@code nextPositions}. */
     private ByteBuffer allocate(int bytes) {
         final ByteBuffer larger = SpareBuffers.allocate(bytes);
         nextPositions = EntryPlaces.positionsFor(bytes);

@@ -60,7 +60,10 @@ public final class IndexMap {
         return (int) location;
     }
 
-    /** Notes that entry {@code index}, one above the last added, lies at {@code location}. */
+    /**
+     * Notes that entry {@code index} lies at {@code location}, which is stored only if the entry becomes an anchor. An
+     * index that is not one above the last added always becomes one.
+     */
     public void add(long index, long location) {
         if (broken || index % SPACING == 0 || index != lastIndex + 1 || segment(location) != lastSegment
             || location - anchorLocation(size - 1) >= SPACING_BYTES) {
@@ -85,7 +88,10 @@ public final class IndexMap {
         broken = true;
     }
 
-    /** Drops the anchors that are not needed to find the entries from {@code index} on. */
+    /**
+     * Drops the anchors that are not needed to find the entries from {@code index} on. The remaining anchors may get
+     * new numbers.
+     */
     public void dropBefore(long index) {
         if (index > lastIndex) {
             first = size;
@@ -159,13 +165,14 @@ public final class IndexMap {
         return size;
     }
 
-    /** Keeps a chunk ready for when the last one is full. */
+    /** Keeps a chunk ready for when the last one is full. It does nothing before {@code allocateAhead}. */
     public void provideChunk() {
         if (allocatesAhead && spare == null) {
             spare = newChunk();
         }
     }
 
+    /** Stores an anchor. If its chunk is missing or too short, it takes {@code spare} or allocates on this thread. */
     private void set(int anchor, long index, long location) {
         final int chunk = anchor >>> CHUNK_BITS;
         if (chunk == chunks.length) {
