@@ -24,6 +24,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>A new leader writes none before the entry that opens its term is applied: only then it has seen all times that its
  * predecessors wrote. Commands wait for that, since the last time in the log of an idle group may be days old. It
  * counts from the moment at which it applied their last entry, so no span of time is counted twice.
+ *
+ * <p>The agreed time, {@code agreedMs}, is the time that the wall clocks of a majority have reached. A call of the
+ * state machine is away when it was so slow that another thread has taken over the loop. A level is the group-wide
+ * version of the stored formats and features. A row is a peer's index in this node's tables.
  */
 public final class ClusterTime {
     private static final long NS_PER_MS = 1_000_000;
@@ -60,6 +64,7 @@ public final class ClusterTime {
     private long reviewNs;
     /** Whether the last {@link #review} could not read the state machine's date, since a call was away. */
     private boolean isReviewOwed;
+    /** Whether a running timer needs an entry early: none was written for long, or the date has leapt. */
     private boolean isOverdue;
     /** The term in which commands began to wait for other members, and when; 0 while the time is known. */
     private long waitTerm;
@@ -93,7 +98,9 @@ public final class ClusterTime {
 
     /**
      * Appends a time entry on a leader if a timer is due, and sends the clock's reading on a follower. The loop calls
-     * it in every cycle, before it takes commands.
+     * it in every cycle, before it takes commands. It also tells the state machine whether the time lags, and lets a
+     * leader {@code review} the clocks once in a heartbeat interval. With {@code isOverdue}, a timer gets an entry
+     * before it is due.
      *
      * @return how many entries were written
      */
@@ -118,7 +125,11 @@ public final class ClusterTime {
         return (isOverdue || call.wakeAt - call.now <= elapsedMs()) && elapsedMs() > 0 && write(agreedMs) ? 1 : 0;
     }
 
-    /** Compares the clocks, and finds out whether timers need an entry although none seems due. */
+    /**
+     * Compares the clocks, and finds out whether timers need an entry although none seems due. The result goes to
+     * {@code isOverdue}, and the clocks' deviation to {@code watch}. {@code tellsTime} says whether this leader may
+     * write time entries yet.
+     */
     private void review(boolean tellsTime) {
         reviewNs = clocks.nowNs() + heartbeatNs;
         final long agreedMs = clocks.agreedMs();
@@ -140,7 +151,11 @@ public final class ClusterTime {
     }
 
     /**
-     * Appends a time entry ahead of the commands that the leader is about to append, if the time has moved.
+     * Appends a time entry ahead of the commands that the leader is about to append, if the time has moved. Commands
+     * wait for the predecessors' entries to be applied, for room in the log, and after a leap of the date for a
+     * millisecond to elapse. They wait up to an election timeout for missing clock readings, or for a new group to
+     * reach the level of time entries. Otherwise they pass without a time below that level, as does a command that has
+     * to open the term.
      *
      * @return false if the commands must wait
      */
@@ -166,7 +181,8 @@ public final class ClusterTime {
 
     /**
      * Writes the time of the wall clocks before the entry that raises the level to {@link Levels#MONOTONIC_TIME}.
-     * Behind that entry the time no longer leaps, so what it lacks there would be added to every timer.
+     * Behind that entry the time no longer leaps, so what it lacks there would be added to every timer. It returns true
+     * at once for any other upgrade, below the level of time entries, and for a state machine that counts no lifetimes.
      *
      * @param waitedNs how long the upgrade has waited; missing clocks delay it by an election timeout at most
      * @return false if the upgrade is to wait
@@ -182,21 +198,29 @@ public final class ClusterTime {
         return agreedMs <= writtenMs || write(agreedMs);
     }
 
-    /** Tells whether the time that {@link #precedeCommands} wrote is too old for another command. */
+    /**
+     * Tells whether the time that {@link #precedeCommands} wrote is too old for another command. That is so after a
+     * millisecond, and only while the monotonic clock advances the time.
+     */
     boolean hasMoved() {
         return writtenTerm == core.currentTerm() && counts() && elapsedMs() > 0;
     }
 
+    /** Returns the whole milliseconds since {@code countedNs}, which the log has yet to account for. */
     private long elapsedMs() {
         return (monotonicNs.getAsLong() - countedNs) / NS_PER_MS;
     }
 
-    /** Tells whether the clocks are well ahead of the date in the log, as after a restart or a step. */
+    /**
+     * Tells whether the agreed time has gained over an election timeout on the monotonic clock since the last entry, or
+     * is known while {@code writtenAheadMs} is unknown, as in a new term. It is false unless {@code counts} holds.
+     */
     private boolean dateHasLeapt(long agreedMs) {
         return counts() && agreedMs != Clocks.UNKNOWN
             && (writtenAheadMs == Clocks.UNKNOWN || aheadMs(agreedMs) - writtenAheadMs > electionTimeoutNs / NS_PER_MS);
     }
 
+    /** Returns {@code agreedMs} minus the monotonic clock, or {@code Clocks.UNKNOWN} if the agreed time is unknown. */
     private long aheadMs(long agreedMs) {
         return agreedMs == Clocks.UNKNOWN ? Clocks.UNKNOWN : agreedMs - clocks.nowNs() / NS_PER_MS;
     }
@@ -260,7 +284,10 @@ public final class ClusterTime {
         return true;
     }
 
-    /** Appends a time entry. Returns false if the log has no room now. */
+    /**
+     * Appends a time entry. Returns false if the log has no room now. A success advances {@code countedNs} and
+     * {@code writtenMs}, and clears {@code isOverdue}.
+     */
     private boolean write(long agreedMs) {
         if (log.roomFor(entry.capacity()) != RaftLog.Room.YES) {
             return false;

@@ -24,17 +24,19 @@ final class CommittedEntries {
     private int count;
     private int at;
     private int bytes;
+    /** The most entries that the next {@code read} asks the log for. */
     private int wanted = MAX_ENTRIES;
 
-    /** Moves the cursor to {@code index}. Returns false if the copy lacks that entry. */
+    /** Moves the cursor to {@code index}. Returns false if the copy lacks that entry. The cursor is then invalid. */
     boolean goTo(long index) {
         at = (int) (index - firstIndex);
         return at >= 0 && at < count;
     }
 
     /**
-     * Copies as many of the entries {@code first..lastIndex} as fit, at least one, and moves the cursor to
-     * {@code first}.
+     * Replaces the copy with entries from {@code first} up to {@code lastIndex} at most, and moves the cursor to
+     * {@code first}. It takes at least one, and at most {@code wanted}, which it adapts to the entries' lengths. It
+     * throws if the log withholds an entry, or has one of an unknown kind.
      */
     void read(RaftLog log, long first, long lastIndex) {
         firstIndex = first;
@@ -49,7 +51,10 @@ final class CommittedEntries {
         wanted = bytes < MANY_BYTES / 2 ? Math.min(2 * wanted, MAX_ENTRIES) : Math.max(1, Math.min(count, wanted));
     }
 
-    /** Adds one entry to the copy. Returns false if it does not fit; the buffer grows only for the first entry. */
+    /**
+     * Adds one entry to the copy. Returns false if it does not fit; the buffer grows only for the first entry. Throws
+     * for an entry that is out of order or of an unknown kind.
+     */
     private boolean copy(long index, long entryTerm, byte entryKind, DirectBuffer source, int from, int bytesOfEntry) {
         if (index != firstIndex + count) {
             throw new IllegalStateException("the log hands over entry " + index + " for entry " + (firstIndex + count));
@@ -85,6 +90,7 @@ final class CommittedEntries {
         return term[at];
     }
 
+    /** Returns whether the entry is a plain command. That is false for the command of a session. */
     boolean isCommand() {
         return kind[at] == RaftLog.COMMAND;
     }

@@ -9,6 +9,9 @@ import io.balsa.raft.spi.StateMachine;
  * Says how far the feed may read, and which commands of sessions up to there had no effect. A call that is away may
  * change that record, so the feed then reads from a copy, made when the last such call came back. It belongs to the
  * loop.
+ *
+ * <p>The feed hands applied log entries to consumers. A call of the state machine is away when it was so slow that
+ * another thread has taken over the loop.
  */
 final class FeedHorizon {
     private final Applier<?> applier;
@@ -37,17 +40,25 @@ final class FeedHorizon {
         }
     }
 
-    /** Returns the last index that the feed may deliver. */
+    /**
+     * Returns the last index that the feed may deliver. That is the applied index, or the copy's while the copy is in
+     * use: 0 before the first one is made.
+     */
     long lastIndex() {
         return usesCopy ? copiedIndex : applier.appliedIndex();
     }
 
-    /** Returns whether {@link #hasSkipped} knows the command of a session at this index. */
+    /**
+     * Returns whether {@link #hasSkipped} knows the command of a session at this index. It is false without sessions.
+     */
     boolean knows(long index) {
         return sessions != null && index > (usesCopy ? copiedKnownFrom : sessions.feedKnownFrom());
     }
 
-    /** Returns whether the session command at {@code index} had no effect, as a duplicate has. */
+    /**
+     * Returns whether the session command at {@code index} had no effect, as a duplicate has. The caller must check
+     * {@code knows} first.
+     */
     boolean hasSkipped(long index) {
         return usesCopy ? copiedSkips.test(index) : sessions.hasSkipped(index);
     }

@@ -14,6 +14,9 @@ import io.balsa.raft.spi.Membership;
 /**
  * Decides whether a position of the feed belongs to this founding of the group, and names the founding in new
  * positions. Only a committed id counts. It belongs to the loop.
+ *
+ * <p>The feed hands applied log entries to consumers. A founding is the start of a new group. Its id is stored in the
+ * membership, and tells apart two groups that were started under one cluster id.
  */
 public final class FeedOrigin {
     private final long clusterId;
@@ -48,6 +51,7 @@ public final class FeedOrigin {
         return founding == Membership.NO_FOUNDING ? clusterId : founding;
     }
 
+    /** Returns the founding's id in the committed membership, or {@code Membership.NO_FOUNDING}. */
     private long founding() {
         return membershipAt(configurations.committedIndex(core.commitIndex())).founding();
     }
@@ -63,7 +67,8 @@ public final class FeedOrigin {
 
     /**
      * Decides whether a position with this {@code id} belongs to this founding. It may start a linearizable read to
-     * find out, and the caller asks again while the verdict is {@code UNDECIDED}.
+     * find out, and the caller asks again while the verdict is {@code UNDECIDED}. The id 0 and the cluster id always
+     * count as {@code OWN}.
      */
     Verdict judge(long id) {
         if (id == 0 || id == clusterId || id == founding()) {

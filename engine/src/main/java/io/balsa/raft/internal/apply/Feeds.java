@@ -16,6 +16,9 @@ import org.agrona.DirectBuffer;
 /**
  * Copies applied entries from the log for the consumers of the feed, who take turns. It keeps nothing between two
  * requests of a consumer. It belongs to the loop, except where it says otherwise.
+ *
+ * <p>The feed hands applied log entries to consumers. A position carries the id of the founding, which tells apart two
+ * groups that were started under one cluster id.
  */
 public final class Feeds {
     /** All consumers together get this many bytes in a cycle, so that they delay commands and heartbeats little. */
@@ -55,7 +58,11 @@ public final class Feeds {
         horizon = new FeedHorizon(applier, machine);
     }
 
-    /** Requests the entries after the position {@code from}. Any thread may call this. */
+    /**
+     * Requests the entries after the position {@code from}. Any thread may call this. The request waits up to
+     * {@code timeout} for entries. {@code maxBytes} bounds the log entries that are read, each with an overhead, but
+     * the first may exceed it.
+     */
     public CompletableFuture<Feed<byte[]>> ask(Feed.Position from, int maxBytes, Duration timeout) {
         final FeedRequest request = new FeedRequest(from, maxBytes, timeout);
         asked.post(request);
@@ -107,8 +114,10 @@ public final class Feeds {
     }
 
     /**
-     * Copies entries for {@code request}, and answers it if it is complete or has timed out. Returns whether it did
-     * either.
+     * Copies entries for {@code request}, and returns whether it has advanced or was answered. It is answered once it
+     * is full, has moved and can go no further now, has timed out, or has a position that this log cannot continue. A
+     * removed member refuses it instead of letting it wait. Nothing is copied while the founding's id is awaited, or
+     * while {@code mayRead} is false, as it is during a restore.
      */
     private boolean serve(FeedRequest request, boolean mayRead, long nowNs) {
         final long before = request.index;
@@ -159,7 +168,11 @@ public final class Feeds {
             + request.term + ", as after an unsafe recovery" + RELOAD;
     }
 
-    /** Adds a log entry to the request being served, if consumers see its kind. Returns false to stop reading. */
+    /**
+     * Advances {@code served} over one log entry, and adds the entry if it is a time or a command that was not skipped.
+     * Returns false without advancing if the request is full or {@code bytesLeft} is spent. It does so too, and marks
+     * the request as gone, if no record says whether a session's command was applied.
+     */
     private boolean copy(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
         final FeedRequest request = served;
         final int bytes = Applier.ENTRY_BYTES + length;

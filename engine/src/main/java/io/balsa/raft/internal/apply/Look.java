@@ -31,6 +31,7 @@ public final class Look<T> implements ReadCompletion {
         this.queue = queue;
     }
 
+    /** Returns how long the caller will wait. It serves to refuse a look early; this class runs no timer. */
     long timeoutNs() {
         return timeoutNs;
     }
@@ -40,17 +41,22 @@ public final class Look<T> implements ReadCompletion {
         return outcome;
     }
 
+    /** Passes this look to {@code queue}. The function runs later. */
     @Override
     public void onReadable(long readIndex) {
         queue.accept(this);
     }
 
+    /** Completes the caller's future normally, with {@code NotReadable}. */
     @Override
     public void onNotReadable(Outcome.Reason reason, int leaderHint) {
         outcome.complete(new LookOutcome.NotReadable<>(reason, leaderHint));
     }
 
-    /** Runs the function, in a call of the state machine. */
+    /**
+     * Runs the function, in a call of the state machine. It keeps the result for {@code finish}, and lets exceptions
+     * propagate.
+     */
     void run() {
         value = function.get();
     }

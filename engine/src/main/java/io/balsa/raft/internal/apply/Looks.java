@@ -17,6 +17,8 @@ import io.balsa.raft.internal.call.Proposals;
  * Queues each {@link Look} whose state is fresh enough, until it is its {@linkplain Turns turn}. It refuses one that
  * would wait for more than half of its caller's timeout: in a longer queue each look would begin just before its caller
  * leaves, and end too late. It belongs to the loop.
+ *
+ * <p>A look is a caller's read-only function that runs on the state between two commands.
  */
 public final class Looks {
     private final int maxWaiting;
@@ -46,7 +48,8 @@ public final class Looks {
     }
 
     /**
-     * Requests a read and then queues {@code function}, for a caller who cancels the future after {@code timeoutNs}.
+     * Requests a read and then queues {@code function}, for a caller who cancels the future after {@code timeoutNs}. If
+     * {@code proposals} refuses the read, the future holds {@code NotReadable} at once.
      */
     public <T> CompletableFuture<LookOutcome<T>> ask(Supplier<? extends T> function, Reading reading, long timeoutNs,
                                                      Proposals<?> proposals) {
@@ -88,6 +91,7 @@ public final class Looks {
         }
     }
 
+    /** Estimates a new look's wait: the usual time for each waiting look, plus the rest of it for the running one. */
     private long expectedWaitNs() {
         final long usualNs = times.usualNs();
         return waiting.size() * usualNs + (running == null ? 0 : Math.max(0, usualNs - (nowNs - beganNs)));
@@ -107,7 +111,10 @@ public final class Looks {
         return waiting.isEmpty() ? Long.MAX_VALUE : turns.dueNs();
     }
 
-    /** Removes and returns the next look that is {@linkplain #areDue due} and not cancelled; null if there is none. */
+    /**
+     * Removes and returns the next look that is {@linkplain #areDue due} and not cancelled; null if there is none. That
+     * look counts as running until {@code finished}.
+     */
     Look<?> next(boolean commandsWait) {
         while (areDue(commandsWait)) {
             final Look<?> look = waiting.removeFirst();

@@ -23,6 +23,9 @@ import org.agrona.io.DirectBufferInputStream;
 /**
  * Writes and checks the {@link StateMark} that each checkpoint stores with a state on disk. It is used only at the
  * start and within calls of the state machine.
+ *
+ * <p>A mark names the state's owner and last entry, and holds its digest, time, members and sessions. A level is the
+ * group-wide version of the stored formats and features.
  */
 public final class MarkedState {
     private static final String REBUILD = "start this node with BalsaNode.rebuild(true), so that its peers restore it";
@@ -42,7 +45,8 @@ public final class MarkedState {
     }
 
     /**
-     * Opens the state, and returns the mark of its last checkpoint if it has one.
+     * Opens the state, and returns the mark of its last checkpoint if it has one. A mark of a term above
+     * {@code currentTerm} is refused too, since the directory is then an older copy.
      *
      * @param currentTerm the term that is stored in the node's directory
      * @throws RaftException when the mark does not belong to this directory
@@ -64,7 +68,8 @@ public final class MarkedState {
     }
 
     /**
-     * Prepares the state machine for its first command.
+     * Prepares the state machine for its first command. It freezes and releases one view, to check that the state
+     * machine offers them.
      *
      * @param mark the checkpoint to resume from; if it is empty, the state on disk is cleared
      * @throws RaftException when the state contradicts the mark, or the state machine offers no view
@@ -86,7 +91,10 @@ public final class MarkedState {
             + " member that lags could never catch up; implement freeze and restore")).release();
     }
 
-    /** Restores the sessions from {@code mark}, checks the state against it, and forces a new checkpoint. */
+    /**
+     * Restores the sessions from {@code mark}, checks the state against it, and forces a new checkpoint. It first tells
+     * the state machine the mark's level.
+     */
     private void resume(StateMark mark) throws IOException {
         final int level = mark.members().map(entry -> entry.membership().level()).orElse(Levels.FIRST);
         machine.onLevel(level);
@@ -127,6 +135,9 @@ public final class MarkedState {
             + "): " + cure + ", delete the state, and " + REBUILD);
     }
 
+    /**
+     * Restores the sessions from {@code table}. Throws if {@code table} has bytes and the state machine lacks sessions.
+     */
     private void readSessions(InputStream table) throws IOException {
         if (machine instanceof SessionMachine<?> sessions) {
             sessions.restoreSessions(table);
@@ -136,6 +147,7 @@ public final class MarkedState {
         }
     }
 
+    /** Returns the encoded session table, which is empty for a state machine without sessions. */
     private UnsafeBuffer writeSessions() throws IOException {
         final ByteArrayOutputStream table = new ByteArrayOutputStream();
         if (machine instanceof SessionMachine<?> sessions) {
@@ -155,10 +167,12 @@ public final class MarkedState {
         disk.clear();
     }
 
+    /** Returns the state machine's time, or 0 unless it is {@code Timed}. */
     private long time() {
         return machine instanceof Timed timed ? timed.now() : 0;
     }
 
+    /** Returns the state machine's date, or 0 unless it is {@code Timed}. */
     private long date() {
         return machine instanceof Timed timed ? timed.date() : 0;
     }

@@ -4,7 +4,11 @@ import java.util.Set;
 
 import io.balsa.raft.EntryId;
 
-/** Tells, without allocation, whether the program has named an entry to be passed over. */
+/**
+ * Tells, without allocation, whether the program has named an entry to be passed over.
+ *
+ * <p>Such an entry stays in the log, but its command is not applied.
+ */
 final class PassedOver {
     static final PassedOver NONE = new PassedOver(Set.of());
 

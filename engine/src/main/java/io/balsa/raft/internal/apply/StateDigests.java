@@ -8,6 +8,8 @@ import io.balsa.raft.spi.StateMachine;
 /**
  * Asks the state machine for its digest, in the forms that peers and snapshots get. It is used only at the start, by
  * {@link MarkedState}, and within an {@link ApplyCall}.
+ *
+ * <p>A level is the group-wide version of the stored formats and features.
  */
 final class StateDigests {
     private final StateMachine<?> machine;
@@ -18,7 +20,11 @@ final class StateDigests {
         version = HashVersions.of(machine);
     }
 
-    /** Returns the digest to compare, or {@link StateMachine#NO_HASH}. */
+    /**
+     * Returns the digest that peers compare, marked with {@code version}. Returns {@code StateMachine.NO_HASH} if the
+     * state machine has no digest, or if {@code version} is positive and {@code level} is below
+     * {@code Levels.HASH_VERSIONS}.
+     */
     long compared(int level) {
         if (version > 0 && level < Levels.HASH_VERSIONS) {
             return StateMachine.NO_HASH; // an older member would take it for one of version 0
@@ -27,13 +33,19 @@ final class StateDigests {
         return hash == StateMachine.NO_HASH ? hash : HashVersions.mark(hash, version);
     }
 
-    /** Returns the digest for the header of a snapshot. */
+    /**
+     * Returns the digest for the header of a snapshot. That is the result of {@code compared}, or of
+     * {@code ofSessionsAlone} if the former is {@code NO_HASH}.
+     */
     long stored(int level) {
         final long hash = compared(level);
         return hash == StateMachine.NO_HASH ? ofSessionsAlone() : hash;
     }
 
-    /** Returns whether the restored state, whose digest is {@code compared}, contradicts the header of its snapshot. */
+    /**
+     * Returns whether the restored state, whose digest is {@code compared}, contradicts the header of its snapshot. It
+     * is false if a digest is missing, if their versions differ, or if {@code stored} covers the sessions alone.
+     */
     boolean contradicts(long compared, long stored) {
         return compared != stored && HashVersions.areComparable(compared, stored) && stored != ofSessionsAlone();
     }

@@ -11,6 +11,10 @@ import io.balsa.raft.internal.thread.LoopOwner;
  *
  * <p>The budget can stretch while entries are left over. In a young JVM or on a busy processor the rest of a cycle
  * takes many budgets, and accepts more commands than one budget applies.
+ *
+ * <p>A batch is the calls of one cycle of the loop, and {@code budgetNs} is its usual time limit. A lap is up to
+ * {@code MAX_CALLS} calls that are timed together. The watcher is the thread that takes the loop over during a slow
+ * call.
  */
 final class Stopwatch {
     private static final int MAX_CALLS = 16;
@@ -92,12 +96,18 @@ final class Stopwatch {
         return readNs - deadlineNs < 0;
     }
 
-    /** Returns by how much this batch has exceeded the budget. */
+    /**
+     * Returns by how much this batch had exceeded the unstretched {@code budgetNs} at the last reading of the clock, or
+     * 0.
+     */
     long overrunNs() {
         return Math.max(0, readNs - batchStartNs - budgetNs);
     }
 
-    /** Returns whether the last lap of this batch was quick. */
+    /**
+     * Returns whether the last lap of this batch was quick. It is false without a watcher, before the first lap ends,
+     * and right after {@code timeNextAlone}.
+     */
     boolean areCallsQuick() {
         return lapCalls > 1;
     }

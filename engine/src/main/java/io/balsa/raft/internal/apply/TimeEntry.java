@@ -44,6 +44,10 @@ final class TimeEntry {
         return FieldRanges.ELAPSED_TIME_BYTES;
     }
 
+    /**
+     * Tells {@code machine} the entry's time: directly for the absolute form, and otherwise through
+     * {@code ElapsedTime}.
+     */
     static void apply(Timed machine, long index, DirectBuffer entry, int offset, int length) {
         if (length == FieldRanges.ABSOLUTE_TIME_BYTES) {
             machine.onTime(index, entry.getLong(offset, LITTLE_ENDIAN));
@@ -53,7 +57,10 @@ final class TimeEntry {
             entry.getLong(offset + Long.BYTES, LITTLE_ENDIAN), entry.getLong(offset + 2 * Long.BYTES, LITTLE_ENDIAN));
     }
 
-    /** Returns the entry as the feed shows it. */
+    /**
+     * Returns the entry as consumers of the feed of applied entries see it. The absolute form gets an elapsed time of
+     * -1, and {@code Long.MAX_VALUE} as its latest date.
+     */
     static Feed.Time<byte[]> read(long index, long term, DirectBuffer entry, int offset, int length) {
         final long first = entry.getLong(offset, LITTLE_ENDIAN);
         return length == FieldRanges.ABSOLUTE_TIME_BYTES ? new Feed.Time<>(index, term, first, -1, Long.MAX_VALUE)

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimedProposals<R> extends Proposals<R> {
     private final ClusterTime time;
+    /** Whether {@code ClusterTime} has let commands pass since the last {@code drain} began. */
     private boolean cycleHasTime;
 
     public TimedProposals(RaftConfig config, RaftCore core, RaftLog log, Reads reads, Slots slots, Callers callers,
@@ -25,7 +26,10 @@ public final class TimedProposals<R> extends Proposals<R> {
         this.time = time;
     }
 
-    /** Polls {@link ClusterTime} for timers that are due, and then drains the commands. */
+    /**
+     * Polls {@link ClusterTime} for timers that are due, and then drains the commands. The result counts a time entry
+     * of that poll too, so it may exceed {@code limit} by one.
+     */
     @Override
     public int drain(int limit) {
         cycleHasTime = false;
@@ -34,7 +38,8 @@ public final class TimedProposals<R> extends Proposals<R> {
 
     /**
      * Returns whether the log has room for a command, after appending the time entry that must precede it. The answer
-     * is also {@code BUSY} while the leader waits to learn the time.
+     * is also {@code BUSY} while the leader waits to learn the time. It is null if the log lacks the memory. No time is
+     * written unless the command had room before.
      */
     @Override
     public RaftLog.@Nullable Room roomFor(int commandLength) {
@@ -46,6 +51,10 @@ public final class TimedProposals<R> extends Proposals<R> {
         return cycleHasTime ? super.roomFor(commandLength) : RaftLog.Room.BUSY;
     }
 
+    /**
+     * Returns when {@code ClusterTime} next has work, such as a timer or a follower's clock reading, or
+     * {@code Long.MAX_VALUE}.
+     */
     @Override
     public long dueNs() {
         return time.dueNs();

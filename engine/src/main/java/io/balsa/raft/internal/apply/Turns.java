@@ -7,6 +7,8 @@ package io.balsa.raft.internal.apply;
  *
  * <p>A caller sends its next command only when the last one is answered, so none of its commands waits in between. If
  * commands follow a slow look, the next look therefore waits until a tenth of that look's time has passed.
+ *
+ * <p>A look is a caller's read-only function that runs on the state between two commands.
  */
 final class Turns {
     private static final int PAUSES_IN_A_LOOK = 10;
@@ -33,11 +35,15 @@ final class Turns {
         }
     }
 
-    /** Returns whether a look that waits may begin now. */
+    /**
+     * Returns whether a look that waits may begin now. If {@code commandsWait}, only {@code owedNs} decides; otherwise
+     * only the pause does.
+     */
     boolean isLooksTurn(boolean commandsWait) {
         return commandsWait ? owedNs <= 0 : !isPaused();
     }
 
+    /** Returns whether the pause after a slow look still runs, and an entry was applied since that look. */
     private boolean isPaused() {
         return mayPause && haveCommandsFollowed;
     }
@@ -47,7 +53,10 @@ final class Turns {
         return isPaused() ? pauseEndNs : Long.MAX_VALUE;
     }
 
-    /** Deducts the {@code tookNs} of an applied entry from the time that commands are owed. */
+    /**
+     * Deducts the {@code tookNs} of an applied entry from the time that commands are owed. {@code owedNs} ends up
+     * negative only if {@code looksWait}. The entry also puts a pending pause into effect.
+     */
     void onEntry(long tookNs, boolean looksWait) {
         haveCommandsFollowed = true;
         if (looksWait) {
@@ -60,7 +69,7 @@ final class Turns {
 
     /**
      * Credits the {@code tookNs} of a look to the commands. Returns for how long it delays the next look, with the
-     * commands' share.
+     * commands' share. Credit that the commands have left unused lapses. A slow look also prepares a pause.
      */
     long onLook(long tookNs) {
         final long delayNs = tookNs + Math.min(tookNs, commandsNs);

@@ -120,7 +120,7 @@ public final class Backlog {
     /**
      * Records the leader's last index, and updates {@code replay}. A lag that exists at the start or comes in one jump
      * is a replay, which speeds up as it goes on. A lag that grows step by step is overload: quicker members fill the
-     * log.
+     * log. While {@code entryNs} is 0, any lag counts as a replay.
      */
     public void follow(long newLeaderIndex) {
         final long windows = (long) members * window;
@@ -141,6 +141,7 @@ public final class Backlog {
 
     /**
      * Returns the time to apply one entry, including the reads between entries, or 0 while the state machine keeps up.
+     * It stays 0 until a lag has lasted two laps.
      */
     public long entryNs() {
         return entryNs;
@@ -160,7 +161,9 @@ public final class Backlog {
     }
 
     /**
-     * Returns how long a new entry of this member would wait, or 0 while the state machine keeps up.
+     * Returns how long a new entry of this member would wait, or 0 while the state machine keeps up. The estimate
+     * covers the leader's entries that are unapplied here, except {@code replay}, and those that other members are
+     * likely to add between the queued ones.
      *
      * @param sent   its entries that are on their way
      * @param queued its entries that are still to be sent

@@ -15,6 +15,8 @@ import io.balsa.raft.spi.DurationRecorder;
 /**
  * Counts the outcomes of commands and reads, and times one read at a time. Any thread may count a refusal; only the
  * loop thread calls the other methods.
+ *
+ * <p>A slot is the number under which a waiting caller's completion is kept.
  */
 public final class CallMeters {
     private final LongSupplier clock;
@@ -49,7 +51,12 @@ public final class CallMeters {
         indeterminate++;
     }
 
-    /** Counts the outcome of a submission as that of a command. Any thread may count a rejection. */
+    /**
+     * Counts the outcome of a submission as that of a command. Any thread may count a rejection. A submission is a
+     * command that is sent through a session. The reasons {@code NO_LEADER}, {@code NOT_UPGRADED} and
+     * {@code INTERRUPTED} count as {@code NOT_LEADER}. Any outcome other than applied or rejected counts as
+     * indeterminate.
+     */
     public void submitted(SubmitOutcome<?> outcome) {
         if (outcome instanceof SubmitOutcome.Rejected<?> refused) {
             rejected(switch (refused.reason()) {
@@ -66,7 +73,10 @@ public final class CallMeters {
         }
     }
 
-    /** Starts timing the read in {@code slot}, unless it is a stale read or another read is being timed. */
+    /**
+     * Starts timing the read in {@code slot}, unless it is a stale read or another read is being timed.
+     * {@code maxAgeNs} is how old the state may be: 0 for a linearizable read, and more for a bounded one.
+     */
     void readAsked(int slot, long maxAgeNs) {
         if (timedSlot == Slots.NONE && maxAgeNs != Reading.STALE.maxAgeNs()) {
             timedSlot = slot;
@@ -84,7 +94,7 @@ public final class CallMeters {
         }
     }
 
-    /** Counts a refused read, and discards its timing. */
+    /** Counts a refused read, and discards its timing. Only the loop thread calls it. */
     void notReadable(int slot) {
         readRefused();
         if (slot == timedSlot) {

@@ -10,6 +10,8 @@ import org.agrona.LangUtil;
  * Calls the completions of commands and reads. Each method that takes a slot counts the outcome, frees the slot and
  * calls its completion. Completions are the program's code: after {@link #isolate}, an exception from one affects
  * neither the node nor other callers. Only the loop thread calls a method, unless its comment says otherwise.
+ *
+ * <p>A slot is the number under which a waiting caller's completion is kept.
  */
 public final class Callers {
     private enum Answer { COMMITTED, REJECTED, INDETERMINATE, READABLE, NOT_READABLE }
@@ -30,7 +32,7 @@ public final class Callers {
 
     /**
      * Catches the exceptions of completions from now on, and keeps the last in {@link #thrown}. Until then they
-     * propagate.
+     * propagate. A {@code VirtualMachineError} other than a stack overflow always propagates.
      */
     public void isolate() {
         isolated = true;
@@ -68,7 +70,8 @@ public final class Callers {
 
     /**
      * Frees {@code slot} and calls its completion. {@code number} is an index or a leader hint, and {@code detail} is a
-     * reply, a reason or a cause, as {@code answer} requires.
+     * reply, a reason or a cause, as {@code answer} requires. A slot that is free already is ignored. The thread's
+     * deferred wake-ups are performed before a completion of the program, which may block.
      */
     private void tell(int slot, Answer answer, long number, Object detail) {
         final Object caller = slots.free(slot);
@@ -100,8 +103,8 @@ public final class Callers {
     }
 
     /**
-     * Stores a completion's exception in {@code thrown}. Rethrows it before {@link #isolate}, and if it is an error of
-     * the JVM other than a stack overflow.
+     * Stores a completion's exception in {@code thrown}. Rethrows it instead before {@code isolate}, or if it is an
+     * error of the JVM other than a stack overflow.
      */
     private void keep(Throwable e) {
         if (!isolated || e instanceof VirtualMachineError && !(e instanceof StackOverflowError)) {

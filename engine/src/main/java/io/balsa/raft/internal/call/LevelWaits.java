@@ -25,6 +25,9 @@ import io.balsa.raft.spi.Levels;
  * <p>A member that lags knows too low a level, so a linearizable read precedes a refusal. At level 1 followers get no
  * read index, and a new group rises by itself. There the group stays once it has had a leader for
  * {@link Upgrades#riseNs}.
+ *
+ * <p>A level is the group-wide version of the stored formats and features. The founders are the members with which the
+ * group began.
  */
 public final class LevelWaits {
     private static final long NEVER = Long.MAX_VALUE;
@@ -86,7 +89,8 @@ public final class LevelWaits {
 
     /**
      * Asks for a level, as {@link io.balsa.raft.RaftNode#awaitLevelAsync} does; the loop answers. Any thread may call
-     * it.
+     * it. The future's value is empty once {@code level} is committed, and otherwise the obstacle. With
+     * {@code awaitsFounders}, a group that stays at level 1 is given all of {@code timeoutNs}.
      */
     public CompletableFuture<Optional<Reason>> ask(int level, long timeoutNs, boolean awaitsFounders) {
         final Request request = new Request(new Wait(level), timeoutNs, awaitsFounders);
@@ -96,7 +100,7 @@ public final class LevelWaits {
 
     /**
      * Asks whether the group leaves level 1 by itself, as {@link io.balsa.raft.RaftNode#mayRise} does. Any thread may
-     * call it.
+     * call it. The answer is also true above level 1, while the verdict is {@code OPEN}, and after {@code stop}.
      */
     public CompletableFuture<Boolean> askWhetherRising() {
         final RiseQuestion question = new RiseQuestion();
@@ -164,7 +168,11 @@ public final class LevelWaits {
             return Verdict.OPEN;
         }
 
-        /** Returns the verdict at level 1, by how long the group has had a leader without rising. */
+        /**
+         * Returns the verdict at level 1, by how long the group has had a leader without rising. It is {@code OPEN}
+         * without a leader, which restarts that time, while this member lags, and while a rise is uncommitted or seems
+         * imminent.
+         */
         private Verdict pollFirstLevel(Leadership known, long nowNs) {
             if (!known.hasLeader()) {
                 atFirstLevelNs = NEVER;
@@ -202,6 +210,10 @@ public final class LevelWaits {
     private final class RiseQuestion implements Question {
         private final CompletableFuture<Boolean> mayRise = new CompletableFuture<>();
 
+        /**
+         * Answers at once: true above level 1, while {@code shared} is {@code OPEN}, or while a new group awaits
+         * founders.
+         */
         @Override
         public boolean answer(Verdict shared, long nowNs) {
             mayRise.complete(shared == null || shared == Verdict.OPEN
@@ -209,6 +221,7 @@ public final class LevelWaits {
             return true;
         }
 
+        /** Answers true whatever the reason, since a rise has not been ruled out. */
         @Override
         public void refuse(Reason reason) {
             mayRise.complete(true);
@@ -228,6 +241,11 @@ public final class LevelWaits {
             this.awaitsFounders = awaitsFounders;
         }
 
+        /**
+         * Answers once the level is reached, or the group stays below it; {@code awaitsFounders} waits on at level 1.
+         * After {@code timeoutNs} from the first call, or once this member is out of its group, it refuses: with
+         * {@code NO_LEADER} if the verdict is {@code OPEN}, and otherwise with {@code NOT_UPGRADED}.
+         */
         @Override
         public boolean answer(Verdict shared, long nowNs) {
             takenNs = Math.min(takenNs, nowNs);

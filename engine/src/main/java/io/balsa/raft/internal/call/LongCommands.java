@@ -8,11 +8,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Holds commands on the heap that do not fit into a ring buffer which the host's budget keeps small. So a member can
  * always take its longest command. The ring buffer carries their slots, which keeps their order. The class is
  * thread-safe.
+ *
+ * <p>A slot is the number under which a waiting caller's completion is kept.
  */
 final class LongCommands {
     private final Int2ObjectHashMap<DirectBuffer> bySlot = new Int2ObjectHashMap<>();
     private int freeBytes;
 
+    /** Creates a store whose commands may have {@code maxBytes} in all. */
     LongCommands(int maxBytes) {
         freeBytes = maxBytes;
     }
@@ -29,6 +32,7 @@ final class LongCommands {
         return true;
     }
 
+    /** Returns the command of {@code slot}, which fills the buffer and stays stored, or null. */
     synchronized DirectBuffer get(int slot) {
         return bySlot.get(slot);
     }

@@ -28,8 +28,10 @@ public abstract class Promise<T> implements OwnCompletion {
         return future;
     }
 
+    /** Returns the outcome for an offer that was refused at once. It names no leader. */
     abstract T refusal(Outcome.Reason reason);
 
+    /** Completes the future on {@code threads}, or on this thread if handing it over throws an {@code Error}. */
     final void complete(T answer) {
         try {
             future.completeAsync(() -> answer, threads);
@@ -40,7 +42,8 @@ public abstract class Promise<T> implements OwnCompletion {
 
     /**
      * Returns a future with the result of {@code onLoop}. It completes on {@code threads}, or at once if {@code onLoop}
-     * is done.
+     * is done. Unlike a promise's future, it fails if {@code onLoop} fails. Cancelling it leaves {@code onLoop}
+     * running.
      */
     public static <T> CompletableFuture<T> of(CompletableFuture<T> onLoop, Executor threads) {
         final CompletableFuture<T> told = new CompletableFuture<>();
@@ -65,6 +68,10 @@ public abstract class Promise<T> implements OwnCompletion {
             return new Outcome.Rejected<>(reason, Outcome.Rejected.NO_LEADER);
         }
 
+        /**
+         * Completes the future as committed. If allocating that outcome fails, it completes as indeterminate and
+         * throws.
+         */
         @Override
         public void onCommitted(long index, R reply) {
             Outcome<R> outcome = Waiter.unknown();

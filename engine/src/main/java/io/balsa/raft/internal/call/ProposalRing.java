@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Carries records from any thread to the loop, in a ring buffer that is replaced by a larger one when it is full. The
  * loop reads a ring to its end before it goes on to the next, so records keep their order. On a host, {@link #shrink}
  * returns to the first ring.
+ *
+ * <p>A host runs members of many groups in one process, within one memory budget.
  */
 final class ProposalRing {
     private static final int FACTOR = 4;
@@ -69,7 +71,10 @@ final class ProposalRing {
         return new ManyToOneRingBuffer(new UnsafeBuffer(bytes));
     }
 
-    /** Limits the ring's growth to what {@code share} allows. It is called before the first claim. */
+    /**
+     * Limits the ring's growth to what {@code share} allows. It is called before the first claim. It also keeps the
+     * present ring as {@code firstRing}, without which {@code shrink} does nothing.
+     */
     void borrowFrom(MemoryBudget.Share share) {
         firstRing = newest.ring;
         growth.borrowFrom(share);
@@ -82,7 +87,8 @@ final class ProposalRing {
 
     /**
      * Goes back to the first ring, if all records are read. Only the loop thread calls it. A caller that still has an
-     * earlier link to that ring sees the link's successor, and aborts its claim.
+     * earlier link to that ring sees the link's successor, and aborts its claim. It gives the grown memory back through
+     * {@code growth}, and keeps the present ring if that fails or {@code firstRing} is null.
      */
     synchronized void shrink() {
         final Link last = newest;
@@ -107,7 +113,8 @@ final class ProposalRing {
     /**
      * Returns the ring to try after {@code full} has refused a claim, and allocates it if needed. Returns null at the
      * size limit or without memory. Any thread may call it. A node's own loop thread, on which completions run, does
-     * not wait for the allocation: it gets null until the ring is ready.
+     * not wait for the allocation: it gets null until the ring is ready. Other threads block, and a thread on a host's
+     * shared loop first tries to leave that loop. A spent host budget gives null without a wait.
      */
     @Nullable
     Link after(Link full) {
@@ -140,7 +147,7 @@ final class ProposalRing {
 
     /**
      * Passes at most {@code limit} records to {@code handler}, and returns how many it consumed. Only the loop thread
-     * calls it.
+     * calls it. One call reads from one ring only, so records may remain although it consumed fewer.
      */
     int read(ControlledMessageHandler handler, int limit) {
         Link link = oldest;

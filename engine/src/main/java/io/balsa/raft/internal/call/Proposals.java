@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  *                 type READ    | 0: slot (int) | 8: how old the state may be (long)
  *   pending       FIFO of (index, slot) of this leadership's entries that are not applied yet
  * </pre>
+ *
+ * <p>A slot is the number under which a waiting caller's completion is kept.
  */
 public class Proposals<R> {
     // These are the result codes of an offer. RaftNode shows these to callers and describes them.
@@ -106,7 +108,8 @@ public class Proposals<R> {
 
     /**
      * Copies a command for the loop. Returns {@code ACCEPTED}, after which {@code completion} is called once; or
-     * {@code OVERLOADED}, {@code TOO_LARGE} or {@code STOPPED}, after which it is never called.
+     * {@code OVERLOADED}, {@code TOO_LARGE} or {@code STOPPED}, after which it is never called. It may block while the
+     * ring buffer grows. A refusal counts in the metrics, except {@code STOPPED}.
      */
     public int offer(DirectBuffer buffer, int offset, int length, Completion<R> completion) {
         Objects.requireNonNull(completion, "completion");
@@ -122,7 +125,10 @@ public class Proposals<R> {
         return code;
     }
 
-    /** Returns whether a command with this timeout would wait too long, and counts it as refused if so. */
+    /**
+     * Returns whether a command with this timeout would wait too long, and counts it as refused if so. Too long means
+     * that {@code waitNs} exceeds half of {@code timeout}. After {@code stop} the result is false.
+     */
     public boolean refuses(Duration timeout) {
         final long expectedNs = waitNs;
         if (expectedNs == 0 || stopped || !Backlog.isTooLong(expectedNs, TimeUnit.NANOSECONDS.convert(timeout))) {
@@ -153,7 +159,8 @@ public class Proposals<R> {
 
     /**
      * Takes a slot for {@code waiter} and writes a record to the ring buffer, which grows if needed. Returns the
-     * offer's result code.
+     * offer's result code. If the host's budget forbids the growth, a command goes through {@code publishLong}.
+     * {@code maxAgeNs} matters only for a read, and {@code buffer} only for a command.
      */
     private int publish(int type, Object waiter, long maxAgeNs, DirectBuffer buffer, int offset, int length) {
         if (stopped) {
@@ -236,7 +243,10 @@ public class Proposals<R> {
         admission = host;
     }
 
-    /** Handles up to {@code limit} commands and reads from the ring buffer, and returns their number. */
+    /**
+     * Handles up to {@code limit} commands and reads from the ring buffer, and returns their number. A command that
+     * finds the log busy stays there, and holds up the reads behind it too.
+     */
     public int drain(int limit) {
         return rings.read(onRecord, limit);
     }
@@ -248,7 +258,7 @@ public class Proposals<R> {
 
     /**
      * Frees a grown ring buffer if it is empty. Does nothing during an orderly stop, when positions must stay
-     * comparable with {@link #refusedFrom}.
+     * comparable with {@link #refusedFrom}. It has an effect only after {@code borrowFrom}.
      */
     public void shrinkRing() {
         if (!isRefusing) {
@@ -297,7 +307,8 @@ public class Proposals<R> {
 
     /**
      * Starts the read in one record, or appends or rejects its command. Returns {@code ABORT}, which leaves the record
-     * in the ring buffer, if the log is busy.
+     * in the ring buffer, if the log is busy. A command is rejected after {@code finishCommands} has succeeded, while
+     * the core takes no commands, on a full disk, or for lack of memory. The last can refuse a read too.
      */
     private ControlledMessageHandler.Action onRecord(int type, MutableDirectBuffer buffer, int offset, int length) {
         final int slot = buffer.getInt(offset);
@@ -380,7 +391,10 @@ public class Proposals<R> {
         }
     }
 
-    /** Returns whether the leader can append a command of this length now, or null if the log lacks the memory. */
+    /**
+     * Returns whether the leader can append a command of this length now, or null if the log lacks the memory. If the
+     * log has room, it asks {@code admission}, whose refusal gives {@code BUSY}.
+     */
     public RaftLog.@Nullable Room roomFor(int commandLength) {
         try {
             final RaftLog.Room room = log.roomFor(commandLength);
@@ -406,6 +420,7 @@ public class Proposals<R> {
 
     /**
      * Answers the local caller of an entry that was committed but not applied, as indeterminate: no reply will come.
+     * The cause is given as {@code TIMEOUT}.
      */
     public void passedOver(long index) {
         if (head != tail && pendingIndex[(int) head & mask] == index) {
@@ -429,7 +444,10 @@ public class Proposals<R> {
         }
     }
 
-    /** Refuses new offers, and answers all accepted ones. It spins until concurrent offers have finished. */
+    /**
+     * Refuses new offers, and answers all accepted ones. It spins until concurrent offers have finished. Appended
+     * commands become indeterminate, and the rest are refused. Exceptions of completions are swallowed.
+     */
     public void stop() {
         stopped = true;
         do {
@@ -444,11 +462,13 @@ public class Proposals<R> {
         } while (!slots.allAreFree());
     }
 
+    /** Refuses the command or read in one record as {@code STOPPED}, and consumes the record. */
     private ControlledMessageHandler.Action refuse(int type, MutableDirectBuffer buffer, int offset, int length) {
         refuse(type, buffer.getInt(offset), Outcome.Reason.STOPPED);
         return ControlledMessageHandler.Action.CONTINUE;
     }
 
+    /** Refuses the command or read in {@code slot} without a leader hint, and frees the slot and any heap copy. */
     private void refuse(int type, int slot, Outcome.Reason reason) {
         release(type, slot);
         if (type == READ) {

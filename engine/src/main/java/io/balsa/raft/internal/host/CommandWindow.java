@@ -12,6 +12,8 @@ import java.util.function.LongSupplier;
  * <p>The window halves after a period in which a visit came late, or many leaders missed the answers to their
  * heartbeats. The second sign shows that the followers' hosts are short of CPU. Otherwise it grows as needed. Only the
  * host's own threads take the monitor.
+ *
+ * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
  */
 public final class CommandWindow {
     /** A host with no more busy leaders than this never holds a command back. */
@@ -89,7 +91,8 @@ public final class CommandWindow {
 
         /**
          * Frees the place if its batch is committed or {@code canCommit} is false. Returns true, and frees nothing, if
-         * commands were refused in this cycle.
+         * commands were refused in this cycle. Otherwise it returns false. The batch ends at the {@code lastIndex} of
+         * the first such call with the place held, so later commands do not prolong the hold.
          */
         public boolean endCycle(boolean canCommit, long lastIndex, long commitIndex) {
             if (wasRefused) { // a place that has come since then is for the next cycle
@@ -115,6 +118,7 @@ public final class CommandWindow {
         this.clock = clock;
     }
 
+    /** Returns a free place. {@code wakeMember} runs, under this monitor, when the place is granted after a wait. */
     public Place newPlace(Runnable wakeMember) {
         return new Place(wakeMember);
     }
@@ -135,7 +139,10 @@ public final class CommandWindow {
         return wasFull ? periodEndNs : Long.MAX_VALUE;
     }
 
-    /** Resizes the window at the end of each period. Only the loop calls it. */
+    /**
+     * Resizes the window at the end of each period. Only the loop calls it. It then also revokes overdue places and
+     * admits waiting leaders.
+     */
     void poll(long nowNs) {
         if (nowNs >= periodEndNs) {
             periodEndNs = nowNs + PERIOD_NS;
@@ -173,12 +180,14 @@ public final class CommandWindow {
         }
     }
 
+    /** Frees {@code place} or takes it out of the line, and admits waiting leaders. */
     private synchronized void leave(Place place) {
         (place.state == State.HELD ? holders : waiting).remove(place);
         place.state = State.FREE;
         admitWaiting();
     }
 
+    /** Grants places in the order of the line while the window has room, and wakes their members. */
     private void admitWaiting() {
         while (holders.size() < size && !waiting.isEmpty()) {
             final Place next = waiting.remove();

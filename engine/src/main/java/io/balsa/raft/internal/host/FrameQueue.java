@@ -18,6 +18,8 @@ import org.agrona.ExpandableRingBuffer;
  *
  * <p>The buffers grow within the host's budget, and further frames are lost. Whatever the budget says, there is room
  * for votes and heartbeats, and a member that reads its frames has room for its largest entry.
+ *
+ * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
  */
 final class FrameQueue {
     /** Frames beyond this many bytes are dropped. Only a stalled member gets so far behind. */
@@ -59,7 +61,10 @@ final class FrameQueue {
         }
     }
 
-    /** Sets how many bytes of entries the queue accepts even when the host's budget is spent. */
+    /**
+     * Sets how many bytes of entries the queue accepts even when the host's budget is spent. A stalled member gets no
+     * such room.
+     */
     synchronized void reserveForEntry(int bytes) {
         entryBytes = bytes;
     }
@@ -91,6 +96,7 @@ final class FrameQueue {
         reportCapacity();
     }
 
+    /** Returns whether the frame carries neither entries nor a snapshot. An empty AppendEntries is such a frame. */
     private boolean isControl(DirectBuffer buffer, int offset, int length) {
         return switch (header.wrap(buffer, offset).templateId()) {
             case AppendEntriesDecoder.TEMPLATE_ID -> length <= HEARTBEAT_BYTES;
@@ -105,7 +111,10 @@ final class FrameQueue {
         share.hold(filled.capacity() + read.capacity() - 2L * FIRST_BYTES);
     }
 
-    /** Passes up to {@code limit} frames to {@code consumer}. Only the thread that visits the member calls it. */
+    /**
+     * Passes up to {@code limit} frames to {@code consumer}. Only the thread that visits the member calls it. One call
+     * reads one buffer, so newer frames may have to wait for the next call.
+     */
     void poll(ExpandableRingBuffer.MessageConsumer consumer, int limit) {
         if (read.isEmpty() && isFilled) {
             swap();
@@ -113,6 +122,9 @@ final class FrameQueue {
         read.consume(consumer, limit);
     }
 
+    /**
+     * Exchanges {@code filled} with the empty {@code read}, which renews the room that is reserved for control frames.
+     */
     private synchronized void swap() {
         final ExpandableRingBuffer empty = read;
         empty.reset(empty.capacity());

@@ -10,7 +10,11 @@ import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.GroupId;
 import org.jspecify.annotations.Nullable;
 
-/** Knows which generation of each name runs on this host, and which were deleted here. Any thread may call it. */
+/**
+ * Knows which generation of each name runs on this host, and which were deleted here. Any thread may call it.
+ *
+ * <p>A generation is a number that tells apart the successive groups of one name.
+ */
 public final class GroupIds {
     /** The host tells others of so many deleted names, the latest ones. Its tombstones on disk have no such bound. */
     static final int MAX_DELETED = 16_384;
@@ -38,6 +42,7 @@ public final class GroupIds {
         byClusterId.put(id.clusterId(), running);
     }
 
+    /** Forgets {@code member}, unless another member has taken its name since. It records no deletion. */
     synchronized void remove(HostedMember member) {
         final Running running = byNameId.get(idOf(member.transport().group));
         if (running != null && running.member.equals(member)) {
@@ -46,7 +51,10 @@ public final class GroupIds {
         }
     }
 
-    /** Notes that this generation and all earlier ones are deleted. */
+    /**
+     * Notes that this generation and all earlier ones are deleted. Beyond {@code MAX_DELETED} names, the one that was
+     * noted longest ago is forgotten.
+     */
     public synchronized void addDeleted(GroupId id) {
         final long nameId = idOf(id.name());
         deleted.putLast(nameId, Math.max(id.generation(), deletedUpTo(nameId)));
@@ -55,7 +63,10 @@ public final class GroupIds {
         }
     }
 
-    /** Returns a live view of whether this group is deleted, or has a leader under another cluster id elsewhere. */
+    /**
+     * Returns a live view of whether this group is deleted, or has a leader under another cluster id elsewhere. A
+     * deletion counts if it was made here, or if another host has lately reported it.
+     */
     public GroupFate fateOf(GroupId id) {
         final long nameId = idOf(id.name());
         return new GroupFate() {
@@ -71,11 +82,13 @@ public final class GroupIds {
         };
     }
 
+    /** Returns what another host has reported against the member with this cluster id; empty if none runs here. */
     private Optional<Mismatch> mismatchOf(GroupId id) {
         final Running running = withClusterId(id.clusterId());
         return running == null ? Optional.empty() : running.member.transport().mismatch();
     }
 
+    /** Returns whether this host knows neither a running member nor a deleted name. */
     synchronized boolean isEmpty() {
         return byNameId.isEmpty() && deleted.isEmpty();
     }

@@ -24,6 +24,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </ol>
  *
  * <p>Hosts that agree send none. A notice stops no member and deletes nothing.
+ *
+ * <p>A tick is a quarter of a second. A round is four ticks. A generation is a number that tells apart the successive
+ * groups of one name.
  */
 final class GroupNotices {
     /** A mismatch is forgotten when no notice has repeated it for so many ticks. */
@@ -52,7 +55,7 @@ final class GroupNotices {
         this.hosts = hosts;
     }
 
-    /** Forgets old questions and mismatches. Called once in each tick. */
+    /** Forgets old questions and mismatches. Called once in each tick. It acts only at the end of a round. */
     void tick() {
         if (++tick % TICKS_PER_ROUND == 0) {
             asked.clear();
@@ -65,7 +68,10 @@ final class GroupNotices {
         }
     }
 
-    /** Asks the sender of a dropped frame for the name of its group. */
+    /**
+     * Asks the sender of a dropped frame for the name of its group. It asks once a round for each host and id, up to
+     * {@code MAX_QUESTIONS_PER_ROUND} in all, and never while {@code ids} is empty.
+     */
     void onUnknownId(int from, long clusterId) {
         if (asked.size() < MAX_QUESTIONS_PER_ROUND && asked.add(clusterId + from) && !ids.isEmpty()) {
             encoder.kind(NoticeKind.UNKNOWN).clusterId(clusterId).nameId(0).generation(0);
@@ -98,8 +104,9 @@ final class GroupNotices {
     }
 
     /**
-     * Compares the ids that {@code host} has stated in {@code decoder} with the local ones. Answers if that generation
-     * is deleted here, and records a mismatch if the name runs here under another cluster id.
+     * Compares the ids that {@code host} has stated in {@code decoder} with the local ones. If that generation is
+     * deleted here, it answers so. Otherwise, if the name runs here under another cluster id, it records a mismatch,
+     * and answers with the local ids if the notice asks for them.
      */
     private void onMemberOf(int host) {
         final GroupIds.Running running = ids.withNameId(decoder.nameId());
@@ -117,7 +124,8 @@ final class GroupNotices {
 
     /**
      * Records the mismatch in {@code decoder} for the member. Keeps the first of several of equal weight, so that the
-     * member's warning stays the same.
+     * member's warning stays the same. Only a heavier mismatch replaces the known one, and an identical one renews its
+     * expiry.
      */
     private void noteMismatch(GroupIds.Running running, int host) {
         final GroupTransport member = running.member().transport();
@@ -130,12 +138,20 @@ final class GroupNotices {
         }
     }
 
+    /**
+     * Tells host {@code to} the member's ids and whether it knows a leader. {@code asks} requests that host's ids if
+     * they differ.
+     */
     private void sendIdsOf(GroupIds.Running running, int to, BooleanType asks) {
         encoder.kind(running.member().leadership().hasLeader() ? NoticeKind.LED : NoticeKind.LEADERLESS)
             .clusterId(running.id().clusterId()).nameId(running.nameId()).generation(running.id().generation());
         send(to, asks);
     }
 
+    /**
+     * Queues the notice in {@code encoder} for host {@code to}. It is lost if that host is unknown or its queue
+     * refuses.
+     */
     private void send(int to, BooleanType asks) {
         encoder.asks(asks).envelope().from(selfId).to(to);
         for (final PeerHost host : hosts.all()) {

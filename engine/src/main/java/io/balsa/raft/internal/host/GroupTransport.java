@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives one group a view of the host's transport, which only fills and drains queues. The thread that visits the member
  * calls it, unless a method says otherwise.
+ *
+ * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
  */
 public final class GroupTransport implements Transport, MemoryShares.Source {
     final String group;
@@ -72,7 +74,10 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         received = new FrameQueue(shares.received(), memory::nowNs);
     }
 
-    /** Queues a frame for the member, and wakes it. Only the loop calls it. */
+    /**
+     * Queues a frame for the member, and wakes it. Only the loop calls it. It also updates {@code heard} and
+     * {@code hasElectionNews}, even if the queue is full and drops the frame.
+     */
     void receive(int from, DirectBuffer buffer, int offset, int length) {
         heard.add(from);
         final int template = arrivingHeader.wrap(buffer, offset).templateId();
@@ -94,6 +99,11 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return stream == CONTROL ? shared.controlBytes : stream == APPEND ? shared.appendBytes : shared.snapshotBytes;
     }
 
+    /**
+     * Queues a frame for the host's loop to send. Returns {@code NOT_CONNECTED} for an unknown host or after a close,
+     * and otherwise the answer of the queue. While the host is short of memory, all queues but that of {@code CONTROL}
+     * push back early. A frame that is too long for {@code stream} causes an exception.
+     */
     @Override
     public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {
         if (length > maxFrameLength(stream)) { // here it stops one member, and on the loop all of them
@@ -108,7 +118,8 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     }
 
     /**
-     * Returns the queues to a peer, which it makes at first use. Returns null for an unknown host, or after a close.
+     * Returns the queues to a peer, which it makes at first use. Returns null for an unknown host, or after a close. A
+     * new route acquires the host, which keeps it known until {@code forget} or {@code close}.
      */
     private @Nullable Route routeTo(int peer) {
         final Route route = routes.get(peer);
@@ -116,6 +127,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return host == null ? route : add(host);
     }
 
+    /** Makes and stores the route to {@code host}, which the caller has acquired. */
     private Route add(PeerHost host) {
         final Route route = new Route(host);
         routes.put(host.id, route);
@@ -131,6 +143,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return delivered;
     }
 
+    /** Passes one frame to {@code handler}, with {@code isInHandshake} set for {@code locate}. Always returns true. */
     private boolean deliver(DirectBuffer buffer, int offset, int length) {
         delivered++;
         isInHandshake = header.wrap(buffer, offset).templateId() == HelloDecoder.TEMPLATE_ID;
@@ -145,19 +158,24 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return 0;
     }
 
+    /** Returns the round trip that the host's loop last read, or 0 if this group has no route to {@code peer}. */
     @Override
     public long roundTripNs(int peer) {
         final Route route = routes.get(peer);
         return route == null ? 0 : route.host.roundTripNs;
     }
 
+    /**
+     * Returns this group's queued bytes plus the stream's undelivered bytes up to this group's last frame. Returns 0
+     * without a route or a connection.
+     */
     @Override
     public long undeliveredBytes(int peer, int stream) {
         final Route route = routes.get(peer);
         return route == null ? 0 : route.queues[stream].undeliveredBytes();
     }
 
-    /** Asks the loop to resolve the peer's host name again. */
+    /** Asks the loop to resolve the peer's host name again. It does nothing without a route to {@code peer}. */
     @Override
     public void lookAgain(int peer) {
         final Route route = routes.get(peer);
@@ -166,6 +184,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         }
     }
 
+    /** Returns the address of this or another host, or an empty string if it is unknown. It may make a route. */
     @Override
     public String addressOf(int member) {
         if (member == shared.selfId) {
@@ -177,7 +196,8 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
 
     /**
      * Introduces or moves a host, by the rules of {@link PeerHosts}. A handshake may spell a known host's address in
-     * another way, so only a membership's address is refused.
+     * another way, so only a membership's address is refused. The result is always true: a refusal is an
+     * {@code IllegalArgumentException}. So is a malformed address, an id that no peer can have, or one host too many.
      */
     @Override
     public boolean locate(int peer, String address) {
@@ -224,6 +244,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         received.shrink();
     }
 
+    /** Returns by how much the outgoing queues have grown. The queue of received frames does not count. */
     @Override
     public long grownBytes() {
         long bytes = 0;
@@ -235,6 +256,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return bytes;
     }
 
+    /** Shrinks the outgoing queues that are nearly empty, and keeps their frames. */
     @Override
     public void shrink() {
         for (final Route route : routes.values()) {
@@ -244,11 +266,13 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         }
     }
 
+    /** Returns whether the host knows {@code member}, even through another group, and if so makes a route to it. */
     @Override
     public boolean hasPeer(int member) {
         return routeTo(member) != null;
     }
 
+    /** Drops this group's route to {@code peer}. Other groups keep theirs, and queued frames are still sent. */
     @Override
     public void forget(int peer) {
         final Route route = routes.remove(peer);
@@ -257,7 +281,10 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         }
     }
 
-    /** Frees the cluster id. Frames that were accepted are still sent. */
+    /**
+     * Frees the cluster id. Frames that were accepted are still sent. It also releases the group's hosts and memory
+     * shares. The shared transport stays open.
+     */
     @Override
     public void close() {
         if (!closed) {

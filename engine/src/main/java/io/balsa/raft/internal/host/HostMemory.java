@@ -9,6 +9,8 @@ import io.balsa.raft.spi.MemoryShares;
 /**
  * Holds the budgets of a host. Each kind of memory has its own, so frames that wait for a larger tail cannot take the
  * room of that tail. It is thread-safe.
+ *
+ * <p>A host runs members of many groups in one process. A tail is the newest part of a log, which is kept in memory.
  */
 public final class HostMemory {
     /** One member with the default sizes can grow all its buffers within this. */
@@ -23,7 +25,10 @@ public final class HostMemory {
     private final MemoryBudget copies;
     private final MemoryBudget frames;
 
-    /** Makes budgets of {@code replyBytes} for replies, and of {@code bytes} each for buffers and for frames. */
+    /**
+     * Makes budgets of {@code replyBytes} for replies, and of {@code bytes} each for buffers and for frames. Copies of
+     * long entries get a further quarter of {@code bytes}.
+     */
     public HostMemory(long replyBytes, long bytes) {
         replies = new MemoryBudget(replyBytes, this::nowNs);
         buffers = new MemoryBudget(bytes, this::nowNs);
@@ -31,7 +36,10 @@ public final class HostMemory {
         frames = new MemoryBudget(bytes, this::nowNs);
     }
 
-    /** Returns the budgets that suit the heap of this JVM. */
+    /**
+     * Returns the budgets that suit the heap of this JVM. Buffers and frames each get a sixteenth of it, and at least
+     * {@code MIN_BYTES}. Replies get the default of {@code SessionLimits}.
+     */
     static HostMemory ofHeap() {
         return new HostMemory(SessionLimits.DEFAULT.replyBytes(),
             Math.max(MIN_BYTES, Runtime.getRuntime().maxMemory() / HEAP_PARTS));
@@ -42,6 +50,7 @@ public final class HostMemory {
         return replies.usedBytes() + buffers.usedBytes() + copies.usedBytes() + frames.usedBytes();
     }
 
+    /** Returns one member's accounts with the four budgets. */
     MemoryShares newShares() {
         return new MemoryShares(replies.newShare(), buffers.newShare(), buffers.newShare(), copies.newShare(),
             frames.newShare(), frames.newShare(), frames.newShare(), frames.newShare());

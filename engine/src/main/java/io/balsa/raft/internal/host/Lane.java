@@ -10,6 +10,8 @@ import org.agrona.ExpandableRingBuffer;
 /**
  * Shares one transport stream to one host among the groups. Each group has a short queue, and the lane sends one frame
  * of each in turn, so a group that floods delays another by one frame. The lane's monitor guards all of its queues.
+ *
+ * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
  */
 final class Lane {
     /** A queue that holds this much takes no further frame. */
@@ -31,6 +33,7 @@ final class Lane {
     private volatile int answer = Transport.NOT_CONNECTED;
     /** Records whether frames wait here or in the transport. */
     private volatile boolean isBusy;
+    /** When the queued frames are dropped for lack of a connection, or {@code NEVER} while none is awaited. */
     private long dropNs = NEVER;
     private long sentPosition;
     private long deliveredPosition;
@@ -52,7 +55,11 @@ final class Lane {
             return offer(buffer, offset, length, QUEUE_BYTES);
         }
 
-        /** Queues a frame unless the queue holds {@code maxBytes} already. */
+        /**
+         * Queues a frame and returns {@code ACCEPTED}, and wakes the loop if the queue was empty. While the lane awaits
+         * a connection, a queue that has a frame returns {@code NOT_CONNECTED}. Otherwise one that holds
+         * {@code maxBytes} already returns {@code BACK_PRESSURED}, and wakes its member once it has sent everything.
+         */
         int offer(DirectBuffer buffer, int offset, int length, int maxBytes) {
             synchronized (Lane.this) {
                 final boolean isFirst = frames.isEmpty();
@@ -115,7 +122,10 @@ final class Lane {
         this.wakeLoop = wakeLoop;
     }
 
-    /** Returns whether the host was connected at the last frame. Any thread may call it. */
+    /**
+     * Returns whether the host was connected at the last frame. Any thread may call it. It is false before the first
+     * frame.
+     */
     boolean isConnected() {
         return answer != Transport.NOT_CONNECTED;
     }
@@ -125,12 +135,18 @@ final class Lane {
         return answer == Transport.BACK_PRESSURED;
     }
 
-    /** Gives the transport as many frames as it takes, and returns their number. Only the loop calls it. */
+    /**
+     * Gives the transport as many frames as it takes, and returns their number. Only the loop calls it. It drops all
+     * frames after {@code CONNECT_NS} without a connection.
+     */
     int flush(long nowNs) {
         return isBusy ? sendInTurn(nowNs) : 0;
     }
 
-    /** Sends frames round-robin, and returns their number. Drops all after {@code CONNECT_NS} without a connection. */
+    /**
+     * Sends frames round-robin, and returns their number. Drops all after {@code CONNECT_NS} without a connection. It
+     * stops at the first refusal, and updates {@code deliveredPosition} and {@code isBusy}.
+     */
     private synchronized int sendInTurn(long nowNs) {
         int sent = 0;
         while (!turns.isEmpty() && sendFirstOf(turns.element())) {
@@ -153,7 +169,10 @@ final class Lane {
         return sent;
     }
 
-    /** Offers the queue's oldest frame. Returns true, and ends the queue's turn, if the transport accepts it. */
+    /**
+     * Offers the queue's oldest frame. Returns true, and ends the queue's turn, if the transport accepts it. If that
+     * empties a queue that was full, its member is woken.
+     */
     private boolean sendFirstOf(Queue queue) {
         queue.frames.consume(send, 1);
         if (answer != Transport.ACCEPTED) {
@@ -170,6 +189,9 @@ final class Lane {
         return true;
     }
 
+    /**
+     * Offers one frame, updates {@code answer} and {@code sentPosition}, and returns whether the transport accepted it.
+     */
     private boolean send(DirectBuffer buffer, int offset, int length) {
         final int code =
             transport.hasPeer(host) ? transport.offer(host, stream, buffer, offset, length) : Transport.NOT_CONNECTED;

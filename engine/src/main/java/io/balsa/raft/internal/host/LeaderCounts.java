@@ -12,6 +12,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Tells the other hosts how many groups this one leads, and its surplus as {@link LeaderSpread} defines it. Keeps what
  * they tell. Belongs to the loop.
+ *
+ * <p>A tick is a quarter of a second. The surplus is how many more groups a host leads than a host to which one of them
+ * could move. The reports also serve as heartbeats between hosts.
  */
 final class LeaderCounts {
     /** The count of a host that closes, and takes no leadership. */
@@ -43,7 +46,8 @@ final class LeaderCounts {
     /**
      * Sends this host's count of leaders and its surplus to all other hosts, and expires their old reports. The loop
      * calls it once in each tick. A host that has just started sends {@code CLOSING}, so that the others notice even a
-     * quick restart.
+     * quick restart. The call also advances each host's {@code silentTicks}, sets its {@code isHeard}, and tells it if
+     * it has been silent for over {@code STEADY_TICKS}.
      */
     void tell(int count, int surplus) {
         tick++;
@@ -56,7 +60,11 @@ final class LeaderCounts {
         }
     }
 
-    /** Stores another host's report, or forgets that host's count if it is closing. */
+    /**
+     * Stores another host's report, or forgets that host's count if it is closing. Either way it resets the sender's
+     * {@code silentTicks} and updates its {@code hearsNothing}. A frame that is short, misaddressed or from an unknown
+     * host is ignored.
+     */
     void onFrame(DirectBuffer buffer, int offset, int length) {
         decoder.wrap(buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH, LeaderCountDecoder.BLOCK_LENGTH,
             LeaderCountDecoder.SCHEMA_VERSION);
@@ -78,7 +86,10 @@ final class LeaderCounts {
         return reports.values().stream().mapToLong(Report::surplus).max().orElse(0);
     }
 
-    /** Returns a new map of the counts of those hosts that may be given leaderships. */
+    /**
+     * Returns a new map of the counts of those hosts that may be given leaderships. They have been reporting for
+     * {@code STEADY_TICKS}. The key is the host's id.
+     */
     Map<Integer, Integer> ofSteadyHosts() {
         final Map<Integer, Integer> steady = new TreeMap<>();
         reports.forEach((host, report) -> {

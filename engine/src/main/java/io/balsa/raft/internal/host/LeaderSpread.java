@@ -68,7 +68,10 @@ final class LeaderSpread {
         isClosing = true;
     }
 
-    /** Counts the leaders, and moves some in each round. Called four times a second. */
+    /**
+     * Counts the leaders, and moves some in each round. Called four times a second. Each call reports to the other
+     * hosts. Every fourth ends a round, and clears each member's set of heard hosts.
+     */
     void tick(List<? extends HostedMember> members) {
         final List<? extends HostedMember> leading = members.stream().filter(one -> one.leadership().leads()).toList();
         leaders.keySet().retainAll(Set.copyOf(leading));
@@ -134,7 +137,11 @@ final class LeaderSpread {
         owed.removeIf(id -> !leadsFewer(id, others, leaders.size()));
     }
 
-    /** Requests up to {@code MOVES_PER_ROUND} leadership transfers, and adds them to the counts in {@code others}. */
+    /**
+     * Requests up to {@code MOVES_PER_ROUND} leadership transfers, and adds them to the counts in {@code others}.
+     * {@code others} maps a host's id to the number of groups that it leads. Each successor is noted as owed, and its
+     * group's wait for another attempt doubles, up to {@code MAX_WAIT_ROUNDS}.
+     */
     private void move(Map<Integer, Integer> others, boolean isAwake) {
         int moves = 0;
         for (final Map.Entry<HostedMember, Attempts> leader : leaders.entrySet()) {
@@ -155,7 +162,8 @@ final class LeaderSpread {
 
     /**
      * Returns the voter that answers and whose host leads least, if a move there makes the counts more even. Voters
-     * that are owed the leadership come last, since they may be unable to take it.
+     * that are owed the leadership come last, since they may be unable to take it. Unless {@code isAwake}, only they
+     * are considered. {@code own} is the number of groups that this host leads.
      */
     private static Optional<Integer> successorOf(HostedMember leader, Set<Integer> owed, Map<Integer, Integer> others,
                                                  int own, boolean isAwake) {

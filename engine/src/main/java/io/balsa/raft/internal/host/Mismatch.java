@@ -4,7 +4,8 @@ import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.wire.NoticeKind;
 
 /**
- * Says why another host drops a member's frames.
+ * Says why another host drops a member's frames. A generation is a number that tells apart the successive groups of one
+ * name. {@code kind} says whether {@code host} has deleted the group, or runs it with or without a leader.
  *
  * @param own   the member's group
  * @param other what {@code host} runs under that name, or has deleted
@@ -20,7 +21,10 @@ public record Mismatch(GroupId own, int host, NoticeKind kind, GroupId other) {
         return kind == NoticeKind.LED;
     }
 
-    /** Returns a higher number for a mismatch that tells an operator more. */
+    /**
+     * Returns a higher number for a mismatch that tells an operator more. A deletion has 2, a group with a leader 1,
+     * and any other 0.
+     */
     int weight() {
         return isDeleted() ? 2 : isLed() ? 1 : 0;
     }

@@ -5,6 +5,8 @@ import io.balsa.raft.spi.Transport;
 /**
  * Holds the lanes to another host, and its address. Members set fields here, and the loop applies them to the
  * transport.
+ *
+ * <p>A lane shares one transport stream among the groups. A tick is a quarter of a second.
  */
 final class PeerHost {
     final int id;
@@ -50,7 +52,10 @@ final class PeerHost {
         return lanes[Transport.CONTROL].isConnected() && !hearsNothing;
     }
 
-    /** Sends what the groups have queued, and returns the number of frames. Only the loop calls it. */
+    /**
+     * Sends what the groups have queued, and returns the number of frames. Only the loop calls it. It first gives the
+     * transport a changed {@code address}, unless the host is suspended.
+     */
     int flush(long nowNs) {
         final String wanted = address;
         if (!isSuspended && !wanted.equals(located)) {
@@ -73,6 +78,7 @@ final class PeerHost {
         isSuspended = suspended;
     }
 
+    /** Returns whether the frames of any lane wait for room in the transport. */
     boolean isBackPressured() {
         boolean any = false;
         for (final Lane lane : lanes) {
@@ -81,7 +87,10 @@ final class PeerHost {
         return any;
     }
 
-    /** Reads the round trip, and has a silent host's name resolved again. The loop calls it at intervals. */
+    /**
+     * Updates {@code roundTripNs}. If {@code isMissed} is set, it clears that and has the name resolved again. It does
+     * nothing while the transport lacks this peer. The loop calls it at intervals.
+     */
     void poll() {
         if (transport.hasPeer(id)) {
             roundTripNs = transport.roundTripNs(id);

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <li>The program may add, move and retire any host, on any thread. A retired host is called for as long as it answers,
  * or a group has a member there.
  * </ul>
+ *
+ * <p>To call a host means to keep it as a peer of the transport. A tick is a quarter of a second.
  */
 public final class PeerHosts {
     /** A retired host counts as closed after so many ticks of silence. */
@@ -37,6 +39,10 @@ public final class PeerHosts {
     private final Runnable wakeLoop;
     private volatile List<PeerHost> all;
 
+    /**
+     * Begins with the {@code configured} hosts as named, at the addresses that {@code transport} has for them.
+     * {@code addressCheck} returns an address in the form to store, or throws if it is malformed.
+     */
     PeerHosts(Transport transport, Collection<Integer> configured, UnaryOperator<String> addressCheck,
               Runnable wakeLoop) {
         this.transport = transport;
@@ -46,12 +52,14 @@ public final class PeerHosts {
             .map(id -> new PeerHost(transport, id, transport.addressOf(id), true, wakeLoop)).toList();
     }
 
+    /** Returns an immutable list of the other hosts, including retired ones that have yet to be dropped. */
     List<PeerHost> all() {
         return all;
     }
 
     /**
-     * Adds a host to those that the program has named. A host that a group has introduced gets this address.
+     * Adds a host to those that the program has named. A host that a group has introduced gets this address. A
+     * retirement is undone.
      *
      * @throws IllegalArgumentException as {@link #introduce} does, or when the host is named and at another address
      */
@@ -122,7 +130,7 @@ public final class PeerHosts {
     }
 
     /**
-     * Acquires this host, and adds it at this address if it is unknown.
+     * Acquires this host, and adds it at this address if it is unknown. A known host keeps its address.
      *
      * @throws IllegalArgumentException when it is no address, or there are too many hosts
      */
@@ -153,7 +161,10 @@ public final class PeerHosts {
         wakeLoop.run();
     }
 
-    /** Moves a host if the rules allow it, and returns whether it is at this address now. */
+    /**
+     * Moves a host if the rules allow it, and returns whether it is at this address now. Throws for a malformed
+     * address.
+     */
     boolean move(PeerHost host, String address, boolean isFromHandshake) {
         final String checked = addressCheck.apply(address);
         if (!host.isReached() && (isFromHandshake || !host.isConfigured)) {
@@ -169,7 +180,8 @@ public final class PeerHosts {
 
     /**
      * Stops calling the retired hosts that are silent and have no member. A group knows such a host until its log is
-     * compacted, which an idle group never does. The loop calls it at intervals.
+     * compacted, which an idle group never does. The loop calls it at intervals. Calls to all other hosts resume.
+     * {@code hasMember} tells whether a group has a member on the host with that id.
      */
     void suspendRetired(IntPredicate hasMember) {
         for (final PeerHost host : all) {
@@ -177,7 +189,10 @@ public final class PeerHosts {
         }
     }
 
-    /** Polls each host, and drops those that no group knows. The loop calls it at intervals. */
+    /**
+     * Polls the hosts that the program has named or a group knows, and drops the others, from the transport too. The
+     * loop calls it at intervals.
+     */
     synchronized void poll() {
         for (final PeerHost host : all) {
             if (host.isConfigured || host.users > 0) {

@@ -47,7 +47,11 @@ final class Switchboard {
         return Math.min(MAX_FRAME_BYTES, transport.maxFrameLength(stream));
     }
 
-    /** Registers a group and returns its transport. Throws if the cluster id is in use. Any thread may call it. */
+    /**
+     * Registers a group and returns its transport. Throws if the cluster id is in use. Any thread may call it. Closing
+     * that transport frees the id. {@code wakeMember} runs when a frame arrives, or a full outgoing queue has been
+     * sent.
+     */
     synchronized GroupTransport open(String group, long clusterId, Runnable wakeMember) {
         final GroupTransport other = groups.get(clusterId);
         if (other != null) {
@@ -68,7 +72,10 @@ final class Switchboard {
         groups = fewer;
     }
 
-    /** Sends what the groups have queued, and hands them what has come. Returns how much was done. */
+    /**
+     * Sends what the groups have queued, and hands them what has come. Returns how much was done. It also sets the
+     * clock of {@code memory} and drives the transport. One call polls with a limit of {@code FRAMES_PER_TURN}.
+     */
     int doWork(long nowNs) {
         memory.at(nowNs);
         int work = 0;

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A member is at most once in the stack {@code posted}, and at most once in the binary {@code heap}. A member that
  * is woken is due from the turn that finds it, so it stays behind all that have waited longer.
+ *
+ * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
  */
 final class VisitQueue {
     private static final int FIRST_CAPACITY = 16;
@@ -29,7 +31,10 @@ final class VisitQueue {
         }
     }
 
-    /** Sorts the posted members into the heap. One whose visit is under way is posted again at its end. */
+    /**
+     * Sorts the posted members into the heap. One whose visit is under way is posted again at its end. A time in the
+     * past counts as {@code nowNs}. A member that is in the heap already only moves to an earlier time.
+     */
     void collect(long nowNs) {
         Visits next = posted.get() == null ? null : posted.getAndSet(null);
         while (next != null) {
@@ -56,6 +61,7 @@ final class VisitQueue {
         return size == 0 ? Long.MAX_VALUE : at(0).queuedNs;
     }
 
+    /** Removes and returns the member that is due first, even if its time is still to come. The heap must hold one. */
     Visits removeFirst() {
         final Visits first = at(0);
         final Visits last = at(--size);
@@ -93,6 +99,7 @@ final class VisitQueue {
         return Objects.requireNonNull(heap[index]);
     }
 
+    /** Stores {@code member} in the heap, and updates its {@code heapIndex}. */
     private void put(Visits member, int index) {
         heap[index] = member;
         member.heapIndex = index;

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Says when one member is visited next, and whether it is too slow for the shared loop. One visit is under way at a
  * time. Its end publishes the member's state to the next one, whatever threads run them.
+ *
+ * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work. The watcher is
+ * the host's thread that takes over during a slow call.
  */
 public final class Visits {
     /** The {@code heapIndex} of a member that is not in the heap of the queue. */
@@ -60,7 +63,7 @@ public final class Visits {
 
     /**
      * Marks a visit as under way if one is due, and returns whether it did. Only the loop calls it, or the watcher once
-     * the loop has failed.
+     * the loop has failed. Beginning a visit uses up a pending {@code wake}.
      */
     public boolean begin(long nowNs) {
         if (dueNs() > nowNs) {
@@ -87,7 +90,8 @@ public final class Visits {
     }
 
     /**
-     * Ends the visit. A caller that is not the loop wakes the loop afterwards.
+     * Ends the visit. A caller that is not the loop wakes the loop afterwards. The next visit's time is rounded up to a
+     * grid, by at most an eighth of {@code restNs}, and posted to the queue.
      *
      * @param restNs how long from {@code begunNs} the member may be left alone; 0 after a cycle that did something
      */

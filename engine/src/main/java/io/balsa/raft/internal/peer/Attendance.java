@@ -10,7 +10,11 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Transport;
 
-/** Queues one log message each time a follower falls silent or answers again, or the leader loses its majority. */
+/**
+ * Queues one log message each time a follower falls silent or answers again, or the leader loses its majority.
+ *
+ * <p>A row is a peer's index in this node's tables.
+ */
 public final class Attendance implements Rows.Table {
     /** Further notices are dropped: a node without threads of its own has no reader for them. */
     private static final int MAX_NOTICES = 2 * Rows.MAX;
@@ -73,7 +77,8 @@ public final class Attendance implements Rows.Table {
 
     /**
      * Queues a notice for each follower that has been silent for two election timeouts, or is back. Call it at
-     * intervals, after reading the frames that have arrived.
+     * intervals, after reading the frames that have arrived. Unless this node {@code leads}, it forgets all silences
+     * instead. After {@code deferTo}, it omits the silences that are left to the host.
      */
     public void poll(boolean leads, Members members, long nowNs) {
         for (int row = 0; row < links.rows().count(); row++) {
@@ -87,6 +92,10 @@ public final class Attendance implements Rows.Table {
         }
     }
 
+    /**
+     * Queues {@code LOST} once for a silent peer that is in {@code members} and not left to the host, and {@code BACK}
+     * when that peer is heard again.
+     */
     private void pollFollower(int row, Members members, long nowNs) {
         final long heardNs = Math.max(expectedNs[row], links.heardNs(row));
         if (lostNs[row] == NEVER && nowNs - heardNs >= 2 * electionTimeoutNs && members.isMember(links.id(row))
@@ -99,6 +108,10 @@ public final class Attendance implements Rows.Table {
         }
     }
 
+    /**
+     * Returns whether a hosted member withholds its notice: the silence is too short to judge, or the peer's host is
+     * silent or has just returned. A silent host is recorded in {@code hosts}.
+     */
     private boolean isLeftToHost(int id, long silentNs) {
         return hosts != null && (silentNs < SilentHosts.MIN_SILENCE_NS || hosts.explains(id, transport.addressOf(id)));
     }
@@ -112,7 +125,10 @@ public final class Attendance implements Rows.Table {
             && notice.peers.stream().allMatch(peer -> hosts.reportIfSilent(peer.id, peer.address));
     }
 
-    /** Queues a notice that this leader has lost its majority, which lists the silent voters. */
+    /**
+     * Queues a notice that this leader has lost its majority, which lists the silent voters. Here half an election
+     * timeout counts as silence.
+     */
     public void onQuorumLost(Members members, long nowNs) {
         final List<Peer> silent = new ArrayList<>();
         for (int row = 0; row < links.rows().count(); row++) {

@@ -19,6 +19,9 @@ import io.balsa.raft.wire.ChangeRequestEncoder;
 /**
  * Holds a {@link Change}, a lease or priorities as the message does. Fields that its kind lacks are 0 or empty. A lease
  * has its milliseconds in {@code member}; priorities are lines such as {@code 0=2} in {@code address}.
+ *
+ * <p>Otherwise {@code member} is the id of the node that the change concerns, and {@code leaving} that of the node
+ * which it replaces.
  */
 public record ChangeFields(ChangeKind kind, int member, int leaving, String address) {
     private static final Pattern PRIORITIES =
@@ -30,7 +33,10 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
         return new ChangeFields(ChangeKind.LEASE, (int) checked.lease().toMillis(), 0, "");
     }
 
-    /** Returns a change of the priorities, or throws an {@link IllegalArgumentException} for a number out of range. */
+    /**
+     * Returns a change of the priorities, or throws an {@link IllegalArgumentException} for a number out of range. The
+     * keys are node ids. Members that the map omits get priority 0.
+     */
     public static ChangeFields ofPriorities(Map<Integer, Integer> priorities) {
         final Membership checked = new Membership(Levels.LEADER_POLICY, priorities.entrySet().stream()
             .map(one -> new Member(one.getKey(), true, false, false, Membership.ANY_STORE, "", one.getValue()))
@@ -86,7 +92,11 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
         };
     }
 
-    /** Returns the membership that this change asks for, starting from {@code now}; see {@link Change#from}. */
+    /**
+     * Returns the membership that this change asks for, starting from {@code now}; see {@link Change#from}. A change of
+     * priorities gives 0 to the members that it omits, and throws an {@code IllegalArgumentException} if it names a
+     * node that is no member.
+     */
     public Membership from(Membership now) {
         return switch (kind) {
             case LEASE -> now.withLease(Duration.ofMillis(member));
@@ -105,6 +115,7 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
         };
     }
 
+    /** Parses {@code address} into priorities by node id. */
     private Map<Integer, Integer> priorities() {
         final Map<Integer, Integer> priorities = new TreeMap<>();
         address.lines().map(line -> line.split("=", 2))
@@ -112,6 +123,7 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
         return priorities;
     }
 
+    /** Returns these fields as a {@code Change}. Throws for a lease or priorities. */
     private Change change() {
         return switch (kind) {
             case ADD -> Change.add(member, address);

@@ -73,7 +73,8 @@ public final class DeferredAppends {
 
     /**
      * Queues a copy of a frame that must wait, for room in the log or behind other frames. Such a frame is dropped if
-     * it is a duplicate or exceeds the memory limit.
+     * it is a duplicate or exceeds the memory limit. Any frame counts as a duplicate unless it follows the last queued
+     * one by {@code prevLogIndex}, and then by {@code partOffset}.
      *
      * @param commandBytes the room that the frame needs in the log
      * @return true if the frame was queued or dropped; false if the caller must handle it now
@@ -94,7 +95,8 @@ public final class DeferredAppends {
 
     /**
      * Keeps an empty message that {@link #defer} has taken, if it tells of a newer commit. It may have been dropped as
-     * a repeat, and the leader tells of a commit only once.
+     * a repeat, and the leader tells of a commit only once. It replaces {@code word}, and does nothing while the queue
+     * is empty.
      */
     public void keepWordOf(long commitIndex, DirectBuffer buffer, int offset, int length) {
         if (areWaiting() && commitIndex > wordCommit) {
@@ -116,7 +118,8 @@ public final class DeferredAppends {
 
     /**
      * Passes up to {@code limit} queued frames to {@code handler} while the log has room, and returns their number.
-     * Drops all frames instead once the leader has been silent for half an election timeout.
+     * Drops all frames instead once the leader has been silent for half an election timeout. After the last frame it
+     * passes on {@code word} too, which is not counted.
      */
     public int replay(Transport.FrameHandler handler, int limit, long nowNs) {
         if (areWaiting() && nowNs - heardNs >= electionTimeoutNs / 2) {
@@ -136,6 +139,7 @@ public final class DeferredAppends {
         return done;
     }
 
+    /** Passes {@code frame} to {@code handler} with {@code replaying} set, so that it is not deferred again. */
     private void hand(Transport.FrameHandler handler, UnsafeBuffer frame) {
         replaying = true;
         handler.onFrame(frame, 0, frame.capacity());

@@ -49,11 +49,13 @@ public final class FieldRanges {
         return areNumbers(vote.term()) && areFlags(vote.grantedRaw() | vote.preVoteRaw());
     }
 
+    /** Checks the fixed fields only. Each entry needs {@code isEntry} as well. */
     public static boolean hold(AppendEntriesDecoder append) {
         return areNumbers(append.term() | append.prevLogIndex() | append.prevLogTerm() | append.leaderCommit()
             | append.agreedIndex() | append.durableIndex());
     }
 
+    /** Checks the fixed fields, and the announced entry by {@code isEntry}. */
     public static boolean hold(AppendPartDecoder part) {
         return areNumbers(part.term() | part.prevLogIndex() | part.prevLogTerm() | part.leaderCommit()
             | part.commandLength() | part.partOffset())
@@ -70,6 +72,7 @@ public final class FieldRanges {
         return areNumbers(readmission.term());
     }
 
+    /** Checks the ranges, and that the snapshot's term is at most the sender's. */
     public static boolean hold(InstallSnapshotDecoder install) {
         return areNumbers(install.term() | install.lastIncludedIndex() | install.lastIncludedTerm() | install.length()
             | install.position()) && install.lastIncludedTerm() <= install.term();
@@ -79,7 +82,10 @@ public final class FieldRanges {
         return areNumbers(result.term() | result.position() | result.written());
     }
 
-    /** Returns whether a leader of {@code leaderTerm} can have this entry behind one of {@code termBefore}. */
+    /**
+     * Returns whether a leader of {@code leaderTerm} can have this entry behind one of {@code termBefore}. It checks
+     * the terms, and the length of a time entry. An unknown {@code kind} passes.
+     */
     public static boolean isEntry(long termBefore, long term, long leaderTerm, byte kind, int length) {
         return term > 0 && term >= termBefore && term <= leaderTerm
             && (kind != RaftLog.TIME || length == ABSOLUTE_TIME_BYTES || length == ELAPSED_TIME_BYTES);

@@ -17,6 +17,9 @@ import io.balsa.raft.core.Rows;
  * frames are dropped, and it is told. There are no false alarms, since terms never fall and acknowledged entries stay
  * within their term. A member that missed those promises, or has restarted since, cannot detect the copy; votes that
  * the copy grants before its detection count.
+ *
+ * <p>An incarnation, also called a run or boot, lasts from one start of a node to its stop. The upper 32 bits of its id
+ * count the starts. A storage id identifies a node's directory. A row is a peer's index in this node's tables.
  */
 public final class Links implements Rows.Table {
     /** Stands for an incarnation or a storage id that is not known yet. */
@@ -24,6 +27,7 @@ public final class Links implements Rows.Table {
     /** Stands for a recovered term or index if the peer knows that it lost data, and does not count. */
     public static final long NO_CLAIM = Long.MAX_VALUE;
 
+    /** Holds the address that each peer advertised in its last handshake, or an empty string. */
     public final String[] advertised = new String[Rows.MAX];
     private final Rows rows;
     private final long[] boot = new long[Rows.MAX];
@@ -47,6 +51,10 @@ public final class Links implements Rows.Table {
         rows.register(this);
     }
 
+    /**
+     * Forgets the peer in {@code row}. A handshake is then due at once, and the peer counts as last heard at
+     * {@code startNs}.
+     */
     @Override
     public void clear(int row) {
         advertised[row] = "";
@@ -70,6 +78,7 @@ public final class Links implements Rows.Table {
         return rows;
     }
 
+    /** Returns the row of this peer, or -1 if it has none. */
     public int rowOf(int nodeId) {
         return rows.rowOf(nodeId);
     }
@@ -116,6 +125,7 @@ public final class Links implements Rows.Table {
         heardNs[row] = nowNs;
     }
 
+    /** Returns when this peer was last heard, or {@code startNs} if it never was. */
     long heardNs(int row) {
         return heardNs[row];
     }
@@ -125,7 +135,10 @@ public final class Links implements Rows.Table {
         return nowNs - heardNs[row] >= timeoutNs;
     }
 
-    /** Records that this peer is in {@code term}, and that its log is durable up to that index. */
+    /**
+     * Records that this peer is in {@code term}, and that its log is durable up to that index. An earlier term is
+     * ignored, and so is a lower index in the same term.
+     */
     public void recordPromise(int row, long term, long durableIndex) {
         if (term > promisedTerm[row]) {
             promisedTerm[row] = term;
@@ -155,7 +168,10 @@ public final class Links implements Rows.Table {
     }
 
     /**
-     * Learns the peer's incarnation and storage id, and whether it is an older copy.
+     * Learns the peer's incarnation and storage id, and whether it is an older copy. It stores {@code says} as the
+     * peer's advertised address. A new incarnation with another storage id, or with {@code NO_CLAIM} as its term, is
+     * freed from the old promises. A handshake that names {@code ownBoot} ends the repeats, unless it comes from an
+     * older copy.
      *
      * @param keptTerm,keptIndex the term and the last index that the peer recovered at its start; {@link #NO_CLAIM} for
      *                           what it knows to be lost
@@ -182,7 +198,10 @@ public final class Links implements Rows.Table {
         return true;
     }
 
-    /** Returns whether a later incarnation with this storage id is known. Another id means a wipe or a replacement. */
+    /**
+     * Returns whether a later incarnation with this storage id is known. Another id means a wipe or a replacement. A
+     * different incarnation with the same count of starts also gives true.
+     */
     public boolean isFormerRun(int row, long fromBoot, long fromStore) {
         return fromStore == storeId[row] && isNoLaterRun(fromBoot, boot[row]);
     }
@@ -232,6 +251,7 @@ public final class Links implements Rows.Table {
         return true;
     }
 
+    /** Returns the earliest time for another handshake: the interval plus a round trip after the last one. */
     private long nextHandshakeNs(int row) {
         return handshakeSentNs[row] + handshakeIntervalNs + roundTripNs[row];
     }

@@ -42,6 +42,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Encodes this node's messages and offers them to the transport. A method that is named after a message sends it to the
  * peer in {@code row}. A frame that the transport refuses is lost, which Raft expects of any network. Only the methods
  * that send entries or snapshots report a refusal, so that their callers can retry.
+ *
+ * <p>A row is a peer's index in this node's tables. An incarnation, also called a run or boot, lasts from one start of
+ * a node to its stop. A {@code ticket} identifies a request among those of its sender. A {@code round} is a number of
+ * the leader that answers echo.
  */
 public final class Outbox implements Rows.Table, Shrinkable {
     /** Writes what this member says of itself in a handshake. */
@@ -160,6 +164,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         links.rows().register(this);
     }
 
+    /** Forgets the entry that was being sent in parts to the peer in {@code row}. */
     @Override
     public void clear(int row) {
         longEntries[row] = new LongEntry();
@@ -223,6 +228,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         };
     }
 
+    /** Tells a peer that it may vote again once it holds the log up to {@code confirmedIndex}. */
     public void readmission(int row, long term, long confirmedIndex) {
         address(readmission.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         readmission.term(term).confirmedIndex(confirmedIndex);
@@ -263,6 +269,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         send(row, Transport.CONTROL, requestVote.limit());
     }
 
+    /** Tells a peer to campaign at once, for a leadership transfer. */
     public void timeoutNow(int row, long term, long lastLogIndex, long lastLogTerm) {
         address(timeoutNow.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         timeoutNow.term(term).lastLogIndex(lastLogIndex).lastLogTerm(lastLogTerm);
@@ -275,12 +282,17 @@ public final class Outbox implements Rows.Table, Shrinkable {
         send(row, Transport.CONTROL, vote.limit());
     }
 
+    /** Sends an empty AppendEntries on the control stream, so it may overtake entries. */
     public void heartbeat(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         beginAppend(row, term, round, prevLogIndex, prevLogTerm, leaderCommit);
         appendEntries.entriesCount(0);
         send(row, Transport.CONTROL, appendEntries.limit());
     }
 
+    /**
+     * Tells the leader that this log equals its own up to {@code verifiedIndex}, and is also durable up to
+     * {@code matchIndex}. The answer carries the latest state digest too.
+     */
     public void appendSuccess(int row, long term, long round, long matchIndex, long verifiedIndex) {
         address(appendResult.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(backlog(matchIndex));
         appendResult.term(term).round(round).matchIndex(matchIndex).verifiedIndex(verifiedIndex).prevLogIndex(0)
@@ -289,6 +301,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         send(row, Transport.CONTROL, appendResult.limit());
     }
 
+    /** Tells the leader that {@code prevLogIndex} did not match. {@code runs} says where terms begin in this log. */
     public void appendRejection(int row, long term, long round, long prevLogIndex, long lastLogIndex, TermRuns runs) {
         address(appendResult.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(backlog(lastLogIndex));
         appendResult.term(term).round(round).matchIndex(0).verifiedIndex(0).prevLogIndex(prevLogIndex)
@@ -340,7 +353,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
         send(row, Transport.CONTROL, forwardRefusal.limit());
     }
 
-    /** Asks the leader for a change of members. */
+    /**
+     * Asks the leader for a change of members. This node waits for no ticket below {@code firstOpen}. {@code turn}
+     * repeats the number that the leader has told it, and is 0 before that.
+     */
     public void changeRequest(int row, long term, long ticket, long firstOpen, long turn, ChangeFields change) {
         address(changeRequest.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         change.writeTo(changeRequest.term(term).ticket(ticket).firstOpen(firstOpen).turn(turn));
@@ -349,6 +365,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
 
     /**
      * Answers a {@link #changeRequest}, in as many frames as {@code bytes} need. It stops at the first refused frame.
+     * The meaning of {@code number} and {@code bytes} depends on {@code verdict}.
      */
     public void changeAnswer(int row, long term, long ticket, ChangeVerdict verdict, long number, byte[] bytes) {
         int sent = 0;
@@ -387,6 +404,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return send(row, Transport.SNAPSHOT, installSnapshot.limit());
     }
 
+    /**
+     * Tells the leader that {@code position} is the next byte wanted, and that all bytes before {@code written} are on
+     * disk.
+     */
     public void snapshotResult(int row, long term, long lastIncludedIndex, long contentHash, long position,
                                long written) {
         address(snapshotResult.wrapAndApplyHeader(frame, 0, header).envelope(), row);
@@ -460,7 +481,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return code;
     }
 
-    /** Returns the index of the last entry that the last {@link #appendEntries} put into its frame. */
+    /**
+     * Returns the index of the last entry that the last {@link #appendEntries} put into its frame. An entry in parts
+     * counts only once its last part is accepted. Without an entry, this is that call's {@code prevLogIndex}.
+     */
     public long lastPacked() {
         return packed;
     }
@@ -482,7 +506,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
 
     /**
      * Sends the remaining parts of the entry after {@code prevLogIndex}. Returns the transport's code for the last part
-     * tried.
+     * tried. The next call resumes after back pressure, and starts over after any other refusal.
      */
     private int appendInParts(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         address(appendPart.wrapAndApplyHeader(frame, 0, header).envelope(), row);
@@ -515,6 +539,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         }
     }
 
+    /** Returns by how much the copies of entries that went in parts have grown. */
     @Override
     public long grownBytes() {
         long bytes = 0;
@@ -528,6 +553,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return longEntries[row] == null ? 0 : longEntries[row].copy.capacity() - ExpandableArrayBuffer.INITIAL_CAPACITY;
     }
 
+    /** Frees the grown copies, except those of entries that are still half sent. */
     @Override
     public void shrink() {
         for (int row = 0; row < links.rows().count(); row++) {
@@ -541,6 +567,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return longEntries[row].index == index && longEntries[row].leaderTerm == leaderTerm;
     }
 
+    /**
+     * Sends an entry to {@code partRow} from its first part, and copies the rest under back pressure. Always returns
+     * true; the outcome is in {@code partsCode}.
+     */
     private boolean beginParts(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
         final LongEntry entry = longEntries[partRow];
         entry.term = term;
@@ -554,6 +584,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return true;
     }
 
+    /**
+     * Sends parts from {@code entry.sent} on until all are sent or one is refused, and leaves the last result in
+     * {@code partsCode}. {@code offset} is where the whole entry begins in {@code buffer}.
+     */
     private void sendParts(LongEntry entry, DirectBuffer buffer, int offset) {
         final int fixed = MessageHeaderEncoder.ENCODED_LENGTH + AppendPartEncoder.BLOCK_LENGTH;
         final int room = maxAppendFrame - fixed - AppendPartEncoder.partHeaderLength();
@@ -571,6 +605,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         bytesSent = entry.length;
     }
 
+    /** Writes the fixed fields of an AppendEntries into {@code frame}, with the agreed digest and the durable index. */
     private void beginAppend(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         address(appendEntries.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         appendEntries.term(term).round(round).prevLogIndex(prevLogIndex).prevLogTerm(prevLogTerm)
@@ -584,6 +619,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
             .reserved(0);
     }
 
+    /**
+     * Offers {@code frame} and returns the transport's code. It updates {@code sentFlag} or {@code refused}, and resets
+     * {@code packedTerm}.
+     */
     private int send(int row, int stream, int length) {
         packedTerm = 0;
         final int code = transport.offer(links.id(row), stream, frame, 0, length);

@@ -11,6 +11,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Reassembles an entry that is too long for one frame. There is one leader, so there is one entry at a time. A part at
  * offset 0 starts a new entry. Any other part that is out of order is dropped, and the leader, which gets no
  * acknowledgement, sends all parts again.
+ *
+ * <p>A leader also keeps one for each peer that forwards entries. The peer's incarnation and the number of its request
+ * then stand for term and index.
  */
 public final class PartAssembly implements Shrinkable {
     private static final int MAX_PATIENCE = 64;
@@ -33,7 +36,8 @@ public final class PartAssembly implements Shrinkable {
 
     /**
      * Adds a part, or drops it. Returns true if that completes the entry, which is then in {@link #buffer()} at offset
-     * 0.
+     * 0. {@code commandLength} is the length of the whole entry, and a part that reaches beyond it is dropped. So is
+     * the next part of an abandoned entry, which may raise {@code patience}.
      */
     public boolean add(int sender, long leaderTerm, long entryIndex, int commandLength, int partOffset,
                        DirectBuffer source, int offset, int partLength) {
@@ -73,11 +77,13 @@ public final class PartAssembly implements Shrinkable {
         isAbandoned |= checks > patience;
     }
 
+    /** Returns the buffer's whole capacity, since it starts empty. */
     @Override
     public long grownBytes() {
         return buffer.capacity();
     }
 
+    /** Frees the buffer if its entry is complete or abandoned. */
     @Override
     public void shrink() {
         if ((isAbandoned || assembled == length) && buffer.capacity() > 0) {

@@ -13,6 +13,8 @@ import io.balsa.raft.spi.Membership;
 /**
  * Publishes the node's {@link Leadership} to all threads. The loop reports each change here first, so that a caller who
  * sees an outcome or an event also sees the change behind it.
+ *
+ * <p>A level is the group-wide version of the stored formats and features.
  */
 public final class PublishedLeadership {
     private static final int NO_LEADER = Outcome.Rejected.NO_LEADER;
@@ -66,7 +68,10 @@ public final class PublishedLeadership {
         onLeader(current.term(), current.leaderId());
     }
 
-    /** Publishes the level as of the commit index {@code index}, and the addresses if the members have changed. */
+    /**
+     * Publishes the level as of the commit index {@code index}, and the addresses if the members have changed. The
+     * level never falls. The addresses follow the newest membership, even an uncommitted one.
+     */
     @SuppressWarnings("ReferenceEquality") // each change of the members makes another object
     public void onCommit(long index) {
         if (configurations.newest() != listed) {
@@ -77,12 +82,18 @@ public final class PublishedLeadership {
         }
     }
 
-    /** Shows no leader from now on, also where a completion closes the node in the middle of a cycle. */
+    /**
+     * Shows no leader from now on, also where a completion closes the node in the middle of a cycle. The term and the
+     * level stay as they are from then on.
+     */
     public void end() {
         onLeader(current.term(), NO_LEADER);
         ended = true;
     }
 
+    /**
+     * Replaces {@code current} if an argument or the leader's address differs from it. Does nothing after {@code end}.
+     */
     private void publish(long term, int leaderId, int level) {
         final Leadership last = current;
         final String address = addressOf(leaderId);
@@ -92,6 +103,7 @@ public final class PublishedLeadership {
         }
     }
 
+    /** Publishes the non-empty addresses of the newest membership, if they differ from {@code advertised}. */
     private void listAdvertised() {
         listed = (Members) configurations.newest();
         final List<String> texts = new ArrayList<>();
@@ -106,6 +118,7 @@ public final class PublishedLeadership {
         }
     }
 
+    /** Returns what node {@code id} advertises, or an empty string for an unknown node or {@code NO_LEADER}. */
     private String addressOf(int id) {
         if (id == config.nodeId()) {
             return config.advertise();

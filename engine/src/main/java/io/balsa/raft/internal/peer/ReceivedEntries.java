@@ -29,6 +29,7 @@ public final class ReceivedEntries implements EntryBatch {
         firstUnusual = Integer.MAX_VALUE;
     }
 
+    /** Adds an entry whose bytes lie at {@code commandOffset} in {@code buffer}. It accepts any kind. */
     public void add(long entryTerm, byte entryKind, int commandOffset, int commandLength) {
         if (count == term.length) {
             term = Arrays.copyOf(term, 2 * count);
@@ -77,6 +78,10 @@ public final class ReceivedEntries implements EntryBatch {
         return term[i];
     }
 
+    /**
+     * Returns the position of the first configuration at or after {@code from}, or -1. Throws a {@code RaftException}
+     * if it meets an entry of an unknown kind on the way.
+     */
     @Override
     public int nextConfiguration(int from) {
         for (int i = Math.max(from, firstUnusual); i < count; i++) {
@@ -96,6 +101,7 @@ public final class ReceivedEntries implements EntryBatch {
         }
     }
 
+    /** Decodes the configuration at position {@code i}, anew at each call. */
     @Override
     public Members configurationAt(int i) {
         return new Members(Membership.decode(buffer, offset[i], length[i]));

@@ -50,7 +50,10 @@ public final class SilentHosts {
         this.log = log;
     }
 
-    /** Returns whether the host of a missing member is silent, and has that logged. */
+    /**
+     * Returns whether the host of a missing member is silent. If so, it records or renews an outage for
+     * {@code logNews}.
+     */
     synchronized boolean reportIfSilent(int id, String address) {
         if (isHeard.test(id)) {
             return false;
@@ -71,7 +74,10 @@ public final class SilentHosts {
         return reportIfSilent(id, address) || outages.containsKey(id);
     }
 
-    /** Logs the outages that were found at least {@code heldNs} ago, and their ends. Call it at intervals. */
+    /**
+     * Logs the outages that were found at least {@code heldNs} ago, and their ends. Call it at intervals. It also
+     * forgets an outage {@code START_NS} after its end, or {@code FORGET_NS} after a group last asked about it.
+     */
     public synchronized void logNews(long heldNs) {
         if (outages.isEmpty()) {
             return;

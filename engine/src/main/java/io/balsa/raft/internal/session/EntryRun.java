@@ -45,16 +45,22 @@ final class EntryRun {
         return first == end;
     }
 
+    /**
+     * Returns whether an entry and its prefix fit after {@code end}. Only {@code clear} regains the room of removed
+     * entries.
+     */
     boolean hasRoomFor(int length) {
         return LENGTH_BYTES + length <= buffer.capacity() - end;
     }
 
+    /** Appends a copy of an entry. The array never grows, so the caller checks {@code hasRoomFor} first. */
     void add(byte[] source, int offset, int length) {
         buffer.putInt(end, length, LITTLE_ENDIAN);
         buffer.putBytes(end + LENGTH_BYTES, source, offset, length);
         end += LENGTH_BYTES + length;
     }
 
+    /** Returns the whole array without copying it, including prefixes and removed entries. */
     DirectBuffer bytes() {
         return buffer;
     }

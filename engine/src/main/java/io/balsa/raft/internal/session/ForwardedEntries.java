@@ -30,6 +30,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Appends, as leader, the session entries of all members. An entry that finds no room or no leader here is dropped:
  * its member sends it again. Where the log lacks the memory for one, its member is told. A copy of a command that waits
  * in the log is dropped too, since its member takes the outcome of the original.
+ *
+ * <p>An entry's {@code origin} and {@code ticket} identify the caller that waits for it. A row is a peer's index in
+ * this node's tables. A level is the group-wide version of the stored formats and features.
  */
 public final class ForwardedEntries implements Rows.Table, Shrinkable {
     private static final int OWN = -1;
@@ -44,6 +47,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
     private final Stages stages;
     private final Credentials credentials;
     private final Outbox outbox;
+    /** Tells whether the group uses sessions already. */
     private final BooleanSupplier inUse;
     private final Backlog backlog;
     private final UnappliedCommands unapplied = new UnappliedCommands();
@@ -97,6 +101,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         share = hostShare;
     }
 
+    /** Returns the capacity of the buffers that reassemble long entries. The queue does not count. */
     @Override
     public long grownBytes() {
         long bytes = 0;
@@ -106,6 +111,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         return bytes;
     }
 
+    /** Frees the reassembly buffers whose entries are complete or abandoned. */
     @Override
     public void shrink() {
         for (int row = 0; row < rows.count(); row++) {
@@ -133,6 +139,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         refusals.refused(origin, ticket, leaderId);
     }
 
+    /** Forgets the peer's half-received entry, and whether it understands refusals. Its queued entries stay. */
     @Override
     public void clear(int row) {
         assemblies[row] = new PartAssembly();
@@ -142,7 +149,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
     /**
      * Returns whether session entries may be written. The first one would stop the members that lack sessions, so it
      * waits until no such member is known. Members that were never heard do not delay it: they are a minority, and may
-     * be gone.
+     * be gone. The result is always false below {@code Levels.SESSIONS}.
      */
     boolean groupAllowsSessions() {
         return ((Members) configurations.newest()).level() >= Levels.SESSIONS
@@ -224,6 +231,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         return offer(OWN, view, offset, length);
     }
 
+    /** Returns whether this member leads and takes commands, and the group allows sessions. */
     private boolean mayAppend() {
         return core.takesCommands() && groupAllowsSessions();
     }
@@ -270,7 +278,8 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
 
     /**
      * Appends up to {@code PER_CYCLE} queued entries, until the log is busy, and drops those that cannot be appended.
-     * Returns how many left the queue. It must follow {@link Proposals#drain} in a cycle.
+     * Returns how many left the queue. It must follow {@link Proposals#drain} in a cycle. An entry is dropped silently
+     * if {@code mayAppend} fails, the level is too low or the disk is full. For lack of memory it is refused.
      */
     public int append() {
         int done = 0;
@@ -322,7 +331,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
 
     /**
      * Appends one entry to the log, unless it duplicates an unapplied command and {@code member} can use the original's
-     * outcome.
+     * outcome. Either way it has the core announce the commit to a remote {@code member}, whose callers wait for it.
      */
     private void append(int member, DirectBuffer buffer, int offset, int length, long offeredNs) {
         if (isOriginal(reader.wrap(buffer, offset, length)) || !joinsCopies(member)) {
@@ -337,7 +346,8 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
 
     /**
      * Records the entry's command in {@code unapplied}, and returns false if it was there already. A member's own
-     * session needs no record: only that member sends its commands, and it repeats none that waits in the log.
+     * session needs no record: only that member sends its commands, and it repeats none that waits in the log. Such a
+     * command gives true, as does an entry without a command.
      */
     private boolean isOriginal(SessionEntry entry) {
         return !entry.isCommand() || entry.origin() == entry.session()

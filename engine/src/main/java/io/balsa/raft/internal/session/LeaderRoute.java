@@ -14,6 +14,8 @@ import io.balsa.raft.spi.Transport;
 /**
  * Carries session entries to the leader: over the network, or directly where this member leads. For a leader that knows
  * {@link Levels#BATCHES} it gathers the entries of a cycle into one frame.
+ *
+ * <p>A level is the group-wide version of the stored formats and features.
  */
 public final class LeaderRoute {
     private static final int NONE = Outcome.Rejected.NO_LEADER;
@@ -66,7 +68,10 @@ public final class LeaderRoute {
 
     /**
      * Refreshes {@code leader} and {@code obstacle} from the core. Returns whether the leader or the term has changed,
-     * in which case all sent entries may be lost.
+     * in which case all sent entries may be lost. The gathered entries are then dropped. {@code leader} is {@code NONE}
+     * while this member is out of its group, the group allows no sessions, or the leader is unknown or unreachable. The
+     * same holds while this member leads with a full disk, or hands over. So the route's opening or closing counts as a
+     * change too.
      */
     boolean update() {
         final int before = leader;
@@ -90,7 +95,10 @@ public final class LeaderRoute {
         return hasChanged;
     }
 
-    /** Returns whether a handshake has told this member the peer's incarnation and level. */
+    /**
+     * Returns whether a handshake has told this member the peer's incarnation and level. It is false for {@code NONE},
+     * for this member, and for a peer that runs on an older copy of its directory.
+     */
     private boolean isReachable(int peer) {
         final int row = peer == NONE ? -1 : links.rowOf(peer);
         return row >= 0 && links.isKnown(row) && credentials.knowsLevel(row);
@@ -113,7 +121,8 @@ public final class LeaderRoute {
 
     /**
      * Sends the rest of the submission's entry, or gathers it for {@link #flush}. Returns how many of its bytes are
-     * taken in all, including those of earlier calls.
+     * taken in all, including those of earlier calls. It may flush earlier entries first. A leader passes its entry to
+     * {@code own}, which takes all of it or nothing. The route must be open.
      */
     int send(Submission<?> submission) {
         final int length = submission.entryLength();
@@ -140,7 +149,10 @@ public final class LeaderRoute {
         return !gathered.isEmpty();
     }
 
-    /** Offers the gathered entries to the transport. Returns whether it has taken them. */
+    /**
+     * Offers the gathered entries to the transport. Returns whether it has taken them. Refused entries stay gathered,
+     * and set {@code isHeldUp}. The caller checks {@code hasGathered} first.
+     */
     boolean flush() {
         isHeldUp = !outbox.forwardRun(links.rowOf(leader), gathered.bytes(), gathered.end());
         if (!isHeldUp) {
@@ -149,6 +161,7 @@ public final class LeaderRoute {
         return !isHeldUp;
     }
 
+    /** Discards the gathered entries, and clears {@code isHeldUp}. They still count in {@code forwardedBytes}. */
     void dropGathered() {
         isHeldUp = false;
         gathered.clear();

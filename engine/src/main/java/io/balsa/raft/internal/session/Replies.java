@@ -6,6 +6,8 @@ import java.util.List;
 /**
  * Holds the replies of one session, by rising sequence. Nearly all arrive at the end and leave at the front, where
  * both take constant time. So does finding one among consecutive sequences, as a stream has them.
+ *
+ * <p>A sequence is the number of a command within its session.
  */
 final class Replies {
     private static final int LEAST_CAPACITY = 2;
@@ -58,6 +60,7 @@ final class Replies {
         return Arrays.asList(slots).subList(first, end);
     }
 
+    /** Returns a shallow copy. It shares each {@code Reply}, so dropped bytes are lost in both. */
     Replies copy() {
         final Replies copy = new Replies();
         copy.slots = slots.clone();
@@ -88,6 +91,7 @@ final class Replies {
         return low;
     }
 
+    /** Moves the replies to the front of a new array of twice their number, which may be smaller than the old one. */
     private void resize() {
         final int size = size();
         final Reply[] resized = new Reply[Math.max(LEAST_CAPACITY, 2 * size)];

@@ -18,6 +18,7 @@ final class Reply {
         this.bytes = bytes;
     }
 
+    /** Returns the number of the command within its session. */
     long sequence() {
         return sequence;
     }
@@ -34,6 +35,7 @@ final class Reply {
         return bytes;
     }
 
+    /** Replaces the bytes with {@code LOST}. */
     void dropBytes() {
         bytes = LOST;
     }

@@ -16,6 +16,8 @@ import io.balsa.raft.spi.MemoryBudget;
  * highest bit share a ring, in the order of arrival, and only the oldest of each ring is considered.
  *
  * <p>Belongs to the thread that calls the state machine, except where it says otherwise.
+ *
+ * <p>The table is that of the sessions, and a view is a copy of it for a snapshot.
  */
 final class ReplyBudget {
     /** Replies up to this length are bounded by their number alone, since their bookkeeping outweighs them. */
@@ -44,6 +46,7 @@ final class ReplyBudget {
             bytes.addAndGet(reply.bytes().length);
         }
 
+        /** Removes the reply that left the table first, and drops its bytes. That does not count in {@code dropped}. */
         void dropOne() {
             final Reply reply = replies.remove();
             bytes.addAndGet(-reply.bytes().length);
@@ -76,7 +79,8 @@ final class ReplyBudget {
 
     /**
      * Counts the bytes of a reply that has entered the table. If they exceed the bound, it drops the bytes of some
-     * replies, possibly of this one.
+     * replies, possibly of this one. A reply of up to {@code FREE_BYTES} is ignored. One that exceeds the bound by
+     * itself loses its bytes, and displaces no other.
      */
     void add(Reply reply) {
         final int length = reply.bytes() == null ? 0 : reply.bytes().length;
@@ -98,7 +102,10 @@ final class ReplyBudget {
         makeRoom(maxBytes);
     }
 
-    /** Drops the bytes of replies until at most {@code maxBytes} are held, beginning with the leftovers of views. */
+    /**
+     * Drops the bytes of replies until at most {@code maxBytes} are held, beginning with the leftovers of views. It
+     * then reports the held bytes to the host.
+     */
     private void makeRoom(long maxBytes) {
         final Leftovers ofViews = leftovers;
         while (ofViews != null && !ofViews.replies.isEmpty() && ofViews.bytes.get() + bytes.getPlain() > maxBytes) {
@@ -112,6 +119,9 @@ final class ReplyBudget {
         share.hold(heldBytes());
     }
 
+    /**
+     * Returns the reply with the greatest {@code burden} among the oldest of each ring, or null if all rings are empty.
+     */
     private Reply nextToDrop() {
         Reply chosen = null;
         for (final Reply ends : rings) {
@@ -127,12 +137,16 @@ final class ReplyBudget {
         return reply.bytes().length * (1.0 + (newestIndex - reply.index()));
     }
 
+    /** Drops the bytes of a reply that is in no ring, and counts it in {@code dropped}. */
     private void drop(Reply reply) {
         reply.dropBytes();
         dropped.setRelease(dropped.getPlain() + 1);
     }
 
-    /** Notes that a reply has left the table. */
+    /**
+     * Notes that a reply has left the table. If a view may hold it, its bytes go on counting among the
+     * {@code leftovers}.
+     */
     void remove(Reply reply) {
         if (reply.newer == null) {
             return;
@@ -153,6 +167,7 @@ final class ReplyBudget {
         }
     }
 
+    /** Takes {@code reply} out of its ring, and deducts its length from {@code bytes}. */
     private void unlink(Reply reply) {
         reply.older.newer = reply.newer;
         reply.newer.older = reply.older;
@@ -169,18 +184,22 @@ final class ReplyBudget {
         }
     }
 
-    /** Notes the end of a view. Any thread may call it. */
+    /** Notes the end of a view. Any thread may call it. The {@code leftovers} count until the last view has ended. */
     synchronized void onReleased() {
         if (--views == 0) {
             leftovers = null;
         }
     }
 
-    /** Returns the held bytes, their bound and the number of dropped replies. Any thread may call it. */
+    /**
+     * Returns the held bytes, their bound and the number of dropped replies. Any thread may call it. The bound is
+     * {@code mostBytes}, even where the host allows less.
+     */
     RaftMetrics.Replies read() {
         return new RaftMetrics.Replies(heldBytes(), mostBytes, dropped.get());
     }
 
+    /** Returns the counted bytes of the table plus those of the {@code leftovers}. */
     private long heldBytes() {
         final Leftovers ofViews = leftovers;
         return bytes.get() + (ofViews == null ? 0 : ofViews.bytes.get());

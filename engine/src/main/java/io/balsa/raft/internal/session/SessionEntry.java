@@ -31,6 +31,9 @@ import org.agrona.DirectBuffer;
  * member's own session, the session stands for the origin and the sequence for the ticket. A varint {@code v} has 1 to
  * 9 bytes of 7 bits, the lowest first; the top bit announces another byte. Operations 3 and 4 are written from level 5
  * on, 5 to 7 from level 6 on, and 8 from level 8 on.
+ *
+ * <p>A sequence is the number of a command within its session. A level is the group-wide version of the stored formats
+ * and features. The feed hands applied log entries to consumers.
  */
 public final class SessionEntry {
     /** The length of a command's long header. A member writes no compact header that is longer. */
@@ -110,6 +113,7 @@ public final class SessionEntry {
         }
     }
 
+    /** Reads the header of operation 2 or 3, or marks the entry as malformed if it is too short. */
     private void readLongHeader() {
         headerLength = length >= COMMAND_HEADER ? COMMAND_HEADER : MALFORMED;
         if (length >= COMMAND_HEADER) {
@@ -121,6 +125,7 @@ public final class SessionEntry {
         }
     }
 
+    /** Reads the header of operations 5 to 7, or marks the entry as malformed. */
     private void readCompactHeader() {
         final boolean isOwn = operation == OWN_COMMAND;
         headerLength = ORIGIN + (isOwn ? Long.BYTES : 2 * Long.BYTES);
@@ -190,7 +195,8 @@ public final class SessionEntry {
 
     /**
      * Writes a compact header directly before the command, or the long header if that would save nothing. Returns the
-     * offset in {@code entry} at which the header begins.
+     * offset in {@code entry} at which the header begins. {@code entry} comes from {@code withHeadroom}, and
+     * {@code operation} is {@code COMMAND} or {@code ORDERED}.
      */
     static int writeCompactHeader(byte[] entry, byte operation, long origin, long ticket, CommandId id) {
         final long unanswered = id.sequence() - id.firstUnanswered();
@@ -249,7 +255,10 @@ public final class SessionEntry {
         return ByteBuffer.allocate(length).order(LITTLE_ENDIAN).put(operation).putLong(origin).putLong(ticket);
     }
 
-    /** Returns the feature level that a leader requires before it appends the well-formed entry at {@code offset}. */
+    /**
+     * Returns the feature level that a leader requires before it appends the well-formed entry at {@code offset}.
+     * Operations 3 and 4 give only {@code Levels.SESSIONS}, since their senders wait for the higher level.
+     */
     static int levelOf(DirectBuffer buffer, int offset) {
         return switch (buffer.getByte(offset)) {
             case CLOSE -> Levels.CLOSED_SESSIONS;
@@ -267,6 +276,10 @@ public final class SessionEntry {
             : !opens() || SessionLimits.areInRange(intAt(SESSIONS), intAt(REPLIES));
     }
 
+    /**
+     * Returns whether this well-formed entry carries a command, in any form. Only then are {@code session},
+     * {@code sequence} and {@code firstUnanswered} valid.
+     */
     public boolean isCommand() {
         return operation != OPEN && operation != FEED && operation != CLOSE;
     }
@@ -302,6 +315,7 @@ public final class SessionEntry {
         return buffer;
     }
 
+    /** Returns where the command begins, counted from the start of {@code buffer}. */
     public int commandOffset() {
         return offset + headerLength;
     }
@@ -310,10 +324,12 @@ public final class SessionEntry {
         return length - headerLength;
     }
 
+    /** Returns the limits in an entry that opens a session. */
     SessionLimits limits() {
         return new SessionLimits(intAt(SESSIONS), intAt(REPLIES));
     }
 
+    /** Returns the session of a command. An entry that closes a session needs {@code closedSession} instead. */
     long session() {
         return session;
     }
