@@ -16,7 +16,10 @@ import io.balsa.raft.internal.host.Visits;
  * heartbeat brings one in each interval.
  */
 public final class HostedCycle {
-    /** Further members get a beat between the others, so that a burst of heartbeats fits the transport's window. */
+    /**
+     * Each further batch of this many members has its beats shifted by a fraction of the heartbeat interval, so that a
+     * burst of heartbeats fits the transport's window.
+     */
     private static final int MEMBERS_PER_BEAT = 128;
     private static final int PHASE_BITS = 4;
     /** A follower prolongs a long rest by at most this, so that the next heartbeat comes before its own timer. */
@@ -55,7 +58,8 @@ public final class HostedCycle {
 
     /**
      * Runs one cycle. Afterwards it updates the member's place in the window, and computes the rest that
-     * {@code endVisit} schedules.
+     * {@code endVisit} schedules. At a beat, a leader also tells the window whether its majority answers heartbeats in
+     * time, unless that majority has been silent for two election timeouts.
      *
      * @param hostNs   the time on the host's clock
      * @param memberNs the time on the member's clock

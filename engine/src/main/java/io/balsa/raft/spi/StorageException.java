@@ -14,7 +14,10 @@ public final class StorageException extends RaftException {
         super(message);
     }
 
-    /** Takes the cause, and one line that says what failed and what to do. */
+    /**
+     * Takes the cause, and one line of the form "what failed; what to do". If the cause is a lack of file descriptors,
+     * advice on that replaces the part after the last semicolon, or is appended if there is none.
+     */
     public StorageException(String message, @Nullable Throwable cause) {
         super(lacksDescriptors(cause) ? withAdviceOnDescriptors(message) : message, cause);
     }

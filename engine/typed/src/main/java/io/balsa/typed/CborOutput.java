@@ -140,7 +140,7 @@ final class CborOutput {
         return true;
     }
 
-    /** Writes {@code content} as a text or byte string, according to the major type {@code kind}. */
+    /** Writes {@code content} with its head. {@code kind} is {@code Cbor.TEXT} or {@code Cbor.BYTES}. */
     void string(int kind, byte[] content) {
         head(kind, content.length);
         putAll(content);
@@ -162,7 +162,10 @@ final class CborOutput {
         }
     }
 
-    /** Writes the shortest head for the major type {@code kind} and {@code argument}, a number or a length. */
+    /**
+     * Writes the shortest head for {@code argument}, a non-negative number or a length. {@code kind} is the major type,
+     * already shifted into the top three bits of a byte.
+     */
     private void head(int kind, long argument) {
         if (argument < Cbor.ONE_BYTE) {
             put(kind | (int) argument);

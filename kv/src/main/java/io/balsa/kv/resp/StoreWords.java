@@ -70,8 +70,8 @@ public final class StoreWords {
     }
 
     /**
-     * Parses a request on the store, or returns null if {@code name} is none. Throws a {@link CommandException} if the
-     * request is malformed.
+     * Parses BALSA.DO, BALSA.REVISION or a request that {@code command} knows. Returns null for any other, including
+     * BALSA.RANGE and WATCH. Throws a {@link CommandException} if the request is malformed or too large.
      */
     static Request operation(String name, List<byte[]> words) {
         if (name.equals("BALSA.DO")) {

@@ -162,7 +162,7 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
 
     /**
      * Writes a datagram that has passed the gate to the socket or to {@code runs}, unless a test's faults drop it. A
-     * dropped datagram is reported as sent.
+     * dropped datagram is reported as sent. Only the faults use {@code to}: the datagram goes to the connected address.
      */
     private int write(ByteBuffer datagram, InetSocketAddress to) {
         if (sockets.losesNext(to)) {
