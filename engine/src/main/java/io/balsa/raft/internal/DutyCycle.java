@@ -206,7 +206,10 @@ public final class DutyCycle {
         }
     }
 
-    /** Replaces a missing snapshot, drops an obsolete incoming one, and polls the checkpoints of a state on disk. */
+    /**
+     * Replaces a missing snapshot, and drops an obsolete incoming one. For a state on disk it also polls the
+     * checkpoints, asks for a snapshot if one is in demand, and deletes those that are no longer needed.
+     */
     private void checkSnapshots(long nowNs) {
         parts.snapshots.replaceMissing();
         parts.receiver.dropWhatIsOvertaken();

@@ -54,12 +54,14 @@ public final class GuardedLogger implements System.Logger {
         return logger.isLoggable(level);
     }
 
+    /** Queues the line whatever its level. The backend checks the level later, so a disabled line takes room too. */
     @Override
     public void log(Level level, @Nullable ResourceBundle bundle, @Nullable String message,
                     @Nullable Throwable thrown) {
         queue(message, thrown, () -> logger.log(level, bundle, message, thrown));
     }
 
+    /** Queues the line whatever its level. The {@code values} are formatted later, so they must not change. */
     @Override
     public void log(Level level, @Nullable ResourceBundle bundle, @Nullable String format,
                     @Nullable Object @Nullable... values) {
