@@ -86,8 +86,9 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     }
 
     /**
-     * Records that the node has waited for the client since {@code sinceNs}. A client that is merely silent gets the
-     * whole timeout before a budget may evict it.
+     * Records that the node has waited for the client since {@code sinceNs}. The stall counts from
+     * {@code ClientBudget.STALL_NS} before the timeout ends, but not before {@code sinceNs}. So a silent client usually
+     * gets the whole timeout; a budget that is overdrawn by a quarter may evict it sooner.
      */
     public void startStallTimer(long sinceNs) {
         stalledAtNs = sinceNs + Math.max(0, timeoutNs - ClientBudget.STALL_NS);

@@ -46,9 +46,11 @@ public final class ExpectedReplies {
     }
 
     /**
-     * Estimates the bytes of the reply to {@code command}, and updates {@code longestWritten} for a write. A cheap read
-     * is executed on {@code view} to measure its reply. A script counts as 1, and a command with {@code Needs.EFFORT}
-     * counts only as {@code longestWritten}; neither updates that field.
+     * Estimates the bytes of the values in the reply to {@code command}, and updates {@code longestWritten} for a
+     * write. A cheap read is executed on {@code view} to measure its reply. A read of an integer, or a write that
+     * returns no values, counts as 0; other reads and writes count as at least {@code longestWritten}. A script counts
+     * as 1, and a command with {@code Needs.EFFORT} counts only as {@code longestWritten}; neither updates that field.
+     * A transaction counts as the sum of its commands, up to {@code Limits.REPLY_BYTES}.
      */
     private long of(Command command, KvView view) {
         if (command.op() == OpCode.TRANSACTION) {
