@@ -157,9 +157,13 @@ public final class Footprint {
                 yield growth(view, command.key(), (old == null ? 0 : old.length) + arguments.get(1).length);
             }
             case MSET -> {
+                // Only the last value of a repeated key stays, and the key's old value is freed once.
+                final Set<byte[]> counted = new TreeSet<>(Arrays::compareUnsigned);
                 long sum = 0;
-                for (int i = 0; i < arguments.size(); i += 2) {
-                    sum += growth(view, arguments.get(i), arguments.get(i + 1).length);
+                for (int i = arguments.size() - 2; i >= 0; i -= 2) {
+                    if (counted.add(arguments.get(i))) {
+                        sum += growth(view, arguments.get(i), arguments.get(i + 1).length);
+                    }
                 }
                 yield sum;
             }

@@ -8,6 +8,7 @@ import java.util.Random;
 import io.balsa.kv.command.CommandTable;
 import io.balsa.kv.command.RandomWords;
 import io.balsa.kv.data.ElementTable;
+import io.balsa.kv.wire.OpCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,16 @@ final class FootprintTest {
                 view = name.startsWith("long") ? view : draft.view();
             }
         }
+    }
+
+    @Test
+    void aKeyThatMsetRepeatsFreesItsOldValueOnce() {
+        final String value = "x".repeat(10_000);
+        final Draft draft = Draft.aside(KvView.EMPTY.at(new Moment(1_800_000_000_000L, 0)), 1);
+        new Execution(draft).run(Command.call(RandomWords.bytes(List.of("SET", "old", value))));
+        final Command mset =
+            new Command(OpCode.MSET, RandomWords.bytes(List.of("old", "", "old", "", "new", value + value)));
+        assertTrue(estimate(draft.view(), mset) >= value.length());
     }
 
     private static long estimate(KvView view, Command command) {
