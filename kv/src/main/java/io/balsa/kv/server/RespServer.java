@@ -347,7 +347,7 @@ public final class RespServer implements AutoCloseable {
                 if (!open.makeRoom(origin, System.nanoTime())) {
                     refuse(socket);
                 } else {
-                    serve(socket.getChannel(), origin, loops.get(next++ % loops.size()));
+                    serve(socket.getChannel(), origin, loops.get(Math.floorMod(next++, loops.size())));
                 }
             } catch (IOException e) {
                 if (!closed && String.valueOf(e.getMessage()).contains("Too many open files")) {

@@ -269,7 +269,7 @@ public final class ColdReader implements AutoCloseable {
 
     /** Stores where a read ended in the slot {@code cursor} or, if that is negative, in the next slot in turn. */
     private void remember(int cursor, long atIndex, long location) {
-        final int slot = cursor >= 0 ? cursor : nextCursor++ % CURSORS;
+        final int slot = cursor >= 0 ? cursor : Math.floorMod(nextCursor++, CURSORS);
         cursorIndex[slot] = atIndex;
         cursorLocation[slot] = location;
     }
