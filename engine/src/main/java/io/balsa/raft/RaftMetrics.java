@@ -31,7 +31,7 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
             clockOffsets, leases, Replies.NONE);
     }
 
-    /** Makes metrics without counts of leases. */
+    /** Makes metrics without counts of leases and of replies. */
     public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                        Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
                        List<Follower> followers, ClockOffsets clockOffsets) {
@@ -39,7 +39,7 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
             clockOffsets, new Leases(0, 0, 0));
     }
 
-    /** Makes metrics without offsets of clocks. */
+    /** Makes metrics without offsets of clocks, and without counts of leases and of replies. */
     public RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs, OptionalLong leaderCommitIndex,
                        Elections elections, Calls calls, Map<String, Durations> stages, Disk disk,
                        List<Follower> followers) {

@@ -220,7 +220,10 @@ final class Leadership {
         replication.onRejection(row, prevLogIndex, lastLogIndex, runs, nowNs);
     }
 
-    /** Records whether the peer in {@code row} is a voter. Returns true if it counts now and did not before. */
+    /**
+     * Records whether the peer in {@code row} is a voter. Returns true if it counts now and did not before. A
+     * non-voter's match index is reset if {@code lastLogIndex} is below it.
+     */
     private boolean onStanding(int row, boolean voter, long lastLogIndex, long nowNs) {
         if (voter) {
             return replication.onVoter(row);

@@ -61,7 +61,7 @@ final class Voting {
 
     /**
      * Votes for {@code candidateId} if receiver steps 1 and 2 allow it, and returns whether it did. The caller makes
-     * the vote durable before it answers.
+     * the vote durable before it answers. A granted vote restarts the election timer.
      */
     private boolean grantVote(int candidateId, long term, long lastLogIndex, long lastLogTerm, long nowNs) {
         if (term < state.currentTerm) {

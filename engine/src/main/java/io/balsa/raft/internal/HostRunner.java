@@ -281,7 +281,7 @@ public final class HostRunner {
 
     /**
      * Runs the watcher thread: starts the loop, relieves it of slow visits, logs warnings, and closes the transport at
-     * the end.
+     * the end. If the loop fails, it also ends all members.
      */
     private void watch() {
         pools.loops.execute(drive);

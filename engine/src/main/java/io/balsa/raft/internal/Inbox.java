@@ -311,7 +311,8 @@ public final class Inbox implements Transport.FrameHandler {
 
     /**
      * Hands the current frame, which has passed {@code wrapAndCheck}, to its part. {@code end} is the offset just past
-     * the frame. A granted vote is ignored unless the sender's credentials count.
+     * the frame. A granted vote is ignored unless the sender's credentials count. The term of a real vote, or of a
+     * request for one, is recorded in {@code links} as the sender's promise.
      */
     private void dispatch(DirectBuffer buffer, int offset, int end) {
         switch (header.templateId()) {
@@ -518,7 +519,8 @@ public final class Inbox implements Transport.FrameHandler {
     /**
      * Passes a follower's answer to the meters and the core, with its disk state, applied index and readiness, and
      * reports a voter's state hash to {@code checks}. Drops the answer if its runs are malformed, or if it brings a
-     * newer term from a sender that claims to vote with an unlisted storage id.
+     * newer term from a sender that claims to vote with an unlisted storage id. Otherwise {@code links} also records
+     * its term and match index as the sender's promise.
      */
     private void onAppendResult(int end) {
         final boolean isForeignTerm = appendResult.term() > core.currentTerm()

@@ -13,6 +13,7 @@ import org.agrona.MutableDirectBuffer;
 /** Encodes log commands (kv.xml) into one reused buffer. The class is not thread-safe. */
 public final class CommandEncoder {
     private static final int INITIAL_BYTES = 256;
+    /** The next {@code execute} replaces a buffer that has grown beyond this size with a small one. */
     private static final int KEPT_BYTES = 64 << 10;
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();

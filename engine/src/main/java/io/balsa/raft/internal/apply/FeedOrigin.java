@@ -25,8 +25,9 @@ public final class FeedOrigin {
     private final Supplier<CompletableFuture<? extends LookOutcome<?>>> linearizableRead;
     /** A read that began after {@link #doubted} was presented, or null. */
     private CompletableFuture<? extends LookOutcome<?>> proof;
+    /** The id for which the latest {@code proof} was started. */
     private long doubted;
-    /** An id that was presented while the group had none. */
+    /** The last id that a linearizable read has proved foreign, because the group still had no id after it. */
     private long disproved;
 
     /** Says whether a position belongs to this founding. */

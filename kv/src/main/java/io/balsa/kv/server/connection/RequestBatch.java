@@ -359,7 +359,8 @@ final class RequestBatch {
     /**
      * Writes the reply to the slot at {@code position}. Returns false if the socket is congested afterwards. The slot's
      * {@code shown} transforms the reply first, and {@code BALSA.AGE} gets the age of the last read instead. Nothing is
-     * written if {@code CLIENT REPLY} has turned that reply off.
+     * written if {@code CLIENT REPLY} has turned that reply off. Off the loop's thread, it flushes the writer after a
+     * slot that runs at the leader, such as a script.
      */
     boolean answer(int position, KvReply reply) throws IOException {
         final Slot slot = slots.get(position);

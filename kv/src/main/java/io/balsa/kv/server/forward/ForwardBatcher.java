@@ -94,7 +94,11 @@ final class ForwardBatcher {
         });
     }
 
-    /** Takes waiting rounds, with their reads last: a read before a write would go through the leader's log. */
+    /**
+     * Takes waiting rounds, with their reads last: a read before a write would go through the leader's log. It takes
+     * whole rounds until it has at least {@code BATCH_CALLS} calls or none is left, and sets {@code sentNs} if it took
+     * any.
+     */
     private static List<ForwardedCall> takeBatch(RoundQueue queue) {
         final List<ForwardedCall> batch = new ArrayList<>();
         final List<ForwardedCall> looks = new ArrayList<>();

@@ -53,6 +53,7 @@ public final class ClientBudget {
     /** The warning to log once the monitor is released, or null. */
     private final AtomicReference<String> warning = new AtomicReference<>();
     private long evicted;
+    /** When the last turn ended whose waiter was served, or else when the budget was made. */
     private volatile long turnEndedNs;
 
     /** Makes a budget in which a connection waits for memory until nobody has got any for {@code timeoutNs}. */

@@ -51,7 +51,10 @@ public final class ScriptRoute implements Route {
         local.actFor(next);
     }
 
-    /** Ends the chain of this round's writes, so that the next write does not wait for {@code last}. */
+    /**
+     * Flushes {@code local} and ends the chain of this round's writes, so that the next write does not wait for
+     * {@code last}.
+     */
     @Override
     public void flush() {
         last = null;

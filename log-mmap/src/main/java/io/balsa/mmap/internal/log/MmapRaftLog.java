@@ -93,6 +93,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private long head;
     private long appended;
     private long durable;
+    /** The tail position of the last durable item that holds entries, or {@code Progress.NO_ENTRY}. */
     private long durableEntry = Progress.NO_ENTRY;
     /** The tail position after the latest truncation record; {@code resetEnd} is the same for a reset. */
     private long truncationEnd;
@@ -104,6 +105,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     /** The last index that was reported as persisted, if {@code countsInMemory}. */
     private long countedIndex;
     private long forcedIndex;
+    /** Whether {@code room} has answered {@code DISK_FULL} for lack of a next segment, which is still refused. */
     private boolean hasRefused;
     private boolean inBatch;
     /** Whether commands get {@code BUSY} until the tail's borrowed memory has been returned to the host. */
@@ -716,6 +718,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return writer.forces();
     }
 
+    /**
+     * Reads the writer's progress, and returns the last forced index. That progress is ignored while a truncation or
+     * reset awaits its force.
+     */
     @Override
     public long forcedIndex() {
         refreshDurable();

@@ -97,6 +97,7 @@ final class Session {
 
     /**
      * Encrypts the remaining bytes of {@code datagram}. The result is valid until the next use of the {@link Scratch}.
+     * The call consumes those bytes and charges the budget without checking it, so ask {@code canSeal} first.
      */
     ByteBuffer seal(ByteBuffer datagram) {
         final int length = datagram.remaining();
@@ -147,6 +148,10 @@ final class Session {
         return endsHandshake || key.covers(received) ? Optional.empty() : Optional.of(DropReason.DAMAGED);
     }
 
+    /**
+     * Initializes {@code cipher} with {@code number} as the nonce. The header, which must be in {@code sealed} already,
+     * becomes the associated data.
+     */
     private void begin(Cipher cipher, int mode, SecretKey secret, long number) throws GeneralSecurityException {
         nonce.putLong(NONCE_BYTES - Long.BYTES, number);
         cipher.init(mode, secret, new GCMParameterSpec(Envelope.TAG * Byte.SIZE, nonce.array()));
