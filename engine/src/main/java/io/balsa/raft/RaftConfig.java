@@ -314,6 +314,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
 
         /**
          * Sets the minimum time without a message from the leader after which a follower campaigns; 300 ms by default.
+         * It must be at least 10 ms and less than 10 minutes.
          */
         public Builder electionTimeout(Duration electionTimeout) {
             this.electionTimeout = electionTimeout;
@@ -407,7 +408,10 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return this;
         }
 
-        /** Sets how long a leader's disk may stall before the leader steps down; 5 s by default. */
+        /**
+         * Sets how long a leader's disk may stall before the leader steps down; 5 s by default. It must be at least 10
+         * ms and less than a day.
+         */
         public Builder diskStallTimeout(Duration diskStallTimeout) {
             this.diskStallTimeout = diskStallTimeout;
             return this;

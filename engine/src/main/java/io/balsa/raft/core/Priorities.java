@@ -76,13 +76,19 @@ final class Priorities implements Rows.Table {
         return group.newest().priorityOf(rows.id(row));
     }
 
-    /** Records that a transfer to the voter in {@code row} has begun, and doubles the wait before the next. */
+    /**
+     * Records that a transfer to the voter in {@code row} has begun, and doubles the wait before the next. That wait
+     * begins when {@code due} next finds the voter ready.
+     */
     void onAttempt(int row) {
         readySinceNs[row] = NOT_READY;
         waitNs[row] = Math.max(firstWaitNs, Math.min(2 * waitNs[row], MAX_WAIT_NS));
     }
 
-    /** Records a message of the leader. Once that server has led for {@code firstWaitNs}, its back-off is reset. */
+    /**
+     * Records a message of the leader. Once this server has followed it for {@code firstWaitNs} in one term, the
+     * leader's back-off is reset, provided that some voter has a higher priority than this server.
+     */
     void onLeaderHeard(long nowNs) {
         if (followedTerm != state.currentTerm) {
             followedTerm = state.currentTerm;

@@ -41,7 +41,9 @@ final class MemberMemory {
     private long stallCheckNs;
     private boolean isIdle;
     private boolean isDraining;
+    /** When the tail was last given back or found not recalled. The length of a recall counts from here. */
     private long tailUnrecalledNs;
+    /** When the ring buffer of proposals was last found not recalled. */
     private long ringUnrecalledNs;
 
     /**

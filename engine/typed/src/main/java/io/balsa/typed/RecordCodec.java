@@ -143,7 +143,8 @@ public final class RecordCodec<T> implements Codec<T> {
 
     /**
      * Returns a codec that writes the exact form, which is the faster one, and reads both. It suits messages, such as
-     * those of a remote client, and the commands of a group from {@link Levels#EXACT_RECORDS} on.
+     * those of a remote client, and the commands of a group from {@link Levels#EXACT_RECORDS} on. A value that only its
+     * Jackson annotations preserve is still written in the former form.
      */
     public Codec<T> exact() {
         return Codec.of(this::encodeExact, this::decode, this::decodeStrictly);

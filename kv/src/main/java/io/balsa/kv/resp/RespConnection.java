@@ -70,7 +70,7 @@ public final class RespConnection implements AutoCloseable {
         return serverKey;
     }
 
-    /** Records that this connection has authenticated with the cluster key. */
+    /** Records that this connection has authenticated with the cluster key, and makes the key holder its caller. */
     void provedKey() {
         provedKey = true;
         caller = Caller.KEY_HOLDER;
@@ -115,7 +115,7 @@ public final class RespConnection implements AutoCloseable {
     /**
      * Has the node confirm that this connection works, ahead of the commands that the next {@link #flush} sends and
      * however long they take. For a connection that has no reply outstanding. {@link #receive} passes over the receipt,
-     * and times out when it is missing at {@code byNs}.
+     * and times out when it is missing at {@code byNs}. The request is written to the socket at once.
      */
     public void requestReceipt(long byNs) throws IOException {
         receiptByNs = byNs;

@@ -27,7 +27,10 @@ sealed class Draft implements Keyspace permits TracedDraft {
     /** Describes a change that the state machine has to act on when it publishes the draft. */
     sealed interface Event {}
 
-    /** Records that a key changed. It holds no value, or a long transaction would keep all old values alive. */
+    /**
+     * Records that a key changed. It holds no value, or a long transaction would keep all old values alive.
+     * {@code freedBytes} is the amount by which the heap size of the view fell, or 0 if it grew.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Replaced(byte[] key, Change change, long freedBytes) implements Event {
     }

@@ -30,9 +30,11 @@ final class Stopwatch {
     private boolean hasLeftWork;
     private long batchStartNs;
     private long deadlineNs;
+    /** The last reading of the clock. */
     private long readNs;
     private int lapCalls;
     private int callsLeft;
+    /** The watcher's count of polls when the lap began. A different count ends the lap. */
     private int polls;
 
     Stopwatch(LongSupplier clock, LoopOwner loopOwner, long budgetNs) {

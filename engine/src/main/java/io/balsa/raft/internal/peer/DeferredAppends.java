@@ -29,6 +29,7 @@ public final class DeferredAppends {
     private long heardNs;
     private boolean replaying;
     private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
+    /** While fewer bytes than this are queued, a frame needs no permission from {@code share}. */
     private int entryBytes;
 
     private record Frame(UnsafeBuffer buffer, long prevLogIndex, int partOffset, int commandBytes) {

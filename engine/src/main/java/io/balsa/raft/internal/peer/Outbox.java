@@ -123,6 +123,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
     private final RaftLog.EntryConsumer beginParts = this::beginParts;
 
     private AppendEntriesEncoder.EntriesEncoder entries;
+    /** The log index that {@code lastPacked} returns. */
     private long packed;
     private int bytesSent;
     /** The leader's term while {@link #frame} holds the entries behind {@link #packedFrom}; otherwise 0. */
@@ -489,7 +490,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return packed;
     }
 
-    /** Returns the size of what the last {@link #appendEntries} sent: its frame, or the entry that went in parts. */
+    /**
+     * Returns the size of what the last {@link #appendEntries} sent: its frame, or the entry that went in parts. The
+     * value holds only if that call returned {@code Transport.ACCEPTED}.
+     */
     public int bytesSent() {
         return bytesSent;
     }

@@ -210,7 +210,8 @@ public final class Pipeline {
 
     /**
      * Blocks until every slot is answered, retrying until the deadline. Continues a batch that was begun. The deadline
-     * starts anew after each answered script, and an interrupt counts as its end.
+     * starts anew after each answered script, and an interrupt counts as its end. Unless {@code begin} has submitted
+     * the batch, it first spends up to half of the timeout waiting for the feature level that the batch needs.
      */
     public void run(List<Slot> slots, Answers answers) throws IOException {
         if (!running) {
@@ -538,7 +539,8 @@ public final class Pipeline {
 
     /**
      * Updates the session, and the later writes under it, after a verdict. It does nothing unless this member numbers
-     * the slot at {@code position}. {@code EXPIRED} also empties the pool of idle sessions.
+     * the slot at {@code position}. {@code EXPIRED} also empties the pool of idle sessions. A later write may get its
+     * final reply here, and the call may briefly wait for its attempt.
      */
     private void updateSession(Verdict verdict, List<Slot> slots, int position) {
         final Slot slot = slots.get(position);

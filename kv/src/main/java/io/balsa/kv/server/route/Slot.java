@@ -64,7 +64,10 @@ public final class Slot {
         return slot;
     }
 
-    /** Returns a new slot that sends this {@link Call.Point} read through the log, or this slot for any other call. */
+    /**
+     * Returns a new slot that sends this {@link Call.Point} read through the log, or this slot for any other call. The
+     * new slot takes over only the command, {@code shown} and {@code expectedBytes}.
+     */
     public Slot logged() {
         if (!(call instanceof Call.Point(Command command))) {
             return this;
@@ -97,7 +100,11 @@ public final class Slot {
         return call instanceof Call.Update update && update.command().runsAtLeader();
     }
 
-    /** Tells whether the request may keep a thread busy for so long that it must not run on a socket loop. */
+    /**
+     * Tells whether the request may keep a thread busy for so long that it must not run on a socket loop. That holds
+     * for a slow conversion, a {@code Call.Range}, and a {@code Call.Point} whose work may grow with the state. A write
+     * or a script does not count by itself.
+     */
     public boolean takesTime() {
         return isShownSlowly || call instanceof Call.Range
             || (call instanceof Call.Point(Command command) && command.needs(Needs.EFFORT));

@@ -231,7 +231,10 @@ public final class EmbeddedAeron implements AutoCloseable {
         errors.shortage.onMade();
     }
 
-    /** Logs the start or end of buffer shortages and send failures, and removed folders. It is called periodically. */
+    /**
+     * Logs the start or end of buffer shortages and send failures. After an error of Aeron, it also recreates buffer
+     * folders that another process has removed, and logs that. It is called periodically.
+     */
     public void logWarnings(long nowNs) {
         errors.shortage.look(nowNs);
         errors.sendTrouble.look(nowNs);
