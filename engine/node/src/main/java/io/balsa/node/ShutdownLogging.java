@@ -5,7 +5,8 @@ import java.util.logging.LogManager;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Keeps the log open after SIGTERM, while a node hands over and closes. Public because the JDK creates it.
+ * Keeps the handlers of {@code java.util.logging} open after SIGTERM, while a node hands over and closes. The class is
+ * public because the JDK creates it.
  *
  * @hidden
  */

@@ -195,8 +195,9 @@ final class LeaderReplication {
 
     /**
      * Sends one message from {@code nextIndex} if a probe is due, to find the last common entry. Repeats are paced by a
-     * timer, since a follower with a slow disk answers at once without accepting entries. A follower with a full disk
-     * reports in its answers to heartbeats when it has room again.
+     * timer, since a follower with a slow disk answers at once without accepting entries. While a probe is out, that
+     * timer restarts as long as the transport is still delivering, or the follower lacks only disk space. Such a
+     * follower reports in its answers to heartbeats when it has room again.
      */
     private void probe(int row, long round, long nowNs) {
         final boolean lacksOnlyRoom = peers.full[row] && peers.matchIndex[row] == peers.nextIndex[row] - 1;
@@ -342,7 +343,7 @@ final class LeaderReplication {
         }
     }
 
-    /** Resets the follower's {@code matchIndex} to 0, and probes after {@code lastLogIndex}. */
+    /** Resets the follower's {@code matchIndex} to 0, and makes a probe after {@code lastLogIndex} due. */
     private void fallBack(int row, long lastLogIndex, long nowNs) {
         peers.matchIndex[row] = 0;
         peers.probeFrom(row, lastLogIndex + 1, nowNs - silenceNs);

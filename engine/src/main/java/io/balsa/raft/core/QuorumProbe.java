@@ -58,7 +58,8 @@ final class QuorumProbe {
     }
 
     /**
-     * Begins a quorum probe, or says how it stands. The caller asks in every cycle until it has ended.
+     * Begins a quorum probe, or says how it stands. The caller asks in every cycle until it has ended. A result other
+     * than {@code OPEN} is given once, and the next call begins a new probe.
      *
      * @param wanted         its {@link Configuration#voters} and its {@link Configuration#next} need a majority each
      * @param needsNewcomers false while newcomers are only to be sent the log: they are then taken to be present

@@ -114,7 +114,10 @@ final class Rounds implements Rows.Table {
         graceEndNs = nowNs + electionTimeoutNs;
     }
 
-    /** Returns whether a majority has echoed a round that began at most one round trip before {@code sinceNs}. */
+    /**
+     * Returns whether a majority has echoed a round that began no earlier than {@code sinceNs} minus the peers' longest
+     * round trip.
+     */
     boolean isEchoedSince(long sinceNs) {
         return electorate.reached(echoed, peers.counts, current) >= sinceNs - peers.longestRoundTripNs();
     }

@@ -70,7 +70,7 @@ final class CborInput {
         return true;
     }
 
-    /** Returns how many arrays and maps are open. */
+    /** Returns how many arrays and maps are open, apart from those that {@code bracket} has opened. */
     int depth() {
         return depth;
     }

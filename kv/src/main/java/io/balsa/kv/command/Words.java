@@ -37,7 +37,10 @@ final class Words {
         return CommandTable.name(next());
     }
 
-    /** Consumes the next word if it is {@code option} in any letter case, and tells whether it did. */
+    /**
+     * Consumes the next word if it is {@code option} in any letter case, and tells whether it did. The caller must give
+     * {@code option} in upper case.
+     */
     boolean take(String option) {
         final boolean found = left() > 0 && CommandTable.name(arguments.get(next)).equals(option);
         next += found ? 1 : 0;

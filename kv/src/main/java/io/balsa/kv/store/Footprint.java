@@ -37,7 +37,10 @@ public final class Footprint {
     private Footprint() {
     }
 
-    /** Tells whether a write answers with values, judged by its words. Every transaction counts as such. */
+    /**
+     * Tells whether a write answers with values, judged by its words. That holds for every transaction, for SET with
+     * GET, and for a CALL whose name begins with GET, contains POP or ends in LMOVE.
+     */
     public static boolean showsValues(Command write) {
         if (write.op() != OpCode.CALL) {
             return write.op() == OpCode.TRANSACTION;

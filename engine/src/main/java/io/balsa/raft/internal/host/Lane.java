@@ -35,14 +35,16 @@ final class Lane {
     private volatile boolean isBusy;
     /** When the queued frames are dropped for lack of a connection, or {@code NEVER} while none is awaited. */
     private long dropNs = NEVER;
+    /** The bytes of all frames that the transport has accepted from this lane. */
     private long sentPosition;
+    /** The part of {@code sentPosition} that has arrived, or was lost with a connection. */
     private long deliveredPosition;
 
     /** Holds the frames of one group. Only the thread that visits its member calls it. */
     final class Queue {
         private final Runnable wakeMember;
         private ExpandableRingBuffer frames = FrameQueue.newBuffer();
-        /** Where this group's last frame ends in the lane. */
+        /** The lane's {@code sentPosition} after the last frame of this group that the transport accepted. */
         private long endPosition;
         private boolean wasFull;
 

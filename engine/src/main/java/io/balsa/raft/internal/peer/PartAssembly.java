@@ -71,7 +71,10 @@ public final class PartAssembly implements Shrinkable {
         return buffer;
     }
 
-    /** Gives up an entry whose next part is overdue, as if a part were lost, so the buffer can shrink. */
+    /**
+     * Counts a check, and gives up the entry after more than {@code patience} checks without a new part. The effect is
+     * that of a lost part, and the buffer can then shrink.
+     */
     public void abandonIfStalled() {
         checks++;
         isAbandoned |= checks > patience;

@@ -299,6 +299,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         return machine.stateHashVersion();
     }
 
+    /** Notes the level for the rules of the session table, and passes it to the state machine. */
     @Override
     public void onLevel(int newLevel) {
         level = newLevel;
@@ -310,7 +311,10 @@ public class SessionMachine<R> implements StateMachine<R> {
         return machine.describe(command, offset, length);
     }
 
-    /** Freezes the sessions and the state together. Returns empty if the state machine takes no snapshots. */
+    /**
+     * Freezes the sessions and the state together. Returns empty if the state machine takes no snapshots. The view
+     * holds the kept replies, and {@code budget} knows of it until it is released.
+     */
     @Override
     public Optional<View> freeze() {
         final boolean hasSessions = !table.isAsNew();
@@ -361,6 +365,7 @@ public class SessionMachine<R> implements StateMachine<R> {
             return state.canWait();
         }
 
+        /** Tells {@code budget} that this view holds its replies no longer, and releases {@code state}. */
         @Override
         public void release() {
             budget.onReleased();

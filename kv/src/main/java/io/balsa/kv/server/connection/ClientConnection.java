@@ -72,6 +72,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     private boolean pending;
     /** Whether a virtual thread owns the connection, including its current batch. */
     private volatile boolean isOffLoop;
+    /** Whether the loop has finished the pipeline's part of this batch, so that a virtual thread must not repeat it. */
     private boolean answered;
     private boolean ended;
     private volatile boolean awaitsHandshake;
@@ -435,7 +436,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
-    /** Sends the protocol error that ends the connection. An HTTP request is only reported to the operator. */
+    /**
+     * Sends the protocol error that ends the connection, closes the pipeline, and blocks in {@code lingerBeforeClose}.
+     * For an HTTP request it only flushes the earlier replies and tells the operator.
+     */
     private void reportProtocolError() throws IOException {
         if (batch.broken() instanceof HttpException) {
             writer.flush();
@@ -450,7 +454,9 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
 
     /**
      * Shuts down the output, and discards the client's input for a while. Closing with unread input would reset the
-     * connection, and the client could lose the last reply.
+     * connection, and the client could lose the last reply. For a stranger, or with {@code endsAfterReply}, it stops
+     * after {@code LINGER_NS} or {@code LINGER_BYTES}. Otherwise it goes on until the input ends or pauses for
+     * {@code LINGER_NS}.
      */
     private void lingerBeforeClose() throws IOException {
         socket.dropReadAhead();

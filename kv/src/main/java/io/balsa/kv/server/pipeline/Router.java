@@ -113,7 +113,7 @@ public final class Router {
 
     /**
      * Reserves memory in {@code room} for the replies to the logged commands from slot {@code first} on, and tells
-     * whether it succeeded.
+     * whether it succeeded. It skips answered slots, and waits for memory if {@code room} lets this thread block.
      *
      * @param mayTakeTime whether this thread may do a dry run; if not, a command that needs one yields false
      */
@@ -152,7 +152,8 @@ public final class Router {
 
     /**
      * Returns {@code local} if this member serves the batch, or else a route to the leader; empty if none is known. A
-     * member that has failed also returns the local route, which reports the failure.
+     * member that has failed also returns the local route, which reports the failure. The call may block to connect to
+     * the leader. If connecting fails, the route refuses every call.
      *
      * @param local the connection's route to the replica in this process
      * @param last how the connection's previous round of calls ended

@@ -37,9 +37,15 @@ public final class ReplyRoom {
     private long heldBehind;
     /** The bytes of the watched replies that have arrived and are not yet handed out. */
     private long arrived;
+    /** Whether {@code expect} was called since the last {@code endExpecting}, which otherwise does nothing. */
     private boolean expects;
+    /**
+     * The bytes that the running read has asked for. After the run it is the reply's size, or {@code GROWTH} times
+     * those bytes if the read was refused memory.
+     */
     private long asked;
     private boolean wasRefused;
+    /** Whether {@code take} has reached its turn among the connections that wait for memory. */
     private boolean hasTurn;
 
     public ReplyRoom(ClientBudget.Account account, BooleanSupplier mayWait) {
@@ -115,6 +121,7 @@ public final class ReplyRoom {
 
     /**
      * Grows or shrinks {@code held} to fit a reply of {@code bytes}, without blocking. Returns false if it cannot grow.
+     * A long reply also cannot grow while others wait for memory, unless it has the turn; see {@code PASSING_PART}.
      */
     private boolean resize(long bytes) {
         final long wanted = counted(bytes);
@@ -206,7 +213,11 @@ public final class ReplyRoom {
         }
     }
 
-    /** Records the arrival of a reply once, and returns the bytes that exceed the reservation. For any thread. */
+    /**
+     * Records the arrival of a reply once, and returns the bytes that exceed the reservation. It adds them to
+     * {@code heldBehind}, and the caller must charge them. The result is 0 while the arrived replies total at most
+     * {@code ReadBudget.SMALL_BYTES}. Any thread may call it.
+     */
     private synchronized long arrive(Slot slot, long bytes) {
         if (slot.arrivedBytes != 0) {
             return 0;

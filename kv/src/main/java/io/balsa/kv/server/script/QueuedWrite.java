@@ -28,6 +28,7 @@ final class QueuedWrite extends ReplicaCall {
     int outdated;
     /** The key whose commit the script waits for; null where it waits for all. */
     byte[] awaitedKey;
+    /** Whether the script has ever had to wait for a commit. Only then does {@code awaitedKey} have a meaning. */
     boolean hasWaited;
     /** The next write of its round, while that waits for this one. The order's lock guards it and those below. */
     QueuedWrite next;

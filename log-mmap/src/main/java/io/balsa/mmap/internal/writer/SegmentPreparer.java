@@ -80,6 +80,7 @@ public final class SegmentPreparer implements Runnable {
     // The segments before completeBefore are truncated, and the front is freed up to the disk location givenBack.
     private int completeBefore;
     private long givenBack;
+    /** Whether the last step of {@code tidy} failed, whatever its kind. */
     private boolean removalFailed;
     private volatile boolean stopped;
 
@@ -255,7 +256,11 @@ public final class SegmentPreparer implements Runnable {
         return prepared < wanted ? 0 : idleNanos(untilCheck, untilForce);
     }
 
-    /** Checks whether prepared files or the spare file were lost, so that their space is allocated again. */
+    /**
+     * Checks whether prepared files or the spare file were lost, so that their space is allocated again. It deletes the
+     * prepared files from a lost one on. If {@code isNextLost} is set, it clears that flag and wakes the writer. An
+     * error ends the check silently.
+     */
     private void lookAtKeptSpace() {
         try {
             for (int segment = wanted; segment <= prepared; segment++) {
@@ -367,7 +372,7 @@ public final class SegmentPreparer implements Runnable {
 
     /**
      * Logs a warning, unless a directory's force has failed or a needed file is lost. Those fail the log, which reports
-     * them itself.
+     * them itself. This method checks the log's files first, so the call itself may find a loss and fail the log.
      */
     private void warn(String what, Throwable why) {
         if (!directories.failed() && watch.checkFiles()) {

@@ -29,7 +29,10 @@ final class Initiator implements Gate {
     private final HandshakeKey key;
     private final Wire wire;
     private final Predicate<PortName> isExpected;
-    /** Tells whether the peer is still at this address. Aeron keeps a socket for a while after its peer has gone. */
+    /**
+     * Tells whether the peer is still at this address. Aeron keeps a socket for a while after its peer has gone. The
+     * answer only decides whether an unexpected port's challenge counts as misdirected or as stale.
+     */
     private final BooleanSupplier isInUse;
     /** The last datagrams that found no session: Aeron would repeat them only after 100 ms. */
     private final ArrayDeque<ByteBuffer> held = new ArrayDeque<>();
@@ -39,7 +42,9 @@ final class Initiator implements Gate {
     private Session next;
     /** The session in use, or null until the first handshake is complete. */
     private Session current;
+    /** When the first {@code CONFIRM} for {@code next} was sent. */
     private long confirmedNs;
+    /** The earliest time at which {@code send} may send another handshake message. */
     private long retryNs;
     private boolean awaitsReply;
     private long awaitedSinceNs;
