@@ -73,7 +73,10 @@ public sealed interface RaftEvent {
         }
     }
 
-    /** The member has received and stored a leader's snapshot. The state machine is restored from it next. */
+    /**
+     * The member has received and stored a leader's snapshot. The state machine is restored from it next, unless it has
+     * applied entry {@code index} meanwhile.
+     */
     record SnapshotInstalled(long index, long term, long bytes) implements RaftEvent {
         @Override
         public String describe() {

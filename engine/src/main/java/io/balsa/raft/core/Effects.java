@@ -151,6 +151,9 @@ public interface Effects {
     default void quorumLost(long nowNs) {
     }
 
-    /** Reports a change of the role, the term or the leader. {@code leaderId} is -1 if no leader is known. */
+    /**
+     * Reports a change of the role, the term or the leader. {@code leaderId} is -1 if no leader is known. A call may
+     * repeat the values of the last one.
+     */
     void roleChanged(Role role, long term, int leaderId);
 }

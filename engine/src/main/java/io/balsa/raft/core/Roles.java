@@ -27,7 +27,7 @@ final class Roles {
 
     /**
      * Becomes a follower in {@code term} and persists it, if it exceeds {@code currentTerm} (Figure 2, rules for all
-     * servers). Returns whether it did.
+     * servers). Returns whether it did. The election timer restarts only if this server was the leader.
      */
     boolean adoptTermIfNewer(long term, long nowNs) {
         final boolean newer = enterTermIfNewer(term, nowNs);
@@ -56,7 +56,9 @@ final class Roles {
 
     /**
      * Follows {@code leaderId}, restarts the election timer and renews the vote promise. Each AppendEntries and
-     * InstallSnapshot of the leader leads here. Throws {@code SafetyViolation} if this server leads the same term.
+     * InstallSnapshot of the leader leads here. Throws {@code SafetyViolation} if this server leads the same term. If
+     * it did not follow that leader already, it also forgets how far its log was verified, and withdraws a notice of
+     * its removal through {@code Group.onCalled}.
      */
     void becomeFollowerOf(int leaderId, long nowNs) {
         if (state.is(Role.LEADER)) {

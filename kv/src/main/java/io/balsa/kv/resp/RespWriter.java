@@ -55,6 +55,10 @@ public final class RespWriter {
         }
     }
 
+    /**
+     * Writes {@code items} as an aggregate of {@code shape}. For MAP, KEYED and PAIRS, two consecutive items make one
+     * pair. RESP2 gets a flat array, except that KEYED gives an array of pairs and ABSENT the null array.
+     */
     private void many(KvReply.Shape shape, List<KvReply> items) throws IOException {
         final KvReply.Shape written = resp3 ? shape : shape.inResp2();
         switch (written) {

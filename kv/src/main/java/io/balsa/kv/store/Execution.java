@@ -49,8 +49,8 @@ sealed class Execution permits ScriptRun {
     }
 
     /**
-     * Charges later commands to {@code work}. Unless {@code stepsToo} is set, their steps are also estimated from value
-     * sizes.
+     * Charges later commands to {@code work}. {@code stepsToo} says that {@code work} counts their steps as well as
+     * their memory. Without it, this class estimates the steps from value sizes.
      */
     final void bound(Work work, boolean stepsToo) {
         draft.countIn(work);
@@ -94,7 +94,8 @@ sealed class Execution permits ScriptRun {
 
     /**
      * Executes the commands of a transaction. As in Redis, a failed command does not stop the later ones. If the work
-     * or the reply exceeds its limit, the draft is rolled back to {@code start}.
+     * or the reply exceeds its limit, the draft is rolled back to {@code start}. {@code isExhausted} is checked only
+     * before each command, so the last one may exceed its limits.
      */
     private KvReply callAll(List<List<byte[]>> commands, Draft.Savepoint start) {
         final List<KvReply> replies = new ArrayList<>(commands.size());

@@ -75,6 +75,7 @@ public final class Applier<R> implements Shrinkable {
     private long appliedIndex;
     private long appliedTerm;
     private Snapshot toRestore;
+    /** The index of the next entry after which the state hash is computed. */
     private long checkIndex;
     private long slowCalls;
     private long slowestNs;
@@ -383,7 +384,9 @@ public final class Applier<R> implements Shrinkable {
     }
 
     /**
-     * Handles the result of the call that has returned, and counts the call if it was slow.
+     * Handles the result of the call that has returned, and counts the call if it was slow. A restore never counts, nor
+     * does a call that was not {@code seen} although it took over {@code UNSEEN * slowNs}. After a checkpoint it calls
+     * {@code Checkpoints.forceNext}.
      *
      * @param seen false if a watching thread exists and noticed no delay, so that a long time may be a pause of the
      *     whole process

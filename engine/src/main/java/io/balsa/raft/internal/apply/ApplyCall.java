@@ -51,6 +51,7 @@ public class ApplyCall<R> {
     long term;
     /** The group's feature level as of {@code index}. */
     int level = Levels.FIRST;
+    /** Whether the entry is a command without a session, even one that is passed over. */
     boolean appliesCommand;
     /** Whether the program has named this entry, so that its command is kept from the state machine. */
     boolean passesOver;
@@ -157,6 +158,8 @@ public class ApplyCall<R> {
     /**
      * Makes the prepared call. Anything thrown is stored in {@link #failure}, since only the loop's owner can act on
      * it. If {@code level} has changed, the state machine is told first. Only {@code APPLY} reads {@code entries}.
+     * {@code FREEZE} sets {@code stateHash} as well as {@code view}. The call counts as user code, so the interrupt
+     * flag is cleared afterwards.
      */
     void run(CommittedEntries entries) {
         NodeThread.enterUserCode();

@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 import io.balsa.raft.spi.Transport;
 
 /**
- * Runs the turns of a host. A turn sends, receives, and then visits the members that are due, for a millisecond at
- * most. The member that has been due longest comes first, so all get their share.
+ * Runs the turns of a host. A turn sends, receives, and then visits the members that are due. It begins no further
+ * visit after a millisecond, but cuts none short. The member that has been due longest comes first, so all get their
+ * share.
  */
 public final class HostLoop<M extends HostedMember> {
     /** {@link #turn} returns this when another thread has taken the loop over. The caller must then leave the loop. */
@@ -81,6 +82,10 @@ public final class HostLoop<M extends HostedMember> {
         wakeLoop.run();
     }
 
+    /**
+     * Ends the visits of {@code member}, and removes it from {@code groupIds()}. It neither closes the member nor waits
+     * for a visit under way.
+     */
     public synchronized void remove(M member) {
         membersByVisits.remove(member.visits());
         groupIds().remove(member);
@@ -116,7 +121,8 @@ public final class HostLoop<M extends HostedMember> {
     // ---- the loop --------------------------------------------------------------------------------------------------
 
     /**
-     * Runs one turn.
+     * Runs one turn. Once in {@code TICK_NS} it first does the host's periodic work: it polls the other hosts, suspends
+     * retired ones, spreads the leaderships, and attends to the notices about groups.
      *
      * @param visitor runs a visit that has begun, or passes it on; returns whether the calling thread is still the loop
      * @return how much was done, or {@link #LOOP_IS_GONE}. Another turn must follow unless it is 0

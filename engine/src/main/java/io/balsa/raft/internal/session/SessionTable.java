@@ -42,11 +42,11 @@ final class SessionTable {
     private static final int WITH_STREAMS = 2;
     private static final int NEWEST_VERSION = VERSION + WITH_FEED + WITH_STREAMS;
     /**
-     * The maximum number of replies that a stream keeps. This constant and {@link #SHARES} affect the replicated state,
-     * so they must never change.
+     * The number of replies that a stream is expected to keep at most. The table does not enforce it. This constant and
+     * {@code SHARES} decide which session expires, and thus affect the replicated state, so they must never change.
      */
     private static final int REPLIES_OF_A_STREAM = 1024;
-    /** A member's own session keeps at most {@code limits.replies() / SHARES} replies. */
+    /** A member's own session limits itself to {@code limits.replies() / SHARES} replies. */
     private static final int SHARES = 16;
     private static final int NULL = -1;
     private static final int LOST_LENGTH = -2;
@@ -275,7 +275,8 @@ final class SessionTable {
      * Returns the session to evict when there are too many replies, which normally is the one with the most. Among
      * streams that would be the busiest, while abandoned streams would keep their replies for ever. So once streams are
      * in use, unless the largest session exceeds its share, it is the least recently used session with at least half
-     * the average number.
+     * the average number. The share is the greater of {@code REPLIES_OF_A_STREAM} and
+     * {@code limits.replies() / SHARES}.
      */
     private Session nextToExpire() {
         final Session largest = Collections.max(sessions.values(),

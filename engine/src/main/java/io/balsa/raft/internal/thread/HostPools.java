@@ -53,7 +53,10 @@ public final class HostPools {
         return Thread.ofPlatform().name(prefix, 1).daemon().factory();
     }
 
-    /** Ends the threads once they are idle, and waits up to {@code timeoutNs} for each pool. Later tasks still run. */
+    /**
+     * Closes {@code alarm}, ends the threads once they are idle, and waits up to {@code timeoutNs} for each pool. The
+     * pools still run later tasks.
+     */
     public void close(long timeoutNs) {
         alarm.close();
         List.of(loops, forces, chores, snapshots, futures).forEach(pool -> pool.close(timeoutNs));

@@ -65,7 +65,10 @@ public final class LeaderPath {
         return isUnproven && known.hasLeader() && !known.leads();
     }
 
-    /** Tells whether the first probe is still to come, which readiness waits for. */
+    /**
+     * Tells whether the first probe is still to come, which readiness waits for. It is false before {@code begin},
+     * after a failed probe too, and once {@code poll} has seen this member lead.
+     */
     public boolean awaitsFirstProbe() {
         return isUnproven && last.isEmpty();
     }

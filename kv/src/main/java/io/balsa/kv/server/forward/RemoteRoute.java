@@ -87,7 +87,10 @@ final class RemoteRoute implements Route {
         needsReceipt = true;
     }
 
-    /** Tells the leader that the sessions of this round are those of several clients. */
+    /**
+     * Buffers a notice to the leader that several clients share this connection. It is sent once for each connection,
+     * and not again in later rounds.
+     */
     void share() {
         if (upstream.share()) {
             connection.send(List.of(SHARED));
@@ -105,6 +108,10 @@ final class RemoteRoute implements Route {
         caller = next.holdsKey() && !connection.canActFor(next) ? Caller.ANONYMOUS : next;
     }
 
+    /**
+     * Buffers {@code command} with its session numbers. The round then needs a receipt if the previous command had the
+     * same session, or this one runs at the leader or has {@code Needs.EFFORT}.
+     */
     @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
         // For a retry, a session may have kept only its newest reply.

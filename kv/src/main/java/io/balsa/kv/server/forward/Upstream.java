@@ -26,6 +26,7 @@ public final class Upstream {
     private final CallClock clock;
     private long begunNs;
     private long bytesBefore;
+    /** Whether this round has asked for a receipt, which need not have arrived. */
     private boolean hasReceipt;
     private boolean probing;
     private boolean isShared;
@@ -71,7 +72,10 @@ public final class Upstream {
         return connection.bytesReceived() > bytesBefore;
     }
 
-    /** Tells whether a failure now shows a dead connection. Without a receipt, silence may be a slow commit. */
+    /**
+     * Tells whether a failure now shows a dead connection. That is so if the round has lasted {@code SILENCE_NS}, and
+     * has asked for a receipt or started keepalive probes. Otherwise silence may be a slow commit.
+     */
     boolean provesDeadConnection(long nowNs) {
         return isOverdue(nowNs) && (hasReceipt || probing);
     }

@@ -24,7 +24,10 @@ public final class Upstreams implements AutoCloseable {
     static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private static final int MAX_IDLE = 64;
-    /** An attempt to connect ends at its deadline by itself, and says more about the cause. */
+    /**
+     * How long {@code borrowWhileLeading} may wait past its deadline. An attempt to connect normally ends at the
+     * deadline by itself, and says more about the cause.
+     */
     private static final long OVERTIME_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** Measures the silence of a peer. The deadlines of this class go by {@link System#nanoTime}. */
@@ -57,8 +60,9 @@ public final class Upstreams implements AutoCloseable {
 
     /**
      * Borrows a connection, and waits for a slow peer while it leads. A new connection with the same short timeout
-     * would only join the back of its queue. The deadline ends the wait too. A connection that opens after the wait
-     * goes to the pool.
+     * would only join the back of its queue. It throws once the peer no longer leads, and at the latest about
+     * {@code OVERTIME_NS} after the deadline. A connection that opens after the wait goes to the pool. If it returns a
+     * new connection, the handshake stands for the receipt of the first round.
      *
      * @param mayBeIdle false after a lost round: an idle connection would be given up again after a short silence
      */

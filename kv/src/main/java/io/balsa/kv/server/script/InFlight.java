@@ -135,7 +135,8 @@ final class InFlight {
 
     /**
      * Tells whether the log was idle for at most {@link #MAX_IDLE_NS} after the last applied entry, so that the cluster
-     * time is only about one commit old.
+     * time is only about one commit old. The idle time ends with the offer of the oldest listed entry, or at
+     * {@code nowNs} if there is none. Only entries that were listed here count.
      */
     synchronized boolean isBusy(long nowNs) {
         return (isEmpty() ? nowNs : entries.getFirst().offeredNs) - appliedNs <= MAX_IDLE_NS;

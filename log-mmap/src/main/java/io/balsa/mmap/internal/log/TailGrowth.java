@@ -25,6 +25,7 @@ final class TailGrowth {
     private final Tail tail;
     private final EntryPlaces places;
     private final int maxBytes;
+    /** The bytes that {@code makeFit} keeps free once the tail has its maximum size. */
     private final int fullReserve;
     private final BufferGrowth memory;
     private final IntFunction<ByteBuffer> allocator = this::allocate;
@@ -86,7 +87,8 @@ final class TailGrowth {
 
     /**
      * Borrows a tail of at least {@code 3 * (needed + SLACK_BYTES)} bytes, up to {@code maxBytes}, and says whether the
-     * tail is that long now. It updates {@code isAsked} and {@code servedAt} for {@code isAwaited}.
+     * tail is that long now. It updates {@code isAsked} and {@code servedAt} for {@code isAwaited}. It borrows nothing
+     * if the tail is long enough already.
      */
     private boolean borrowFor(long needed, long appended) {
         final int minBytes = (int) Math.min(maxBytes, 3 * (needed + SLACK_BYTES));

@@ -73,9 +73,11 @@ public final class LogWriter implements Runnable {
     private final LongSupplier clock;
     private final ForcePause pause;
     private final LogLevel level;
+    /** The preallocated failure for an {@code Error} that escapes the usual handling, as when the heap is full. */
     private final Progress.Failure lateFailure;
     private final StaleBytes stale;
     private final EntryPacker packer;
+    /** Whether each entry keeps a record of its own, even where the level allows packing. */
     private final boolean documentPerEntry;
     private final ForceMeter meter = new ForceMeter();
 
@@ -84,6 +86,7 @@ public final class LogWriter implements Runnable {
     private final ByteBuffer ownBytes = ByteBuffer.allocateDirect(256);
     private final UnsafeBuffer ownRecord = new UnsafeBuffer(ownBytes);
 
+    /** The offset in the current segment past which a record goes to the next segment, if that is ready. */
     private int softEnd;
     private int storeTag;
     private long nextIndex;
@@ -165,7 +168,11 @@ public final class LogWriter implements Runnable {
         return meter.read();
     }
 
-    /** Begins the first segment of this run, on the opener's thread, before the log thread starts. */
+    /**
+     * Begins the first segment of this run, on the opener's thread, before the log thread starts. It reads the
+     * segment's header record back, and throws {@code RaftException} if Chronicle Queue has framed it in an unexpected
+     * way.
+     */
     public void begin() throws IOException {
         final int payload = beginSegment();
         // Balsa's reader assumes Chronicle Queue's framing, so the first record is read back to check that.
