@@ -66,7 +66,10 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
         NOT_UPGRADED("a new group waits for all its founders: start those that its leader's log names as missing (on a"
             + " host also status().quorumTrouble()), or found another group on those that are up. If all have started,"
             + " a member lacks ExactlyOnce or the group's level is too low: see Troubleshooting in docs/embedding.md"),
-        /** Too many commands or bytes are under way at this member, or the wait for them would be too long. */
+        /**
+         * Too many commands or bytes are under way at this member, or the wait for them would be too long. It is also
+         * the reason if this member leads and has no memory for the command.
+         */
         OVERLOADED("too much is under way; try again later"),
         /** The command is longer than {@link RaftConfig#maxCommandBytes()} less {@link ExactlyOnce#HEADER_BYTES}. */
         TOO_LARGE("it is longer than maxCommandBytes allows"),
@@ -89,7 +92,7 @@ public sealed interface SubmitOutcome<R extends @Nullable Object> {
      * the same {@link CommandId} reveals the outcome.
      */
     enum Cause {
-        /** The caller's time ran out. */
+        /** The caller's time ran out, or the leader had no memory for the command, which ends the call early. */
         TIMEOUT("the time ran out"),
         /** The node or the {@link CommandStream} stopped while the command was under way. */
         STOPPED("the node or the stream has stopped"),

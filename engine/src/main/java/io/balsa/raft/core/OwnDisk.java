@@ -19,6 +19,7 @@ final class OwnDisk {
     private long leadsSinceNs;
     private long persistedIndex;
     private long movedNs;
+    /** Whether unforced entries have used up the log's memory, as {@code fallBehind} was last told. */
     private boolean busy;
 
     OwnDisk(LogTerms log, Peers peers, Electorate electorate, long stallNs, long electionTimeoutNs, long nowNs) {

@@ -18,7 +18,10 @@ final class Peers implements Rows.Table {
     final long[] nextIndex = new long[Rows.MAX];
     final long[] matchIndex = new long[Rows.MAX];
     final boolean[] streaming = new boolean[Rows.MAX];
-    /** False for a server that said it is no voter: it is replicated to, and counts for nothing. */
+    /**
+     * False for a server that said it is no voter: it is replicated to, and counts for nothing. It is also false for a
+     * peer that got its row after this leader's election, until it answers as a voter.
+     */
     final boolean[] counts = new boolean[Rows.MAX];
     /** The index that a non-voter must reach to count again. It covers the leader's log when it learned of the loss. */
     final long[] lossIndex = new long[Rows.MAX];
@@ -149,6 +152,7 @@ final class Peers implements Rows.Table {
 
     /**
      * Notes that a caller at the peer in {@code row} waits for the commit of {@code index}, which is the newest entry.
+     * Unless an earlier notice is still owed, it sets {@code toldIndex} just before that entry.
      */
     void awaitCommit(int row, long index) {
         if (toldIndex[row] >= awaitedIndex[row]) {

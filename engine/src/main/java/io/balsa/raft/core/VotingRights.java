@@ -16,6 +16,7 @@ final class VotingRights {
     private final UnsafeRecovery unsafeRecovery;
     private final Group group;
     private final long storeId;
+    /** Whether this server was rebuilt and started for an unsafe recovery. It stays true after that recovery. */
     private final boolean recovers;
     private boolean joining;
     private boolean asksToBeNamed;
@@ -148,7 +149,10 @@ final class VotingRights {
         recoverUnsafely();
     }
 
-    /** Ends an unsafe recovery once a leader is there, whose log covers the best one, and this log does as well. */
+    /**
+     * Ends an unsafe recovery once a leader is there, whose log covers the best one, and this log does as well. This
+     * server then durably becomes a voter, and asks to be named if another storage id is listed for it.
+     */
     private void recoverUnsafely() {
         if (unsafeRecovery.isOpen() && state.leaderId != RaftState.NOBODY && mayCampaign()) {
             unsafeRecovery.close();
@@ -180,7 +184,8 @@ final class VotingRights {
 
     /**
      * Asks to be named in place of the listed directory. Its own naming was truncated, or it was formatted as a
-     * voter's; the listed one may have voted in this term. A replaced directory never asks.
+     * voter's; the listed one may have voted in this term. A replaced directory never asks. If this server has not
+     * voted in this term, it spends that vote on itself and persists it.
      */
     private void askToBeNamed() {
         if (state.votedFor == RaftState.NOBODY) {

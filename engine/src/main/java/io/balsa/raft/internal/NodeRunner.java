@@ -57,6 +57,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     private static final long STATUS_TIMEOUT_MS = 1_000;
     private static final long STATUS_POLL_NS = 20_000;
+    /** The longest that a close waits for a member's listeners, and again for its leader listeners and its futures. */
     private static final long LOG_NS = TimeUnit.SECONDS.toNanos(1);
 
     final Wiring<R> parts;
@@ -386,7 +387,8 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /**
      * Refuses new commands, lets the pending ones finish, and transfers the leadership, all within {@code timeout}. A
-     * thread that may not wait for the loop only begins to refuse commands, and returns at once.
+     * thread that may not wait for the loop only begins to refuse commands, and returns at once. Either way it first
+     * calls {@code expectClose}.
      */
     public void withdraw(Duration timeout) {
         expectClose();

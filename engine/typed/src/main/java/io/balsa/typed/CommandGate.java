@@ -55,7 +55,11 @@ final class CommandGate<C, R> {
         }
     }
 
-    /** Does the same as {@link #submit} without blocking. The command is encoded before this method returns. */
+    /**
+     * Does the same as {@link #submit} without blocking. The command is encoded before this method returns. If the
+     * command has to wait for the exact form, the future fails with any exception that
+     * {@code submit} would throw after that wait.
+     */
     CompletableFuture<SubmitOutcome<R>> submitAsync(@Nullable CommandId id, C command, Duration timeout) {
         try {
             return sendAsync(id, encode(command), timeout);
@@ -131,7 +135,7 @@ final class CommandGate<C, R> {
 
     /**
      * Blocks for {@code answer}. An interrupt gives {@code INTERRUPTED} and keeps the interrupt flag set; a failed
-     * future gives {@code NO_LEADER}.
+     * future gives {@code NO_LEADER}. An interrupt also cancels {@code answer}.
      */
     private static Optional<Reason> await(CompletableFuture<Optional<Reason>> answer) {
         try {

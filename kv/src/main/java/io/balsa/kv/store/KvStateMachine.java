@@ -50,6 +50,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     private final AtomicLong stateBytes = new AtomicLong();
     private final List<StoreListener> listeners = new CopyOnWriteArrayList<>();
     Sessions sessions;
+    /** The length of the command that is being applied, or else of the last one. */
     private int entryBytes;
     /** The date of the time entry that is being applied, or 0 below the level that has dates. */
     private long toldDate;
@@ -265,7 +266,10 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return digest == NO_HASH ? 1 : digest;
     }
 
-    /** Captures the state for a snapshot in constant time: the map is persistent, and sessions are copy-on-write. */
+    /**
+     * Captures the state for a snapshot in constant time: the map is persistent, and sessions are copy-on-write. Later
+     * changes are charged to this snapshot, which is abandoned if the heap cannot hold what it keeps alive.
+     */
     @Override
     public Optional<View> freeze() {
         final SnapshotUnderWay written = new SnapshotUnderWay(

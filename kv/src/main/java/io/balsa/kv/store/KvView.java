@@ -93,7 +93,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
 
     /**
      * Executes a read-only command, and returns an error reply if it exceeds a bound of {@code work}. Throws for a
-     * write.
+     * write. An XREAD that is called on its own may shorten its reply to fit.
      */
     public KvReply read(Command command, Work work) {
         if (!command.isRead()) {

@@ -23,8 +23,9 @@ final class FeedRequest {
     /** The index of the last log entry that was read for this request; {@code term} is its term. */
     long index;
     long term;
-    /** The size of the log entries read so far. */
+    /** The size of the log entries read so far, plus {@code Applier.ENTRY_BYTES} for each. */
     long bytes;
+    /** Whether the next entry would exceed {@code maxBytes}. The first entry always fits. */
     boolean isFull;
     /** The reason why the next entry cannot be delivered, or null. */
     String gone;

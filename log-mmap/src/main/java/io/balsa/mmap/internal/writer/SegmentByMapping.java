@@ -94,7 +94,8 @@ final class SegmentByMapping implements ActiveSegment {
 
     /**
      * Stores {@code bytes}, which must be whole framed records, through the appender, and reads them back. If that
-     * fails, {@code close} truncates the file.
+     * fails, {@code close} truncates the file. A write may first wait for {@code zeros}, and zeroes the stale pages in
+     * its way. After a long write it removes the pages from the mapping, which makes the force cheaper.
      */
     @Override
     public void write(ByteBuffer bytes, int position) throws IOException {

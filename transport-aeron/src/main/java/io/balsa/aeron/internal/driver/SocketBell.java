@@ -31,6 +31,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
     private static final long SELECTION_VALID_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private final Selector selector;
+    /** The sockets that are registered with the selector. */
     private final List<DatagramChannel> heard = new ArrayList<>();
     private long nextNakNs = System.nanoTime();
     private long selectionValidUntilNs = System.nanoTime();

@@ -67,6 +67,11 @@ final class Responder implements Gate {
         return acceptsUnsealed ? wire.write(datagram, to) : datagram.remaining();
     }
 
+    /**
+     * Returns true for data that it has decrypted in place, and for an unencrypted datagram if {@code acceptsUnsealed}.
+     * It answers handshakes itself. At most once in {@code SWEEP_NS}, it first forgets the sessions that have been
+     * silent for over {@code IDLE_NS}.
+     */
     @Override
     public boolean admit(ByteBuffer received, InetSocketAddress from) {
         final long nowNs = context.clock().nanoTime() - openedNs;
@@ -114,6 +119,10 @@ final class Responder implements Gate {
         return true;
     }
 
+    /**
+     * Answers a {@code HELLO} with a challenge, or handles a {@code CONFIRM}. A datagram that no known key has signed
+     * counts as dropped. Like all times here, {@code nowNs} counts from {@code openedNs}.
+     */
     private void onHandshake(ByteBuffer received, InetSocketAddress from, long nowNs) {
         for (final HandshakeKey key : context.keys()) {
             if (key.hasSigned(received)) {
