@@ -655,7 +655,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * this node in the last moments are refused as by a follower. After {@code timeout} or an interrupt the result is
      * present, although the transfer may still happen.
      *
-     * @param to the id of the next leader; empty for the member with the most complete log
+     * @param to the id of the next leader; empty to let the leader choose among the voters that answer and have disk
+     *     space. It prefers one that has applied what is committed, and then the longest log
      * @return empty once another member leads; otherwise one line that says why the transfer did not happen
      */
     public Optional<String> handOver(OptionalInt to, Duration timeout) {
@@ -804,7 +805,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Returns how long ago this member last led or heard its leader, without waiting for the loop. It exceeds a
-     * heartbeat interval while a follower is cut off, and while the loop of any member stands still.
+     * heartbeat interval while a follower is cut off, and while this member's own loop stands still, even if it leads.
      *
      * @hidden
      */

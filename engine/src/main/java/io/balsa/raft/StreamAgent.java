@@ -163,6 +163,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         final @Nullable Executor futures;
         /** The time of the cycle in which the command got its sequence. */
         long takenNs;
+        /** Whether the latest attempt is unanswered. It tells {@code send} whether the answer came at once. */
         boolean lacksAnswer;
         boolean isApplied;
         private @Nullable Attempt attempt;
@@ -430,8 +431,8 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /**
-     * Ends the stream at once: its unanswered commands are {@code Unknown}. Only the owner's thread calls it, and a
-     * second call has no effect.
+     * Ends the stream at once: its unanswered commands are {@code Unknown}, or rejected if {@code doWork} has not
+     * numbered them yet. Only the owner's thread calls it, and a second call has no effect.
      */
     public void stop(String reason) {
         stop(new RaftException(reason));

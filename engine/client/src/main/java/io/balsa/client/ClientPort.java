@@ -165,6 +165,7 @@ public final class ClientPort implements AutoCloseable {
             return List.of(keys, bufferDirectory, maxBufferBytes);
         }
 
+        /** Returns what is offered for {@code node}, and adds the node to those to serve if it is new. */
         private Offers offersOf(RaftNode<?> node) {
             return nodes.computeIfAbsent(Objects.requireNonNull(node, "node"), any -> new Offers());
         }
@@ -185,6 +186,7 @@ public final class ClientPort implements AutoCloseable {
             return port;
         }
 
+        /** Builds a new group with all its handlers for each node. Throws if two groups have the same name. */
         private List<Served> groups() {
             final List<Served> groups = new ArrayList<>();
             nodes.forEach((node, offers) -> {
@@ -198,6 +200,10 @@ public final class ClientPort implements AutoCloseable {
             return groups;
         }
 
+        /**
+         * Builds a node's group with its handlers for queries, streams and the feed. It waits for the node's status.
+         * The node counts as advertising this port if its advertised text ends with a colon and the port's number.
+         */
         private ServedGroup group(RaftNode<?> node, Offers offers) {
             final String name = groupOf(node);
             // Members that advertise something else, such as a web address, would send clients astray.
@@ -252,6 +258,7 @@ public final class ClientPort implements AutoCloseable {
         }
     }
 
+    /** Stops serving a member that has ended, and closes its open backups. */
     private void drop(Served ended) {
         synchronized (served) {
             served.remove(ended.group.name(), ended);

@@ -43,6 +43,9 @@ public final class Restore {
 
     private final Path file;
     private final SortedMap<Integer, String> members;
+    /**
+     * One input of the new cluster id: a hash of the members' ids and addresses, unless {@code derivedFrom} sets it.
+     */
     private long namedId;
     private OptionalLong founding = OptionalLong.empty();
     private Durability durability = Durability.FORCED;
@@ -165,6 +168,10 @@ public final class Restore {
         return new Group(clusterId, index, backup.snapshot().term(), number);
     }
 
+    /**
+     * Formats {@code dir} for the voter {@code id} under a random storage id, and saves the backup as its snapshot. It
+     * also stores the backup's term without a vote, lets the log begin after the snapshot, and records the founders.
+     */
     private void fill(Path dir, int id, Group group, SnapshotCopy backup) throws IOException {
         MmapStorage.format(dir,
             new Storage.Identity(group.clusterId(), id, new SecureRandom().nextLong(), true).with(durability));

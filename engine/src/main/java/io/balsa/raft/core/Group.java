@@ -284,7 +284,9 @@ final class Group {
 
     /**
      * Returns whether this directory was removed, replaced or founded a second time, by a member's notice or by its own
-     * log. The older configurations that a new directory replays while it catches up prove nothing.
+     * log. The older configurations that a new directory replays while it catches up prove nothing. The log counts only
+     * once its newest configuration is committed. An omitted id then counts if this directory was named or has the
+     * right to vote, and another storage id counts only if both hold.
      */
     boolean isOut() {
         return removed || (isCommitted()

@@ -113,7 +113,8 @@ public final class RaftCore {
 
     /**
      * Ends a cycle. A leader replicates or steps down. Any other server acknowledges entries, and campaigns if it may
-     * lead and its election timeout has elapsed.
+     * lead and its election timeout has elapsed. A follower that cannot campaign forgets a silent leader. In every role
+     * it first polls the state of the disk and the right to vote.
      */
     public void onTime(long nowNs) {
         begin();
@@ -468,7 +469,7 @@ public final class RaftCore {
 
     /**
      * Discounts a peer that has lost promises, until {@link Readmission} makes it a voter again. A rejection cannot
-     * show the loss, since it may be a late one from the incarnation that acknowledged.
+     * show the loss, since it may be a late one from the incarnation that acknowledged. Only a leader acts on the call.
      *
      * @param lastLogIndex where its log ends now
      */
@@ -522,7 +523,8 @@ public final class RaftCore {
 
     /**
      * Handles the leader's notice that this rebuilt server must hold the log up to {@code confirmedIndex} to vote
-     * again.
+     * again. The notice counts only if {@code from} is the known leader of the current term. A newer term is adopted,
+     * and its notice is dropped.
      */
     public void onReadmission(int from, long term, long confirmedIndex, long nowNs) {
         begin();

@@ -75,7 +75,10 @@ final class Reconfiguration implements Rows.Table {
         }
     }
 
-    /** Resets the state after an election. {@code firstIndex} is the index of the term's first entry. */
+    /**
+     * Resets the state after an election. {@code firstIndex} is the index of the term's first entry. Only present
+     * members stay followers, so servers that were removed earlier are no longer sent the log.
+     */
     void begin(long firstIndex) {
         firstIndexOfTerm = firstIndex;
         quorumProbe.reset();
@@ -100,10 +103,10 @@ final class Reconfiguration implements Rows.Table {
 
     /**
      * Appends {@code wanted}, or at once its joint phase if it only removes voters. A change of the voters is given as
-     * {@link Configuration#next}, and must pass a {@link QuorumProbe} first. While that probe is open, the caller must
-     * repeat the call in every cycle. The result is {@code AT_RISK} if the probe fails, and {@code NOT_NOW} if it is
-     * open, {@code isPossible} is false or the log lacks room. Throws {@code SafetyViolation} if {@code wanted} alters
-     * the present voters directly or is joint already.
+     * {@link Configuration#next}, and must pass a {@link QuorumProbe} first, unless the same change is under way. While
+     * that probe is open, the caller must repeat the call in every cycle. The result is {@code AT_RISK} if the probe
+     * fails, and {@code NOT_NOW} if it is open, {@code isPossible} is false or the log lacks room. Throws
+     * {@code SafetyViolation} if {@code wanted} alters the present voters directly or is joint already.
      *
      * @return the index of the entry, or {@link Administration#NOT_NOW} or {@link Administration#AT_RISK}
      */
@@ -135,7 +138,10 @@ final class Reconfiguration implements Rows.Table {
         return false;
     }
 
-    /** Appends {@code next} and returns its index, or {@link Administration#NOT_NOW} if the log lacks room. */
+    /**
+     * Appends {@code next} and returns its index, or {@link Administration#NOT_NOW} if the log lacks room. An appended
+     * configuration is in force at once, and removed servers must be told anew. Each call updates {@code hadNoRoom}.
+     */
     private long append(Configuration next) {
         hadNoRoom = !effects.mayAppend(next);
         if (hadNoRoom) {

@@ -175,7 +175,8 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
 
     /**
      * Ends a visit that has been in one call of the state machine for half a heartbeat interval, so that later visits
-     * send heartbeats while the call goes on. Returns whether it ended the visit. Only the watcher calls it.
+     * send heartbeats while the call goes on. Returns whether it ended the visit. Only the watcher calls it. Each call
+     * also sets {@code wasInUserCode} if the visit is in user code.
      */
     boolean takeFromSlowCall(long nowNs) {
         if (isInUserCode()) {
@@ -327,11 +328,13 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return () -> task.finish(ANSWERS_NS);
     }
 
+    /** Does nothing, since the visits force the votes themselves. */
     @Override
     void beforeStorageCloses() {
         // the visits force the votes themselves
     }
 
+    /** Removes the member from its host, which frees the group's name, and closes {@code hostedCycle}. */
     @Override
     void afterEnd() {
         host.loop.remove(this);

@@ -9,8 +9,8 @@ import org.agrona.DirectBuffer;
  * <p>Appends and truncations take effect in memory at once and reach the disk later, in order, as a rule on the log's
  * own thread. An entry may be acknowledged only after {@link #pollPersisted} has reported it, at the point that
  * {@link Durability} defines. To <em>force</em> means to fsync. A log is <em>poisoned</em> once a write or force has
- * failed. All methods belong to the loop thread, and only {@link #forceBatch} waits for the disk (a read of old entries
- * may take a page fault).
+ * failed. All methods belong to the loop thread, and only {@link #forceBatch} and {@code close} wait for the disk (a
+ * read of old entries may take a page fault).
  */
 public interface RaftLog extends AutoCloseable {
     /** The kind of the entry with which a leader opens its term (thesis §6.4). It carries no command. */
@@ -198,8 +198,8 @@ public interface RaftLog extends AutoCloseable {
 
     /**
      * Ends the batch, and writes and forces it on the calling thread if the log's own thread still sleeps. That saves
-     * two wake-ups. It is the one method that waits for the disk. It throws nothing: {@link #pollPersisted} reports the
-     * outcome. By default it only calls {@code endBatch}.
+     * two wake-ups. Apart from {@code close}, it is the one method that waits for the disk. It throws nothing:
+     * {@link #pollPersisted} reports the outcome. By default it only calls {@code endBatch}.
      *
      * @param beforeWait runs just before the disk I/O, and only if this thread does the I/O. From then on another
      *     thread may take over the loop and call this log, while this call continues

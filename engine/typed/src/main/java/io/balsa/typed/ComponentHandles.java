@@ -154,6 +154,10 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         return in.skipBuffered(name) ? shape.read(in) : shape.absent();
     }
 
+    /**
+     * Returns the shape's view of {@code value}, or the absent value for null. Throws {@code IllegalArgumentException}
+     * if that view is not of the field's type.
+     */
     @Nullable
     Object view(@Nullable Object value) {
         final Object view = value == null ? shape.absent() : shape.view(value);
@@ -172,6 +176,7 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         return remade == given;
     }
 
+    /** Compares as {@code Double.compare} does: NaN matches itself, and the two zeros differ. */
     boolean isSame(double remade, double given) {
         return Double.compare(remade, given) == 0;
     }

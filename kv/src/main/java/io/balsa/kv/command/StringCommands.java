@@ -65,6 +65,10 @@ final class StringCommands {
         return Replies.bulk(span.length() == value.length ? value : Arrays.copyOfRange(value, span.from(), span.to()));
     }
 
+    /**
+     * Executes MGET, for which a key of another type is absent. Throws if the values together exceed
+     * {@code Limits.REPLY_BYTES}.
+     */
     private static KvReply getAll(Keyspace keys, List<byte[]> arguments) {
         final List<byte[]> values = new ArrayList<>(arguments.size());
         long bytes = 0;
@@ -164,7 +168,8 @@ final class StringCommands {
 
     /**
      * Stores a copy of {@code old} with {@code patch} at {@code offset}, padded with zeros, and replies with the new
-     * length.
+     * length. The key keeps its expiry, and {@code old} is charged as kept memory. Throws if the patch would end beyond
+     * {@code Limits.VALUE_BYTES}.
      */
     private static KvReply write(Keyspace keys, byte[] key, byte[] old, long offset, byte[] patch) {
         if (offset > Limits.VALUE_BYTES - patch.length) {
@@ -179,7 +184,10 @@ final class StringCommands {
         return new KvReply.Int(value.length);
     }
 
-    /** Sets the key if its value equals {@code expected}, where null means absent. Replies 1 if it did, or else 0. */
+    /**
+     * Sets the key if its value equals {@code expected}, where null means absent. Replies 1 if it did, or else 0. The
+     * new value is the last argument. Unlike SET, it keeps the key's expiry.
+     */
     private static KvReply swap(Keyspace keys, List<byte[]> arguments, byte[] expected) {
         if (!Arrays.equals(TypedKeys.string(keys, arguments.getFirst()), expected)) {
             return KvReply.Int.ZERO;

@@ -63,6 +63,7 @@ public final class Sessions {
     private Session executing;
     /** Interns the strings of kept replies. It is null while entries have an allowance, which bounds the copies. */
     private KeptStrings strings;
+    /** The size of {@code strings} right after it was last rebuilt, or 0 if it is new. */
     private long collectedBytes;
 
     Sessions(Bounds bounds) {
@@ -187,7 +188,8 @@ public final class Sessions {
     }
 
     /**
-     * Stores the reply of the command that was admitted last, and drops older replies that exceed the bounds.
+     * Stores the reply of the command that was admitted last, and drops older replies that exceed the bounds. An
+     * allowance also discards {@code strings}; without one, that table is rebuilt once it has grown enough.
      *
      * @param allowance the entry's memory allowance, of which earlier replies may take half; 0 if it has none
      */

@@ -32,11 +32,13 @@ public final class Checkpoints {
     /** The size of the entries applied since the last checkpoint. */
     private long bytes;
     private long polledNs;
+    /** The time of the last poll that found no changes or preceded a checkpoint. The age of changes counts from it. */
     private long unchangedNs;
     private boolean isOverdue;
     private boolean isForcing;
     /** The newest checkpoint whose force has not begun; null if there is none. */
     private Unforced waiting;
+    /** The newest checkpoint, even after it was forced; null before the first. */
     private Unforced newest;
 
     private record Unforced(long index, OnDisk.Force force) {
@@ -162,8 +164,8 @@ public final class Checkpoints {
     }
 
     /**
-     * Forces the newest checkpoint on the calling thread, unless that was done. {@link #stop} must have returned true.
-     * It does not tell {@code onForced}.
+     * Forces the newest checkpoint on the calling thread, unless the loop has already learned that it is durable.
+     * {@link #stop} must have returned true. It does not tell {@code onForced}.
      */
     void forceLast() {
         if (isForcing || waiting != null) {

@@ -168,7 +168,8 @@ public final class Submission<T> implements StreamAgent.Attempt {
 
     /**
      * Resets a stream's answered attempt for reuse, and returns true. Returns false, and changes nothing, for other
-     * submissions and for an attempt that is still queued to be sent again.
+     * submissions and for an attempt that is still queued to be sent again. It does not check that the attempt is
+     * answered; the caller must.
      */
     boolean blank() {
         if (outcome != null || sentBytes < entryLength()) {

@@ -129,6 +129,10 @@ final class RunWriter {
         return suspectedRefusal != null || clock.nanoTime() - resumesNs < 0;
     }
 
+    /**
+     * Writes the whole run in one call, after setting {@code UDP_SEGMENT} if needed. If the option cannot be set, it
+     * suspends the offload and returns {@code FAILED}.
+     */
     private Result writeRun() {
         if (!isSegmenting) {
             try {
@@ -148,6 +152,10 @@ final class RunWriter {
         return result == Result.FAILED && suspectedRefusal != null ? write(datagram) : result;
     }
 
+    /**
+     * Writes once, and passes a failure to {@code onFailure}. A success confirms a {@code suspectedRefusal}, and so
+     * suspends the offload.
+     */
     private Result write(ByteBuffer bytes) {
         try {
             if (socket.write(bytes) == 0) {
