@@ -167,7 +167,7 @@ public final class AeronTransport implements Transport {
 
     /**
      * Returns one line for an operator with the buffers' profile, sizes and directory, and a warning if that directory
-     * is a poor choice.
+     * is a poor choice. It also names the JVM flag that UDP offload lacks, if the offload is wanted.
      */
     public String description() {
         return description;

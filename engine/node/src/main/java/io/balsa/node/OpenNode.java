@@ -121,12 +121,13 @@ public final class OpenNode implements AutoCloseable {
         return node;
     }
 
+    /** Returns the exception, with advice, for the member {@code name} that ran out of memory at its start. */
     static RaftException withoutMemory(String name, OutOfMemoryError error) {
         return new RaftException(name + " cannot start: this process is out of memory (" + error.getMessage() + "); "
             + BufferGrowth.remedy(error) + ", or start fewer members in it", error);
     }
 
-    /** Closes what was opened, unless the member was started. */
+    /** Closes the storage and the transport, unless {@code start} was called. The transport of a host stays open. */
     @Override
     public void close() {
         if (!done) {

@@ -94,7 +94,10 @@ final class Election implements Rows.Table {
         deadlineNs = electorate.isMajority(Electorate.SELF) ? nowNs : nowNs + timeoutNs + random.nextLong(timeoutNs);
     }
 
-    /** Records a message of the leader, which restarts the timer and discards the pre-votes collected so far. */
+    /**
+     * Records a message of the leader, which restarts the timer. The next {@code requestPreVotes} then discards the
+     * pre-votes collected so far.
+     */
     void heardFromLeader(long nowNs) {
         heardFromLeaderNs = nowNs;
         askedTerm = 0;

@@ -105,7 +105,8 @@ final class Readmission implements Rows.Table {
     }
 
     /**
-     * Makes this server a voter in memory only, once {@link UnsafeRecovery} has heard all others.
+     * Makes this server a voter in memory only, once {@link UnsafeRecovery} has heard all others. Unlike
+     * {@code complete}, it leaves {@code isPending} unchanged.
      *
      * @return whether term and vote may have changed: it enters the latest term in which it may have voted
      */

@@ -164,12 +164,14 @@ final class NodeEffects implements Effects, Rows.Table {
         addresses.configured(before, newest, leader);
     }
 
+    /** Removes the entries from {@code index} on, and abandons the latency sample that {@code stages} is taking. */
     @Override
     public void truncateFrom(long index) {
         stages.end();
         log.truncateFrom(index);
     }
 
+    /** Empties the log so that it continues after {@code index}, and abandons the current latency sample. */
     @Override
     public void resetLog(long index, long term) {
         stages.end();
@@ -221,7 +223,8 @@ final class NodeEffects implements Effects, Rows.Table {
     /**
      * Sends one message, and returns the last index that it covers. Returns {@code NOT_CONNECTED} without a connection,
      * or while the peer or its feature level is unknown. Returns {@code NOT_NOW} if the window has no room for entries,
-     * or the transport refuses the message.
+     * or the transport refuses the message. For a known peer and level, it first passes {@code matchIndex} to the
+     * window and the snapshot sender, even if nothing is then sent.
      */
     @Override
     public long sendAppendEntries(int to, long term, long round, long prevLogIndex, long prevLogTerm,
@@ -292,6 +295,7 @@ final class NodeEffects implements Effects, Rows.Table {
         reads.confirm(round);
     }
 
+    /** Queues a notice that lists the silent voters. The waiting callers are answered by {@code roleChanged}. */
     @Override
     public void quorumLost(long nowNs) {
         attendance.onQuorumLost(newest, nowNs);

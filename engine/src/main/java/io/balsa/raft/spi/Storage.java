@@ -30,7 +30,7 @@ public interface Storage extends AutoCloseable {
         REBUILDING,
         /**
          * The directory is being rebuilt and has forgotten a vote. The rules of {@link #REBUILDING} hold, and it votes
-         * again only above the terms of all other members, each of which must have answered.
+         * again only above the terms of all other voters, each of which must have answered.
          */
         VOTE_LOST,
         /**

@@ -97,8 +97,8 @@ public sealed interface Call {
     }
 
     /**
-     * Lists the keys with a prefix: {@code BALSA.RANGE prefix limit [after]}. The reply's first value is 1 if keys were
-     * left out, or else 0; the keys follow.
+     * Lists the keys with a prefix: {@code BALSA.RANGE prefix limit [after]}. The reply's first value is the ASCII
+     * digit 1 if more keys remain, or else the digit 0; the keys follow.
      *
      * @param after the key after which the list begins, or null to begin with the first
      * @param typed whether the first value continues with a type id byte for each key ({@code BALSA.TYPEDRANGE})

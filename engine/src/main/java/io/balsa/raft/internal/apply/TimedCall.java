@@ -39,6 +39,7 @@ public final class TimedCall<R> extends ApplyCall<R> {
         return entryKind == RaftLog.TIME || super.isFor(entryKind);
     }
 
+    /** Applies the current entry if it is a time entry, and ignores every other kind. */
     @Override
     void applyOther(CommittedEntries entries) {
         if (entries.kind() == RaftLog.TIME) {

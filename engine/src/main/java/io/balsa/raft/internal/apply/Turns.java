@@ -11,6 +11,7 @@ package io.balsa.raft.internal.apply;
  * <p>A look is a caller's read-only function that runs on the state between two commands.
  */
 final class Turns {
+    /** The time that commands are owed after a look is divided by this to give the length of the one pause. */
     private static final int PAUSES_IN_A_LOOK = 10;
     /** Shorter pauses are skipped, since the loop cannot sleep for less. */
     private static final long SHORTEST_PAUSE_NS = 1_000_000;

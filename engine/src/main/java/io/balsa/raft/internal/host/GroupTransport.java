@@ -234,6 +234,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return shares;
     }
 
+    /** Sets how many bytes of entries the queue of received frames accepts even when the host's budget is spent. */
     @Override
     public void reserveForEntry(int bytes) {
         received.reserveForEntry(bytes);

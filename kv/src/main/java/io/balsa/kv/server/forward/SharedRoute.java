@@ -72,7 +72,7 @@ final class SharedRoute implements Route, ForwardedCall.Round {
      * Estimates how many bytes of a key's value the reply holds, if the word is a key. The reply of a logged command
      * may be impossible to get again, so such a command counts with the whole value, unless it adds data. Otherwise, as
      * for a read that bypasses the log ({@code isLook}), the estimate is an average element for each argument beyond
-     * the second, and at least one.
+     * the second, and at least one. It is 0 for a command without {@code hasNeeds}, except for GET and MGET.
      */
     private static long replyBytes(KvView view, Command command, byte[] word, boolean isLook) {
         final boolean showsValues = command.hasNeeds() || command.op() == OpCode.GET || command.op() == OpCode.MGET;
@@ -103,6 +103,7 @@ final class SharedRoute implements Route, ForwardedCall.Round {
         return round.getLast();
     }
 
+    /** Queues the round at the batcher, and sends nothing itself. Call it once, and submit nothing afterwards. */
     @Override
     public void flush() {
         if (!round.isEmpty()) {

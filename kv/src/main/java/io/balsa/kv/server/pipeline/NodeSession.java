@@ -2,6 +2,7 @@ package io.balsa.kv.server.pipeline;
 
 /** Numbers the writes of connections that bring no session of their own. One connection uses it at a time. */
 final class NodeSession {
+    /** The id of this session in the store. */
     final long client;
     /** The user that owns the session; see {@link io.balsa.kv.store.Caller#owner}. */
     final long owner;

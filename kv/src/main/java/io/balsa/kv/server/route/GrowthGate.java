@@ -38,7 +38,10 @@ public final class GrowthGate {
         return Math.min(machine.share().growth(), followersLimit);
     }
 
-    /** Tells whether the store is full, and logs a change of that. Call it every few seconds at least. */
+    /**
+     * Tells whether the store is full, and logs a change of that. Call it every few seconds at least. A store that is
+     * close to its limit counts as full, and stays so until it has shrunk by a margin.
+     */
     public boolean isFull() {
         return fullness.update(machine.heapBytes(), limit(), false, System.nanoTime());
     }

@@ -71,6 +71,7 @@ public class RealDisk implements Disk {
         return linux && !CallFilter.IS_ABSENT;
     }
 
+    /** Returns whether the page cache holds the offset {@code at}. It is always false on systems other than Linux. */
     @Override
     public boolean isCached(MappedByteBuffer mapped, int at) {
         return linux && ChronicleLibrary.isCached(mapped, at);

@@ -57,7 +57,10 @@ public final class PooledTask {
         } while (workOnce() && !state.compareAndSet(RUNNING, IDLE));
     }
 
-    /** Runs the work once, and returns false if it has ended for good. */
+    /**
+     * Runs the work once, and returns false if it has ended for good. An exception from the work ends it too, and
+     * propagates. Either end releases the callers of {@code awaitEnd}.
+     */
     private boolean workOnce() {
         boolean goesOn = false;
         try {

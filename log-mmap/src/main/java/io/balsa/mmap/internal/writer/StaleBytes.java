@@ -59,6 +59,7 @@ final class StaleBytes implements Closeable {
 
     /**
      * Zeroes all stale pages that records up to the offset {@code end} will touch, before a store through the mapping.
+     * It includes the pages of the 8 bytes after those records.
      */
     void blankUpTo(int end) throws IOException {
         if (channel != null) {
@@ -85,7 +86,7 @@ final class StaleBytes implements Closeable {
 
     /**
      * Writes zeros over the whole pages between two offsets of {@code file}, in few calls, whether the file is reused
-     * or new.
+     * or new. Both offsets must be page boundaries, since it does not round them.
      */
     void zeroPages(FileChannel file, int from, int to) throws IOException {
         for (int at = from; at < to;) {
