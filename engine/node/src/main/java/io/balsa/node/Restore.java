@@ -198,8 +198,10 @@ public final class Restore {
     }
 
     /**
-     * Returns the membership of the new group. The level is the backup's, so that members which different versions
-     * restore begin with the same configuration.
+     * Returns the membership of the new group. The feature level is the backup's, so that members which different
+     * versions restore begin with the same configuration. A backup without a membership gets {@code Levels.MEMBERS}.
+     * From {@code Levels.FOUNDING} on, the result carries a founding id. That id derives from the group's cluster id
+     * and index, and is not {@code group.founding()}.
      */
     private Membership.Entry configuration(Group group, SnapshotCopy backup) {
         final int level = backup.membership().map(entry -> entry.membership().level()).orElse(Levels.MEMBERS);

@@ -32,7 +32,10 @@ final class VotePromise {
         }
     }
 
-    /** Returns whether a promise forbids voting and campaigning in this cycle. A leadership transfer overrides it. */
+    /**
+     * Returns whether a promise forbids voting and campaigning in this cycle. A leadership transfer does not change the
+     * answer; the caller skips this check for one.
+     */
     boolean holds() {
         return cycleNs < endNs();
     }

@@ -62,8 +62,8 @@ public final class Users {
     }
 
     /**
-     * Returns the caller's user; null when it is deleted, is off, or does not have the caller's password. A holder of
-     * the cluster key always gets the constant {@code User.DEFAULT}, however the default user was changed.
+     * Returns the caller's user; null when it is deleted, is off, or needs a password and does not have the caller's. A
+     * holder of the cluster key always gets the constant {@code User.DEFAULT}, however the default user was changed.
      */
     public User of(Caller caller) {
         if (caller.holdsKey()) {

@@ -437,7 +437,8 @@ public final class Applier<R> implements Shrinkable {
     }
 
     /**
-     * Records the current one of {@link #entries} as applied, and counts its bytes toward snapshots and checkpoints.
+     * Records the current one of {@link #entries} as applied, and counts its bytes toward snapshots and checkpoints. It
+     * charges {@code tookNs} to the commands, which share the state machine's time with the looks.
      */
     private void advanceTo(long index, long tookNs) {
         appliedIndex = index;
@@ -572,8 +573,8 @@ public final class Applier<R> implements Shrinkable {
     }
 
     /**
-     * Returns how often and how long the state machine kept the loop waiting, the call under way included. Only slow
-     * calls count, and the duration is that of the slowest, in milliseconds.
+     * Returns the number of slow calls, and the duration of the slowest in milliseconds. A call that is away counts
+     * toward the duration at once, and toward the number once it is slow. Restores are exempt.
      */
     public RaftStatus.SlowApplies status() {
         final boolean counts = loopOwner.isAway() && call.kind != ApplyCall.Kind.RESTORE;

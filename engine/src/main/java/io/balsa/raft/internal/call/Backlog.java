@@ -118,9 +118,10 @@ public final class Backlog {
     }
 
     /**
-     * Records the leader's last index, and updates {@code replay}. A lag that exists at the start or comes in one jump
-     * is a replay, which speeds up as it goes on. A lag that grows step by step is overload: quicker members fill the
-     * log. While {@code entryNs} is 0, any lag counts as a replay.
+     * Records the leader's last index, and updates {@code replay}. Only the lag beyond the sum of all members' windows
+     * can be a replay, which speeds up as it goes on. It is one if it exists at the start, or comes in one jump larger
+     * than that sum. A lag that grows step by step is overload: quicker members fill the log. While {@code entryNs} is
+     * 0, any lag counts as a replay.
      */
     public void follow(long newLeaderIndex) {
         final long windows = (long) members * window;
