@@ -75,7 +75,10 @@ final class Lease implements Rows.Table {
         }
     }
 
-    /** Ends the lease before a TimeoutNow is sent, which overrides the promises however late it arrives. */
+    /**
+     * Suspends the lease until an entry beyond the log's present end is committed. Call it before sending a TimeoutNow,
+     * which overrides the promises however late it arrives. Unlike {@link #drop}, it discards no echo.
+     */
     void onTimeoutNow() {
         calledIndex = log.lastIndex();
     }

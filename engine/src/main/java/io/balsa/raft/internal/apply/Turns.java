@@ -69,8 +69,9 @@ final class Turns {
     }
 
     /**
-     * Credits the {@code tookNs} of a look to the commands. Returns for how long it delays the next look, with the
-     * commands' share. Credit that the commands have left unused lapses. A slow look also prepares a pause.
+     * Credits the {@code tookNs} of a look to the commands. Credit that the commands have left unused lapses. A slow
+     * look also prepares a pause. Returns an estimate of how long it delays the next look: {@code tookNs}, plus the
+     * time for which commands kept looks waiting since the previous look, up to {@code tookNs} again.
      */
     long onLook(long tookNs) {
         final long delayNs = tookNs + Math.min(tookNs, commandsNs);
