@@ -76,7 +76,10 @@ public final class RespConnection implements AutoCloseable {
         caller = Caller.KEY_HOLDER;
     }
 
-    /** Tells whether the node accepts requests on behalf of {@code client} from this connection. */
+    /**
+     * Tells whether {@link #actFor} may name {@code client}: any client once this connection has proved the cluster
+     * key, and otherwise only the anonymous one.
+     */
     public boolean canActFor(Caller client) {
         return provedKey || client.isAnonymous();
     }

@@ -106,7 +106,10 @@ final class RequestBatch {
         return slots.isEmpty() && last == null && broken == null;
     }
 
-    /** Tells whether the batch is slow or may block, so that it must leave the loop's thread. */
+    /**
+     * Tells whether the batch must leave the loop's thread, since it has a slow slot, a request that may block, or a
+     * protocol error.
+     */
     boolean takesTime() {
         return last != null || broken != null || hasSlowSlot;
     }

@@ -112,8 +112,10 @@ final class SharedRoute implements Route, ForwardedCall.Round {
     }
 
     /**
-     * Charges a reply of {@code bytes}, and returns false if it must be dropped. Beyond {@link #MAX_BYTES}, a write's
-     * reply needs room in {@code budget}, and a read's is dropped: the pipeline repeats the read on a route of its own.
+     * Charges a reply of {@code bytes}, and returns false if it must be dropped. Replies are free while
+     * {@code uncounted} stays within {@link #MAX_BYTES}. Beyond that, the reply of a read that bypasses the log is
+     * dropped: the pipeline repeats the read on a route of its own. Any other reply needs room in {@code budget} for
+     * itself and for {@code uncounted}, which then restarts at 0.
      */
     @Override
     public synchronized boolean keep(long bytes, boolean isLook) {

@@ -111,8 +111,10 @@ public final class Slot {
     }
 
     /**
-     * Tells whether this must be the last request of its batch. A read of the whole store must not show later writes,
-     * and long replies of logged commands must not pile up before the client has read any.
+     * Tells whether this must be the last request of its batch. That holds for a read of the whole store (a range, the
+     * size or the revision), which must not show later writes. It also holds for a logged command with
+     * {@code Needs.EFFORT}, whatever its {@code expectedBytes}: long replies must not pile up before the client has
+     * read any.
      */
     public boolean endsBatch() {
         return call instanceof Call.Range || call instanceof Call.Size || call instanceof Call.Revision
