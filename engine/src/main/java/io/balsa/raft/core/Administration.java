@@ -62,6 +62,13 @@ public final class Administration {
         }
     }
 
+    /** Tells a leader that its host has delayed its heartbeat by {@code lateNs}. Does nothing in other roles. */
+    public void onLateHeartbeat(long lateNs) {
+        if (state.is(Role.LEADER)) {
+            leadership.onLateHeartbeat(lateNs);
+        }
+    }
+
     /** Returns whether this server leads, and a majority has heard it since one round trip before {@code sinceNs}. */
     public boolean isHeardSince(long sinceNs) {
         return state.is(Role.LEADER) && leadership.isHeardSince(sinceNs);

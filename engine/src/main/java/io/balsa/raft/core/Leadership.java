@@ -118,6 +118,10 @@ final class Leadership {
         return reconfiguration.waitsForRoom() ? nowNs : replication.dueNs(nowNs);
     }
 
+    void onLateHeartbeat(long lateNs) {
+        rounds.onLateHeartbeat(lateNs);
+    }
+
     /** Brings the next heartbeats forward. They leave in {@code onTime}. */
     void hastenHeartbeats() {
         replication.hastenHeartbeats();

@@ -115,6 +115,17 @@ final class Rounds implements Rows.Table {
     }
 
     /**
+     * Keeps CheckQuorum from counting {@code lateNs}, by which this leader's own heartbeat is late, as silence of the
+     * followers. All calls since a majority's last echo add one election timeout at most. Reads and leases gain
+     * nothing, since they depend on echoes alone.
+     */
+    void onLateHeartbeat(long lateNs) {
+        final long usualEndNs = electorate.reached(echoed, peers.counts, current) + electionTimeoutNs;
+        final long laterEndNs = Math.max(graceEndNs, usualEndNs) + lateNs;
+        graceEndNs = Math.max(graceEndNs, Math.min(laterEndNs, usualEndNs + electionTimeoutNs));
+    }
+
+    /**
      * Returns whether a majority has echoed a round that began no earlier than {@code sinceNs} minus the peers' longest
      * round trip.
      */

@@ -27,6 +27,8 @@ public final class HostedCycle {
     private static final int SLACKS_PER_REST = 8;
     /** A leader's majority counts as silent when the answers to a heartbeat are overdue by this time. */
     private static final long MAX_SILENCE_NS = 1_000_000_000;
+    /** A leader's visit that follows its beat by more than this shows that the host has stalled or lacks CPU. */
+    private static final long LATE_BEAT_NS = 100_000_000;
 
     private final DutyCycle cycle;
     private final RaftCore core;
@@ -69,6 +71,9 @@ public final class HostedCycle {
         begunNs = hostNs;
         final boolean isBeat = hostNs >= nextBeatNs;
         if (isBeat) {
+            if (hostNs - nextBeatNs > LATE_BEAT_NS) {
+                core.administration().onLateHeartbeat(hostNs - nextBeatNs);
+            }
             nextBeatNs = hostNs + heartbeatNs - (hostNs - nextBeatNs) % heartbeatNs;
             cycle.hastenPeriodicWork();
         }

@@ -220,6 +220,36 @@ class HostLoadTest {
     }
 
     @Test
+    void leadersDoNotCountTheStallOfTheirHostAsSilenceOfTheFollowers() {
+        start(20, 5);
+        hosts.getFirst().nowNs += 1_100 * MILLISECOND;
+        run(2);
+        assertEquals(20, leaders().count());
+    }
+
+    @Test
+    void leadersWithoutAMajorityStepDownThoughTheirHostKeepsStalling() {
+        start(20, 5);
+        network.cut(1, 2);
+        network.cut(1, 3);
+        for (int stall = 0; stall < 3; stall++) {
+            hosts.getFirst().nowNs += 950 * MILLISECOND;
+            run(1);
+        }
+        assertEquals(0, leaders().count());
+    }
+
+    @Test
+    void aMemberThatDidWorkGetsOneMoreVisitBeforeTheNextMember() {
+        start(2, 5);
+        final Host host = hosts.getFirst();
+        final List<Member> visited = new ArrayList<>();
+        leaders().forEach(Member::offer);
+        host.loop.turn(member -> visited.add(member) && member.visit());
+        assertEquals(List.of(0, 0, 2, 2), visited.stream().map(visited::indexOf).toList());
+    }
+
+    @Test
     void aLeaderWakesWhenItsBatchIntervalEnds() {
         batchInterval = Duration.ofMillis(10);
         start(1, 1);

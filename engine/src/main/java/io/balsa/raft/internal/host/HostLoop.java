@@ -22,6 +22,11 @@ public final class HostLoop<M extends HostedMember> {
 
     private static final long TURN_NS = 1_000_000;
     private static final long TICK_NS = 250_000_000;
+    /**
+     * A visit that did work needs another, which mostly finds none. That one is cheap if it follows at once, while the
+     * member's state is still in the CPU's cache.
+     */
+    private static final int MAX_VISITS_IN_ROW = 2;
 
     private final LongSupplier clock;
     private final Runnable wakeLoop;
@@ -143,14 +148,19 @@ public final class HostLoop<M extends HostedMember> {
         queue.collect(nowNs);
         while (queue.firstDueNs() <= nowNs && nowNs < endNs) {
             window.onVisit(nowNs - queue.firstDueNs());
-            final M member = membersByVisits.get(queue.removeFirst()); // null unless it is added
-            if (member != null && member.visits().begin(nowNs)) {
+            final Visits first = queue.removeFirst();
+            int inRow = 0;
+            do {
+                final M member = membersByVisits.get(first); // null unless it is added
+                if (member == null || !member.visits().begin(nowNs)) {
+                    break;
+                }
                 if (!visitor.test(member)) {
                     return LOOP_IS_GONE;
                 }
                 work++;
                 nowNs = clock.getAsLong();
-            }
+            } while (++inRow < MAX_VISITS_IN_ROW && nowNs < endNs && first.dueNs() <= nowNs);
         }
         return work;
     }
