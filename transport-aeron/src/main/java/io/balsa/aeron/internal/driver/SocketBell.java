@@ -87,7 +87,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
                 return 0;
             }
 
-            /**
+            /*
              * Returns the interval. It also makes the next wait return at once, and later ones end in time for the
              * repeat.
              */
