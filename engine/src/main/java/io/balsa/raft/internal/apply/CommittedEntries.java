@@ -30,7 +30,7 @@ final class CommittedEntries {
     /** Moves the cursor to {@code index}. Returns false if the copy lacks that entry. The cursor is then invalid. */
     boolean goTo(long index) {
         at = (int) (index - firstIndex);
-        return at >= 0 && at < count;
+        return index >= firstIndex && index - firstIndex < count;
     }
 
     /**
