@@ -43,7 +43,7 @@ public final class Configurations {
      * returns the oldest.
      */
     public Configuration at(long index) {
-        return entries.get(placeOf(index)).configuration;
+        return entries.get(positionOf(index)).configuration;
     }
 
     /**
@@ -51,7 +51,7 @@ public final class Configurations {
      * oldest, so the result may exceed {@code index}.
      */
     public long indexAt(long index) {
-        return entries.get(placeOf(index)).index;
+        return entries.get(positionOf(index)).index;
     }
 
     /**
@@ -60,7 +60,7 @@ public final class Configurations {
      * one always counts as committed.
      */
     public long committedIndex(long commitIndex) {
-        return entries.get(Math.max(placeOf(commitIndex), entries.size() - 2)).index;
+        return entries.get(Math.max(positionOf(commitIndex), entries.size() - 2)).index;
     }
 
     /** Returns whether any configuration lists {@code storeId} for {@code server}. */
@@ -106,7 +106,7 @@ public final class Configurations {
      * Returns the position in {@code entries} of the last configuration at or before {@code index}, or 0 if there is
      * none.
      */
-    private int placeOf(long index) {
+    private int positionOf(long index) {
         int i = entries.size() - 1;
         while (i > 0 && entries.get(i).index > index) {
             i--;

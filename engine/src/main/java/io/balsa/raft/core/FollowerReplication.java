@@ -44,7 +44,7 @@ final class FollowerReplication {
         newestRound = Math.max(newestRound, round);
         int held = 0;
         if (prevLogIndex < log.baseIndex()) {
-            held = covered(prevLogIndex, entries);
+            held = countCompacted(prevLogIndex, entries);
         } else if (!log.holds(prevLogIndex, prevLogTerm)) {
             return false; // step 2
         }
@@ -74,7 +74,7 @@ final class FollowerReplication {
      * Returns how many of {@code entries} lie at or before the log's base. They were committed, so every leader has
      * them (Leader Completeness, §5.4.3). Only the term of the base is left to compare, and it must be equal.
      */
-    private int covered(long prevLogIndex, EntryBatch entries) {
+    private int countCompacted(long prevLogIndex, EntryBatch entries) {
         final long base = log.baseIndex();
         final int covered = (int) Math.min(base - prevLogIndex, entries.count());
         if (prevLogIndex + covered == base && entries.termAt(covered - 1) != log.termAt(base)) {

@@ -57,7 +57,7 @@ final class Group {
     /** Puts the configuration that was appended at {@code index} into force. */
     void append(long index, Configuration configuration) {
         configurations.append(index, configuration);
-        change();
+        adoptNewest();
     }
 
     /**
@@ -68,7 +68,7 @@ final class Group {
         if (configurations.newestIndex() >= index) {
             configurations.truncateFrom(index);
             wasNamed = false;
-            change();
+            adoptNewest();
         }
     }
 
@@ -87,7 +87,7 @@ final class Group {
         wasNamed &= !isNamingOpen();
         configurations.resetTo(index, configuration);
         if (!isThatOfTheFounders) {
-            change();
+            adoptNewest();
         }
     }
 
@@ -95,7 +95,7 @@ final class Group {
      * Puts the newest configuration into force, and reports it to {@link Effects}. It also withdraws a notice of
      * removal, except after a second founding, and renews {@code promise} for the new lease.
      */
-    private void change() {
+    private void adoptNewest() {
         removed = secondFounding;
         recompute();
         promise.make(leaseNs); // the next answer may echo a round that was heard under a shorter lease

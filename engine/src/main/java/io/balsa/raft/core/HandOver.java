@@ -26,7 +26,7 @@ final class HandOver {
     /** The row of the successor. */
     private int target;
     /** Whether this leader chooses {@code target}, and may choose again while it waits. */
-    private boolean isAnybody;
+    private boolean choosesTarget;
     private long begunNs;
     /** What was committed when the hand-over began. */
     private long neededIndex;
@@ -60,10 +60,10 @@ final class HandOver {
      */
     boolean begin(int server, long nowNs) {
         if (step == Step.NONE) {
-            isAnybody = server == RaftState.NOBODY;
+            choosesTarget = server == RaftState.NOBODY;
             begunNs = nowNs;
             neededIndex = state.commitIndex;
-            target = isAnybody ? best(nowNs) : rows.rowOf(server);
+            target = choosesTarget ? bestSuccessorRow(nowNs) : rows.rowOf(server);
             if (target < 0 || !mayLead(target)) {
                 return false;
             }
@@ -78,7 +78,7 @@ final class HandOver {
      * timeout, or -1. A shorter time would leave nobody after a pause of the leader. Voters that can serve come first,
      * and then the longest log.
      */
-    private int best(long nowNs) {
+    private int bestSuccessorRow(long nowNs) {
         int best = -1;
         for (long rest = electorate.others(); rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
@@ -137,8 +137,8 @@ final class HandOver {
             step = Step.NONE;
             return;
         }
-        if (step == Step.WAITING && isAnybody && !canServe(target)) {
-            final int other = best(nowNs);
+        if (step == Step.WAITING && choosesTarget && !canServe(target)) {
+            final int other = bestSuccessorRow(nowNs);
             target = other >= 0 && canServe(other) ? other : target;
         }
         catchUp.follow(target, nowNs);

@@ -11,7 +11,7 @@ package io.balsa.raft.core;
  */
 final class LeaderReplication {
     /** One follower gets at most this many messages of entries in a cycle, which bounds the wait of the others. */
-    private static final int MESSAGES_PER_CYCLE = 32;
+    private static final int MAX_MESSAGES_PER_CYCLE = 32;
 
     private final RaftState state;
     private final LogTerms log;
@@ -164,7 +164,7 @@ final class LeaderReplication {
      * sends an empty message when an answer is overdue, or the follower waits for the commit index.
      */
     private void stream(int row, long round, long nowNs) {
-        for (int i = 0; i < MESSAGES_PER_CYCLE && peers.nextIndex[row] <= lastToStream(); i++) {
+        for (int i = 0; i < MAX_MESSAGES_PER_CYCLE && peers.nextIndex[row] <= lastToStream(); i++) {
             final long last = send(row, round, lastToStream());
             if (last == Effects.NOT_CONNECTED) {
                 peers.probeFrom(row, peers.matchIndex[row] + 1, nowNs - silenceNs);

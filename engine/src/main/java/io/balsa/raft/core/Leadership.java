@@ -77,11 +77,11 @@ final class Leadership {
             effects.quorumLost(nowNs);
             return true;
         }
-        return ownDisk.asksForAnotherLeader(nowNs) || isOverdue(nowNs);
+        return ownDisk.asksForAnotherLeader(nowNs) || isRemovalOverdue(nowNs);
     }
 
     /** Returns whether this leader found its removal committed at least two election timeouts ago. */
-    private boolean isOverdue(long nowNs) {
+    private boolean isRemovalOverdue(long nowNs) {
         return removedNs != 0 && nowNs - removedNs >= 2 * settings.electionTimeoutNs();
     }
 
@@ -205,7 +205,7 @@ final class Leadership {
      * that answers with {@code voter} false counts toward no majority.
      */
     void onAppendSuccess(int row, long round, long matchIndex, long verifiedIndex, boolean voter, long nowNs) {
-        final boolean countsAgain = onStanding(row, voter, verifiedIndex, nowNs);
+        final boolean countsAgain = recordVoterStatus(row, voter, verifiedIndex, nowNs);
         rounds.onEcho(row, round);
         lease.onSuccess(row, round, matchIndex);
         if (replication.onSuccess(row, matchIndex, verifiedIndex, nowNs) || countsAgain) {
@@ -219,7 +219,7 @@ final class Leadership {
      */
     void onAppendRejection(int row, long round, long prevLogIndex, long lastLogIndex, TermRuns runs, boolean voter,
                            long nowNs) {
-        onStanding(row, voter, lastLogIndex, nowNs);
+        recordVoterStatus(row, voter, lastLogIndex, nowNs);
         rounds.onEcho(row, round); // it refused an index, not the leader
         replication.onRejection(row, prevLogIndex, lastLogIndex, runs, nowNs);
     }
@@ -228,7 +228,7 @@ final class Leadership {
      * Records whether the peer in {@code row} is a voter. Returns true if it counts now and did not before. A
      * non-voter's match index is reset if {@code lastLogIndex} is below it.
      */
-    private boolean onStanding(int row, boolean voter, long lastLogIndex, long nowNs) {
+    private boolean recordVoterStatus(int row, boolean voter, long lastLogIndex, long nowNs) {
         if (voter) {
             return replication.onVoter(row);
         }
