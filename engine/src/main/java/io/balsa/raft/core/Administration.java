@@ -23,7 +23,8 @@ public final class Administration {
 
     /**
      * Starts a membership change by appending a configuration. This leader, or a later one, appends the remaining steps
-     * by itself, and {@link Effects#configured} reports each of them.
+     * by itself, and {@link Effects#configured} reports each of them. Throws {@code SafetyViolation} if {@code wanted}
+     * is joint, or alters the present voters directly.
      *
      * @param wanted must have the voters of the newest configuration; {@link Configuration#next} lists the future
      *     voters
@@ -62,14 +63,20 @@ public final class Administration {
         }
     }
 
-    /** Tells a leader that its host has delayed its heartbeat by {@code lateNs}. Does nothing in other roles. */
+    /**
+     * Keeps CheckQuorum from counting {@code lateNs}, by which the host has delayed this leader's heartbeat, as silence
+     * of the followers. It does nothing in other roles.
+     */
     public void onLateHeartbeat(long lateNs) {
         if (state.is(Role.LEADER)) {
             leadership.onLateHeartbeat(lateNs);
         }
     }
 
-    /** Returns whether this server leads, and a majority has heard it since one round trip before {@code sinceNs}. */
+    /**
+     * Returns whether this server leads, and a majority has answered a message that was sent no earlier than
+     * {@code sinceNs} minus the followers' longest round trip.
+     */
     public boolean isHeardSince(long sinceNs) {
         return state.is(Role.LEADER) && leadership.isHeardSince(sinceNs);
     }

@@ -79,7 +79,7 @@ public final class Belonging {
 
     /**
      * Returns whether the storage must record that this directory's naming is committed: a crash loses the commit
-     * index.
+     * index. It stays true after {@code onNamingKept(true)}, until another storage id is listed for this server.
      */
     public boolean isNamingToBeKept() {
         return group.isNamingToBeKept();
@@ -98,7 +98,10 @@ public final class Belonging {
         group.onFoundedAlone();
     }
 
-    /** Returns whether this founding has listed another server's storage id, or a compaction may hide that. */
+    /**
+     * Returns whether a configuration that is held lists another server's storage id. It is also true once the first
+     * configuration was compacted away, unless {@code onFoundedAlone} was called.
+     */
     public boolean mayHaveGrown() {
         return group.mayHaveGrown();
     }
@@ -134,7 +137,8 @@ public final class Belonging {
     }
 
     /**
-     * Records the voters in the configuration of the member {@code from}. Call it before {@link RaftCore#onMember}.
+     * Records the voters in the configuration of the member {@code from}. Call it before {@link RaftCore#onMember}. An
+     * unsafe recovery uses these voters. A member without a row is ignored.
      *
      * @param voterRows the bit mask of the voters that have a row in {@link Rows}
      * @param andStrangers whether there are also voters without a row

@@ -3,10 +3,10 @@ package io.balsa.raft.core;
 import java.util.Arrays;
 
 /**
- * Decides whether a follower keeps pace with the leader. It catches up in rounds, each of which lasts until it holds
- * what the log held when the round began. It is close if the last one was shorter than an election timeout, and ended
- * at most one ago (thesis §4.2.1): whatever depends on it then waits no longer than that. A <em>row</em> is a
- * follower's index in the tables of {@code Rows}.
+ * Decides whether a follower keeps pace with the leader. The follower catches up in rounds, each of which lasts until
+ * it holds what the log held when the round began. It is <em>close</em> if a round that was shorter than an election
+ * timeout ended at most one timeout ago (thesis §4.2.1), so whatever depends on it should wait no longer than that. A
+ * <em>row</em> is a follower's index in the tables of {@code Rows}.
  */
 final class CatchUp implements Rows.Table {
     private final LogTerms log;

@@ -43,11 +43,15 @@ final class Commitment {
         }
     }
 
-    /** Commits up to the last entry of an installed snapshot (Figure 13, receiver step 8). */
+    /**
+     * Commits up to the last entry of an installed snapshot (Figure 13, receiver step 8). That entry must lie above the
+     * commit index.
+     */
     void advanceToSnapshot(long lastIncludedIndex) {
         commit(lastIncludedIndex);
     }
 
+    /** Raises the commit index to {@code index}, which must be above it, and reports that to {@code effects}. */
     private void commit(long index) {
         state.commitTo(index);
         effects.commitTo(index);

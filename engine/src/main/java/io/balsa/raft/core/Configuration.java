@@ -33,7 +33,7 @@ public interface Configuration {
         return 0;
     }
 
-    /** Returns this server's priority: a leader hands over to a voter with a higher one. */
+    /** Returns the priority of {@code server}, by default 0. A leader hands over to a voter with a higher one. */
     default int priorityOf(int server) {
         return 0;
     }

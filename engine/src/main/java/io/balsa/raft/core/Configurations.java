@@ -96,7 +96,8 @@ public final class Configurations {
     }
 
     /**
-     * Returns whether the first configuration is still here: only that of a founding or a restore lists no storage id.
+     * Returns whether the oldest configuration that is held lists no storage id. Only the first configuration of a
+     * founding or a restore lists none.
      */
     boolean beginWithFounders() {
         return !namesStoreBeside(entries.getFirst().configuration, RaftState.NOBODY);
@@ -139,7 +140,10 @@ public final class Configurations {
         return false;
     }
 
-    /** Adds a recovered or newly appended configuration. Its {@code index} must exceed {@link #newestIndex}. */
+    /**
+     * Adds a recovered or newly appended configuration. Throws {@code SafetyViolation} unless {@code index} exceeds
+     * {@code newestIndex()}.
+     */
     public void append(long index, Configuration configuration) {
         if (index <= newest.index) {
             throw new SafetyViolation("a configuration at index " + index + " after that at " + newest.index);

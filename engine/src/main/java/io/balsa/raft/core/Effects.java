@@ -36,12 +36,12 @@ public interface Effects {
     /** Appends a no-op, which opens this leader's term or follows a failed leadership transfer. */
     void appendNoOp(long index, long term);
 
-    /** Returns whether the log has room for a no-op now. */
+    /** Returns whether the log has room for a no-op now. The default returns true. */
     default boolean mayAppendNoOp() {
         return true;
     }
 
-    /** Returns whether the log has room for {@code configuration} now. */
+    /** Returns whether the log has room for {@code configuration} now. The default returns true. */
     default boolean mayAppend(Configuration configuration) {
         return true;
     }
@@ -66,6 +66,7 @@ public interface Effects {
     /** Discards the whole log, which goes on after the durable snapshot that ends at {@code (index, term)}. */
     void resetLog(long index, long term);
 
+    /** Sends a RequestVote RPC. With {@code preVote}, it only asks whether {@code to} would vote in {@code term}. */
     void sendRequestVote(int to, long term, long lastLogIndex, long lastLogTerm, boolean preVote);
 
     /**
@@ -85,6 +86,7 @@ public interface Effects {
 
     /**
      * Returns whether the state machine has applied up to {@code index}, and the callers of those entries are answered.
+     * The default returns true.
      */
     default boolean hasApplied(long index) {
         return true;
@@ -106,6 +108,7 @@ public interface Effects {
 
     /**
      * Returns whether the transport still holds messages of {@link #sendAppendEntries}, and repairs their loss itself.
+     * The default returns false.
      */
     default boolean isDelivering(int to) {
         return false;

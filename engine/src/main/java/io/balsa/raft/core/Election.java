@@ -18,16 +18,20 @@ final class Election implements Rows.Table {
 
     private long deadlineNs;
     private long heardFromLeaderNs;
+    /** The term of the latest {@code requestVotes}; 0 before the first, and after {@code end}. */
     private long candidacyTerm;
     /** The mask of the servers that have granted a vote in {@code candidacyTerm}. */
     private long grantedRows;
+    /** The term of the latest {@code requestPreVotes}; 0 once a leader is heard or the election has ended. */
     private long askedTerm;
     /** The mask of the servers that have granted a pre-vote for {@code askedTerm}. */
     private long agreedRows;
+    /** When this cycle began. {@code cycleTerm} and {@code cycleVote} are the term and the vote at that time. */
     private long cycleNs;
     private long cycleTerm;
     private int cycleVote;
 
+    /** Starts the election timer. No leader counts as alive until one is heard. */
     Election(RaftState state, LogTerms log, Rows rows, Electorate electorate, Effects effects,
              RandomGenerator random, Settings settings, long nowNs) {
         this.state = state;
@@ -65,7 +69,7 @@ final class Election implements Rows.Table {
         beginCycle(nowNs);
     }
 
-    /** Returns whether this cycle has forced a new term or vote. */
+    /** Returns whether the term or the vote has changed in this cycle, which forces them to disk. */
     boolean hasForced() {
         return state.currentTerm != cycleTerm || state.votedFor != cycleVote;
     }
@@ -156,7 +160,10 @@ final class Election implements Rows.Table {
         }
     }
 
-    /** Counts the pre-vote of {@code from}, once. Returns whether a majority has now granted pre-votes. */
+    /**
+     * Counts the pre-vote of {@code from}, once. Returns whether a majority has now granted pre-votes. The caller must
+     * check the term of the pre-vote.
+     */
     boolean countPreVote(int from) {
         agreedRows |= bitOf(from);
         return isPreWon();

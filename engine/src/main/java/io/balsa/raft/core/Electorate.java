@@ -58,9 +58,11 @@ final class Electorate {
         return joint ? Math.min(byVoters, outgoing.reached(values, counts, own)) : byVoters;
     }
 
+    /** One set of voters, old or new. {@code rows} lists its peers, and {@code mask} may also hold {@code SELF}. */
     private static final class VoterSet {
         private final long mask;
         private final int[] rows;
+        /** Scratch space for {@code reached}, with one slot for each voter. */
         private final long[] sorted;
 
         private VoterSet(long mask) {
@@ -74,6 +76,7 @@ final class Electorate {
             }
         }
 
+        /** Returns whether the mask {@code those} holds more than half of this set. */
         private boolean isMajority(long those) {
             return Long.bitCount(mask & those) > sorted.length / 2;
         }

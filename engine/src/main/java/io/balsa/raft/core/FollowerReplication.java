@@ -15,6 +15,7 @@ final class FollowerReplication {
     private long acknowledgedIndex;
     /** The highest round that this leader has sent. Answers echo it, so that the leader can confirm reads. */
     private long newestRound;
+    /** Whether a snapshot, or an accepted message without new entries, has yet to be answered. */
     private boolean answerIsOwed;
 
     FollowerReplication(RaftState state, LogTerms log, Group group, Effects effects) {
@@ -24,7 +25,10 @@ final class FollowerReplication {
         this.effects = effects;
     }
 
-    /** Forgets what was verified and acknowledged, since that held only for the previous leader's log. */
+    /**
+     * Forgets what was verified and acknowledged, the newest round and any answer that is owed. They held only for the
+     * previous leader.
+     */
     void resetForNewLeader() {
         verifiedIndex = 0;
         acknowledgedIndex = 0;
@@ -72,7 +76,8 @@ final class FollowerReplication {
 
     /**
      * Returns how many of {@code entries} lie at or before the log's base. They were committed, so every leader has
-     * them (Leader Completeness, §5.4.3). Only the term of the base is left to compare, and it must be equal.
+     * them (Leader Completeness, §5.4.3). Only the term of the base is left to compare. Throws {@code SafetyViolation}
+     * if {@code entries} has another term there.
      */
     private int countCompacted(long prevLogIndex, EntryBatch entries) {
         final long base = log.baseIndex();
@@ -88,7 +93,8 @@ final class FollowerReplication {
     /**
      * Adopts a complete, durable snapshot (Figure 13, receiver steps 6 to 8). The log is discarded unless it holds the
      * snapshot's last entry. Whatever the result, {@code verifiedIndex} then covers the snapshot, and the leader is
-     * owed an answer.
+     * owed an answer. The caller advances the commit index. Throws {@code SafetyViolation} if a leader would have to
+     * discard its log.
      *
      * @param configuration the snapshot's configuration, from the entry at {@code configurationIndex}
      * @return false if the snapshot ends at or before the commit index; the log is then unchanged

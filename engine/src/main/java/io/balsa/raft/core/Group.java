@@ -21,6 +21,7 @@ final class Group {
     /** The mask of the peers that the newest configuration lists. */
     private long memberRows;
     private boolean settled;
+    /** Whether a notice of {@code onRemoved} holds, or this is a second founding. */
     private boolean removed;
     private boolean secondFounding;
     private boolean foundedAlone;
@@ -135,7 +136,10 @@ final class Group {
         return those;
     }
 
-    /** Returns the row of {@code server}, and assigns one if it has none. If all are in use, that evicts a stranger. */
+    /**
+     * Returns the row of {@code server}, and assigns one if it has none. If all are in use, it evicts a peer for which
+     * {@code isStranger} holds, and throws if there is none.
+     */
     private int rowOf(int server) {
         final int row = rows.rowOf(server);
         return row >= 0 ? row : rows.give(server, this::isStranger);
@@ -169,7 +173,7 @@ final class Group {
         return preferredRows;
     }
 
-    /** Returns whether the newest configuration is the last step of its change. */
+    /** Returns whether the newest configuration, committed or not, lists neither future nor outgoing voters. */
     boolean isSettled() {
         return settled;
     }
@@ -225,7 +229,10 @@ final class Group {
         return removed;
     }
 
-    /** Notes that this directory founded a group that already existed. That is final: the logs share no history. */
+    /**
+     * Notes that this directory founded a group that already existed. That is final: the logs share no history. From
+     * here on, this server counts as removed.
+     */
     void onSecondFounding() {
         secondFounding = true;
         removed = true;
@@ -240,7 +247,10 @@ final class Group {
         return wasNamed;
     }
 
-    /** Returns whether the entry that lists this directory's storage id in place of another may still be truncated. */
+    /**
+     * Returns whether the entry that lists this directory's storage id in place of another may still be truncated. It
+     * is false while {@code isNamingKept}.
+     */
     boolean isNamingOpen() {
         return !isNamingKept && isNamingOpenAt(state.commitIndex);
     }
@@ -254,7 +264,11 @@ final class Group {
             && !configurations.at(configurations.committedIndex(commitIndex)).isStoreOf(state.selfId, storeId);
     }
 
-    /** Returns whether the storage must record that the naming is committed, since a crash loses the commit index. */
+    /**
+     * Returns whether the storage must record that the naming is committed, since a crash loses the commit index. It is
+     * true if only the commit index shows that this directory has replaced another, and stays true while
+     * {@code isNamingKept}.
+     */
     boolean isNamingToBeKept() {
         return isNamingKept || (isNamingOpenAt(0) && !isNamingOpenAt(state.commitIndex));
     }
@@ -272,7 +286,10 @@ final class Group {
         foundedAlone = true;
     }
 
-    /** Returns whether this founding has listed another server's storage id, or a compaction may hide that. */
+    /**
+     * Returns whether a configuration that is held lists another server's storage id. It is also true once the first
+     * configuration was compacted away, unless {@code foundedAlone}.
+     */
     boolean mayHaveGrown() {
         return configurations.nameStoreBeside(state.selfId) || !(foundedAlone || configurations.beginWithFounders());
     }

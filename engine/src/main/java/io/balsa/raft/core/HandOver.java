@@ -8,6 +8,10 @@ package io.balsa.raft.core;
  * the tables of {@code Rows}.
  */
 final class HandOver {
+    /**
+     * The phases of a transfer. While {@code WAITING} for the successor to keep pace, the leader accepts commands. It
+     * refuses them while {@code DRAINING} the log, and after TimeoutNow was {@code SENT}.
+     */
     private enum Step {
         NONE, WAITING, DRAINING, SENT
     }
@@ -30,7 +34,9 @@ final class HandOver {
     private long begunNs;
     /** What was committed when the hand-over began. */
     private long neededIndex;
+    /** When the present step times out, which abandons the transfer. */
     private long deadlineNs;
+    /** When TimeoutNow is next sent. */
     private long repeatNs;
 
     HandOver(RaftState state, LogTerms log, Rows rows, Peers peers, Electorate electorate, CatchUp catchUp,
@@ -53,7 +59,8 @@ final class HandOver {
     }
 
     /**
-     * Starts a transfer, unless one is under way.
+     * Starts a transfer, unless one is under way. If one is, the result is true for its successor and for
+     * {@code NOBODY}.
      *
      * @param server the id of the successor, or {@link RaftState#NOBODY} to choose the best voter
      * @return false if there is no such voter, or a transfer to another one is under way

@@ -31,7 +31,12 @@ final class Invariants {
         assert hold();
     }
 
-    /** Asserts all invariants, and saves the state for the next check. Returns true, for use in an assertion. */
+    /**
+     * Asserts the invariants, and saves the state for the next check. The commit index lies within the log, the
+     * persisted index is at most the last index, and no entry has a future term. The term and the commit index never
+     * fall, and a vote stands for its whole term. A candidate or leader has voted for itself. A leader is its own
+     * {@code leaderId}, and satisfies {@code rowsHold}. Returns true, for use in an assertion.
+     */
     private boolean hold() {
         assert state.commitIndex <= log.lastIndex() : "what is committed is in the log";
         assert log.baseIndex() <= state.commitIndex : "a snapshot stands for nothing but what is committed";
@@ -51,7 +56,10 @@ final class Invariants {
         return true;
     }
 
-    /** Asserts the bounds of each peer's {@code nextIndex}. Returns true, for use in an assertion. */
+    /**
+     * Asserts that each peer's {@code nextIndex}, unless it is still 0, is above {@code matchIndex} and at most one
+     * past the log. Returns true, for use in an assertion.
+     */
     private boolean rowsHold() {
         for (int row = 0; row < peers.count(); row++) {
             assert peers.nextIndex[row] == 0 || peers.matchIndex[row] < peers.nextIndex[row]

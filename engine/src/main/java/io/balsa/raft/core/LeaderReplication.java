@@ -20,7 +20,9 @@ final class LeaderReplication {
     private final Group group;
     private final Effects effects;
     private final long heartbeatNs;
+    /** How long the leader waits, round trip aside, before it probes again or follows up on entries. */
     private final long resendNs;
+    /** Two heartbeat intervals. */
     private final long silenceNs;
     private long streamLimit = Long.MAX_VALUE;
 
@@ -40,7 +42,7 @@ final class LeaderReplication {
     /**
      * Sends each follower what it lacks, and a heartbeat when one is due or a round is wanted: new entries are answered
      * only once they are durable, a heartbeat at once. A follower whose next entry was compacted away gets a snapshot,
-     * and a stalled one gets no entries.
+     * and a stalled one gets no entries. The row of a newly added follower is initialized first.
      */
     void replicate(long round, boolean roundIsWanted, long nowNs) {
         for (int row = 0; row < peers.count(); row++) {
@@ -73,6 +75,7 @@ final class LeaderReplication {
         streamLimit = index;
     }
 
+    /** Returns the log's last index, capped at {@code streamLimit}. */
     private long lastToStream() {
         return Math.min(log.lastIndex(), streamLimit);
     }
@@ -101,7 +104,8 @@ final class LeaderReplication {
 
     /**
      * Returns when the follower is next due a message other than a heartbeat, or {@code Long.MAX_VALUE} if no timer is
-     * needed.
+     * needed. The result is at least a quarter of a round trip after {@code nowNs}, which paces retries under back
+     * pressure. A stalled follower needs no timer, nor does a silent one that needs a snapshot.
      */
     private long entriesDueNs(int row, long nowNs) {
         // Room in the transport or the window comes with a message, which wakes the node sooner than this.
@@ -237,7 +241,8 @@ final class LeaderReplication {
 
     /**
      * Sends a heartbeat, and to a non-voter also its readmission once that is due. The heartbeat's {@code prevLogIndex}
-     * is {@code matchIndex}, or 0 if that entry was compacted away, so entries in flight cannot cause a rejection.
+     * is {@code matchIndex}, or 0 if that entry was compacted away, so entries in flight cannot cause a rejection. The
+     * readmission is due once a majority stores both the follower's {@code lossIndex} and the newest configuration.
      */
     private void heartbeat(int row, long round, long nowNs) {
         final long prevLogIndex = heartbeatIndex(row);
@@ -261,7 +266,9 @@ final class LeaderReplication {
     /**
      * Records a follower's acknowledgement, and starts streaming if it answers the probe. Returns whether
      * {@code matchIndex} has advanced. Throws {@code SafetyViolation} if {@code verifiedIndex}, up to which the
-     * follower's log matches whether durable or not, is below {@code matchIndex} or beyond this log.
+     * follower's log matches whether durable or not, is below {@code matchIndex} or beyond this log. Every valid answer
+     * updates {@code heardNs}. One that only advances {@code matchIndex} to just before the probe brings the next probe
+     * forward.
      */
     boolean onSuccess(int row, long matchIndex, long verifiedIndex, long nowNs) {
         if (matchIndex > verifiedIndex || verifiedIndex > log.lastIndex()) {

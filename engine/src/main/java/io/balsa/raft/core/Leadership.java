@@ -87,7 +87,8 @@ final class Leadership {
 
     /**
      * Ends a cycle: advances membership changes and leadership transfers, replicates, and confirms reads. It starts a
-     * transfer by itself once this leader's removal is committed, or a voter of higher priority is due.
+     * transfer by itself once this leader's removal is committed, or a voter of higher priority is due. After a failed
+     * transfer it may append a no-op to regain the lease.
      */
     void onTime(long nowNs) {
         reconfiguration.onTime(nowNs);
@@ -118,6 +119,10 @@ final class Leadership {
         return reconfiguration.waitsForRoom() ? nowNs : replication.dueNs(nowNs);
     }
 
+    /**
+     * Keeps CheckQuorum from counting {@code lateNs}, the delay of this leader's heartbeat, as silence of the
+     * followers.
+     */
     void onLateHeartbeat(long lateNs) {
         rounds.onLateHeartbeat(lateNs);
     }
@@ -127,7 +132,10 @@ final class Leadership {
         replication.hastenHeartbeats();
     }
 
-    /** Returns whether a majority has heard this leader since one round trip before {@code sinceNs}. */
+    /**
+     * Returns whether a majority has echoed a round that began no earlier than {@code sinceNs} minus the followers'
+     * longest round trip.
+     */
     boolean isHeardSince(long sinceNs) {
         return rounds.isEchoedSince(sinceNs);
     }
@@ -148,7 +156,10 @@ final class Leadership {
         return handOver.begin(server, nowNs);
     }
 
-    /** Returns whether this leader takes no commands, since another one is about to lead. */
+    /**
+     * Returns whether this leader refuses commands, because its own removal is committed, or a transfer drains the log
+     * or has sent TimeoutNow.
+     */
     boolean isLeaving() {
         return removedNs != 0 || handOver.isDraining();
     }
@@ -173,12 +184,18 @@ final class Leadership {
         reconfiguration.onOtherDirectory(row);
     }
 
-    /** Returns whether this leader may append a configuration now. */
+    /**
+     * Returns whether a membership change may start: the newest configuration and an entry of this term are committed,
+     * and no joint phase is under way.
+     */
     boolean mayChange() {
         return reconfiguration.isPossible();
     }
 
-    /** Tells {@link Priorities} that this server, as a follower, has heard its leader. */
+    /**
+     * Tells {@link Priorities} that this server, as a follower, has heard its leader. In time, that resets the back-off
+     * for handing over to that leader.
+     */
     void onLeaderHeard(long nowNs) {
         priorities.onLeaderHeard(nowNs);
     }

@@ -11,6 +11,7 @@ import java.util.Arrays;
  * messages by the time of its start.
  */
 final class Lease implements Rows.Table {
+    /** Stands for no lease as a result of {@code endNs}, and for no echo in {@code promised}. */
     static final long NONE = Long.MIN_VALUE;
 
     private final RaftState state;
@@ -60,7 +61,8 @@ final class Lease implements Rows.Table {
     /**
      * Counts a follower's echo of {@code round} toward the lease, if the follower knows the lease's length. For that,
      * {@code matchIndex} must cover the newest configuration and an entry of this term: until then the follower's log
-     * may end with a configuration of a deposed leader.
+     * may end with a configuration of a deposed leader. The first call under a new configuration discards the earlier
+     * echoes of all followers. A round that has not begun is ignored, and nothing happens if leases are off.
      */
     void onSuccess(int row, long round, long matchIndex) {
         if (group.leaseNs() == 0) {
@@ -84,9 +86,9 @@ final class Lease implements Rows.Table {
     }
 
     /**
-     * Appends a no-op after a failed hand-over, unless another entry has followed. The server that was called campaigns
-     * only with the log of that moment, so it cannot win once a later entry is committed. It does nothing if leases are
-     * off or the log lacks room.
+     * Appends a no-op after a failed hand-over, unless another entry has followed. The server that was sent TimeoutNow
+     * campaigns only with the log of that moment, so it cannot win once a later entry is committed. It does nothing if
+     * leases are off or the log lacks room.
      */
     void recover() {
         if (calledIndex == log.lastIndex() && group.leaseNs() > 0 && effects.mayAppendNoOp()) {

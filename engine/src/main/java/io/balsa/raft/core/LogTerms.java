@@ -21,6 +21,7 @@ import java.util.Arrays;
  * </pre>
  */
 public final class LogTerms {
+    /** The first index of each run. Only the first {@code runs} slots are in use, as in {@code runTerm}. */
     private long[] runFirst = new long[16];
     private long[] runTerm = new long[16];
     private int runs = 1;
@@ -65,15 +66,17 @@ public final class LogTerms {
         return !leadsThere;
     }
 
+    /** Returns the index of the last entry, or of the base if no entry is held. */
     long lastIndex() {
         return lastIndex;
     }
 
+    /** Returns the term of the last entry, or of the base if no entry is held. */
     long lastTerm() {
         return runTerm[runs - 1];
     }
 
-    /** Returns the entry before the first one held; 0 while the log is whole. */
+    /** Returns the index before the first entry that is held; 0 if nothing was compacted away. */
     long baseIndex() {
         return runFirst[0];
     }
@@ -86,7 +89,7 @@ public final class LogTerms {
         return persistedIndex;
     }
 
-    /** Returns whether the log has this entry, or begins right after it. */
+    /** Returns whether the entry at {@code index}, which may be the base, has {@code term}; false outside the log. */
     public boolean holds(long index, long term) {
         return index >= baseIndex() && index <= lastIndex && termAt(index) == term;
     }
@@ -146,7 +149,10 @@ public final class LogTerms {
         }
     }
 
-    /** Discards all entries, and makes {@code (index, term)}, the last entry of a durable snapshot, the base. */
+    /**
+     * Discards all entries, and makes {@code (index, term)}, the last entry of a durable snapshot, the base.
+     * {@code persistedIndex} becomes {@code index}.
+     */
     void resetTo(long index, long term) {
         runs = 1;
         runFirst[0] = index;
@@ -172,7 +178,7 @@ public final class LogTerms {
 
     /**
      * Returns a reused view of the newest runs up to {@code index}, at most {@code limit} of them. A base above 0
-     * counts as a run.
+     * counts as a run. The view lists them oldest first, and is empty if {@code index} is 0 or below the base.
      */
     TermRuns newestRuns(long index, int limit) {
         final int oldest = baseIndex() == 0 ? 1 : 0;
@@ -209,6 +215,7 @@ public final class LogTerms {
         return Math.max(0, Math.min(end, lastIndex));
     }
 
+    /** Returns the index of the last entry of {@code run}. */
     private long lastOf(int run) {
         return run == runs - 1 ? lastIndex : runFirst[run + 1] - 1;
     }

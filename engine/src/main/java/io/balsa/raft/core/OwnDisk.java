@@ -17,7 +17,9 @@ final class OwnDisk {
     private boolean full;
     private long fullSinceNs;
     private long leadsSinceNs;
+    /** The log's persisted index at {@code movedNs}. */
     private long persistedIndex;
+    /** The start of the stall timer: when {@code poll} last found progress, or nothing left to persist. */
     private long movedNs;
     /** Whether unforced entries have used up the log's memory, as {@code fallBehind} was last told. */
     private boolean busy;
@@ -73,13 +75,15 @@ final class OwnDisk {
 
     /**
      * Returns whether this leader should step down, because its disk is stuck or full and those of a majority are not.
-     * If all disks hang, as with shared storage, leaders would only step down in turn.
+     * If all disks hang, as with shared storage, leaders would only step down in turn. It is false during the first
+     * election timeout of a leadership, and a full disk counts only once it has been full for that long.
      */
     boolean asksForAnotherLeader(long nowNs) {
         return nowNs - leadsSinceNs >= electionTimeoutNs
             && ((isStuck(nowNs) && aMajorityAdvances(nowNs)) || (isKnownToBeFull(nowNs) && aMajorityHasRoom()));
     }
 
+    /** Returns whether this server's disk has made no progress for {@code stallNs}; see {@code poll}. */
     private boolean isStuck(long nowNs) {
         return nowNs - movedNs >= stallNs;
     }
@@ -89,6 +93,7 @@ final class OwnDisk {
         return full && nowNs - fullSinceNs >= electionTimeoutNs;
     }
 
+    /** Returns whether the voting followers for which {@code advances} holds form a majority without this server. */
     private boolean aMajorityAdvances(long nowNs) {
         long advancing = 0;
         for (int row = 0; row < peers.count(); row++) {
@@ -106,6 +111,7 @@ final class OwnDisk {
         return peers.matchIndex[row] == log.lastIndex() || nowNs - peers.advancedNs[row] < stallNs / 2;
     }
 
+    /** Returns whether the voting followers whose disks are not full form a majority without this server. */
     private boolean aMajorityHasRoom() {
         long withRoom = 0;
         for (int row = 0; row < peers.count(); row++) {

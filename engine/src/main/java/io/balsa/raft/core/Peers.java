@@ -15,6 +15,7 @@ final class Peers implements Rows.Table {
     private final Rows rows;
     /** The mask of the peers that a leader replicates to: the members, and removed peers until they know of it. */
     long followerRows;
+    /** The next entry to send to the peer, or 0 until a leader initializes the row. */
     final long[] nextIndex = new long[Rows.MAX];
     final long[] matchIndex = new long[Rows.MAX];
     final boolean[] streaming = new boolean[Rows.MAX];
@@ -57,6 +58,7 @@ final class Peers implements Rows.Table {
         rows.register(this);
     }
 
+    /** Forgets all about the peer in {@code row}, which is then no follower and counts toward no majority. */
     @Override
     public void clear(int row) {
         followerRows &= ~(1L << row);
@@ -85,6 +87,7 @@ final class Peers implements Rows.Table {
         return rows.count();
     }
 
+    /** Returns whether a leader replicates to the peer in {@code row}; see {@code followerRows}. */
     boolean isFollower(int row) {
         return (followerRows >>> row & 1) != 0;
     }
@@ -127,7 +130,7 @@ final class Peers implements Rows.Table {
 
     /**
      * Initializes the row of a follower that was added after this leader's election. {@code longAgoNs} is so far back
-     * that its probe and heartbeat are due at once.
+     * that its probe and heartbeat are due at once. It leaves {@code counts} unchanged.
      */
     void meet(int row, long leaderLastIndex, long nowNs, long longAgoNs) {
         nextIndex[row] = leaderLastIndex + 1;
