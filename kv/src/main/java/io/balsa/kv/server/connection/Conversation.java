@@ -21,7 +21,7 @@ import io.balsa.raft.Reading;
  */
 final class Conversation {
     /** A longer name is cut: it stays on the heap as long as the connection, outside every budget. */
-    private static final int NAME_BYTES = 4 << 10;
+    private static final int MAX_NAME_BYTES = 4 << 10;
     private static final KvReply ELSEWHERE = KvReply.Failure.error("there is one database, 0, and this connection has "
         + "selected another one; not executed. SELECT 0 first");
 
@@ -32,8 +32,8 @@ final class Conversation {
     private boolean elsewhere;
     /** Whether {@code CLIENT REPLY OFF} is in force. */
     private boolean silent;
-    private boolean skipsNext;
-    private boolean skipsThis;
+    private boolean skipsNextReply;
+    private boolean skipsThisReply;
 
     /** Creates the default settings of a connection whose {@code id} is unique within the node. */
     Conversation(long id) {
@@ -52,9 +52,9 @@ final class Conversation {
         return profile;
     }
 
-    /** Sets the client's name, cut to {@code NAME_BYTES}. */
+    /** Sets the client's name, cut to {@code MAX_NAME_BYTES}. */
     void rename(byte[] newName) {
-        profile.name = new String(newName, 0, Math.min(newName.length, NAME_BYTES), US_ASCII);
+        profile.name = new String(newName, 0, Math.min(newName.length, MAX_NAME_BYTES), US_ASCII);
     }
 
     /**
@@ -62,10 +62,10 @@ final class Conversation {
      * must pass here once, since each call advances {@code CLIENT REPLY SKIP}.
      */
     Optional<KvReply> take(Request request) {
-        skipsThis = skipsNext;
-        skipsNext = false;
+        skipsThisReply = skipsNextReply;
+        skipsNextReply = false;
         return Optional.ofNullable(switch (request) {
-            case Request.OfConnection about -> take(about);
+            case Request.OfConnection about -> applyAndAnswer(about);
             case Request.Plain plain -> elsewhere ? ELSEWHERE : null;
             case Request.InSession inSession -> elsewhere ? ELSEWHERE : null;
             case Request.Keys keys -> elsewhere ? ELSEWHERE : null;
@@ -82,10 +82,10 @@ final class Conversation {
 
     /** Tells whether the reply to the latest request is to be sent, which {@code CLIENT REPLY} may have turned off. */
     boolean isAnswered() {
-        return !silent && !skipsThis;
+        return !silent && !skipsThisReply;
     }
 
-    private KvReply take(Request.OfConnection about) {
+    private KvReply applyAndAnswer(Request.OfConnection about) {
         return switch (about) {
             case Request.OfConnection.Id asked -> new KvReply.Int(id);
             case Request.OfConnection.Name asked ->
@@ -108,9 +108,9 @@ final class Conversation {
                 yield KvReply.Ok.OK;
             }
             case Replies replies -> {
-                skipsThis = replies == Replies.SKIP;
-                skipsNext = skipsThis && !silent;
-                silent = replies == Replies.OFF || (silent && skipsThis);
+                skipsThisReply = replies == Replies.SKIP;
+                skipsNextReply = skipsThisReply && !silent;
+                silent = replies == Replies.OFF || (silent && skipsThisReply);
                 yield KvReply.Ok.OK;
             }
             case Request.OfConnection.Reset reset -> reset();
@@ -127,7 +127,7 @@ final class Conversation {
         reads.choose(Reading.LEADER);
         elsewhere = false;
         silent = false;
-        skipsThis = false;
+        skipsThisReply = false;
         return new KvReply.Text("RESET");
     }
 }

@@ -47,7 +47,7 @@ final class OpenTransaction {
     private List<KeyRevision> watched = new ArrayList<>();
     private List<List<byte[]>> commands = new ArrayList<>();
     /** By position in the reply to EXEC: the answers that need no store, as that to PING. */
-    private SortedMap<Integer, KvReply> known = new TreeMap<>();
+    private SortedMap<Integer, KvReply> localReplies = new TreeMap<>();
     private boolean isOpen;
     /** Whether a command was refused while queueing, so that EXEC answers EXECABORT. */
     private boolean hasFailed;
@@ -114,7 +114,7 @@ final class OpenTransaction {
      */
     private Taken takeInside(Request request, List<byte[]> words) {
         return switch (request) {
-            case Step.EXEC -> execute();
+            case Step.EXEC -> endWithExec();
             case Step.DISCARD -> end();
             case Step.MULTI -> Taken.answered(KvReply.Failure.error("MULTI calls can not be nested"));
             case Step.UNWATCH -> queue(words, KvReply.Ok.OK);
@@ -144,7 +144,7 @@ final class OpenTransaction {
         if (reply == null) {
             commands.add(words);
         } else {
-            known.put(commands.size() + known.size(), reply);
+            localReplies.put(commands.size() + localReplies.size(), reply);
         }
         return Taken.answered(QUEUED);
     }
@@ -158,7 +158,7 @@ final class OpenTransaction {
         bytes += words.stream().mapToLong(word -> word.length).sum();
         wordCount += words.size();
         if (bytes > Limits.COMMAND_BYTES || wordCount > Limits.ARGUMENTS) {
-            return new KvReply.Failure(KvReply.Code.TOOLARGE, tooLong());
+            return new KvReply.Failure(KvReply.Code.TOOLARGE, tooLongMessage());
         }
         final int needed = (int) (bytes + wordCount * WORD_BYTES);
         if (needed > ReadBudget.SMALL_BYTES) {
@@ -171,7 +171,7 @@ final class OpenTransaction {
         return null;
     }
 
-    private static String tooLong() {
+    private static String tooLongMessage() {
         return "the transaction exceeds " + Limits.COMMAND_BYTES + " bytes or " + Limits.ARGUMENTS + " words; split it";
     }
 
@@ -182,14 +182,14 @@ final class OpenTransaction {
     }
 
     /** Ends the transaction, and returns it as one command for the log, or the reply that aborts it. */
-    private Taken execute() {
+    private Taken endWithExec() {
         try {
             if (hasFailed || hasLostWatch) {
                 return Taken.answered(hasFailed ? ABORTED : KvReply.Many.ABSENT); // WATCH loops retry on null
             }
             final Command command = new Transaction(watched, commands).command();
-            final SortedMap<Integer, KvReply> ofNode = known;
-            return !command.fits() ? Taken.answered(aborted(tooLong()))
+            final SortedMap<Integer, KvReply> ofNode = localReplies;
+            return !command.fits() ? Taken.answered(aborted(tooLongMessage()))
                 : new Taken(new Request.Plain(new Call.Update(command)), reply -> merged(reply, ofNode));
         } catch (CommandException e) {
             return Taken.answered(aborted(e.getMessage()));
@@ -222,7 +222,7 @@ final class OpenTransaction {
     private Taken end() {
         watched = new ArrayList<>();
         commands = new ArrayList<>();
-        known = new TreeMap<>();
+        localReplies = new TreeMap<>();
         isOpen = false;
         hasFailed = false;
         hasLostWatch = false;

@@ -52,7 +52,7 @@ final class RequestBatch {
     private final OpenTransaction transaction;
     private final List<RequestReader.RawRequest> held = new ArrayList<>();
     /** The positions of the requests whose replies {@code CLIENT REPLY} has turned off. */
-    private final BitSet unanswered = new BitSet();
+    private final BitSet suppressedReplies = new BitSet();
     /** The positions of {@code BALSA.AGE} requests, whose answer is known only after the read before them. */
     private final BitSet ages = new BitSet();
     /** A request that was read but has to begin the next batch, or null. */
@@ -249,7 +249,7 @@ final class RequestBatch {
     private boolean take(Request request) {
         final Optional<KvReply> answer = conversation.take(request);
         if (!conversation.isAnswered()) {
-            unanswered.set(slots.size());
+            suppressedReplies.set(slots.size());
         }
         if (answer.isPresent()) {
             slots.add(Slot.answered(answer.get()));
@@ -355,7 +355,7 @@ final class RequestBatch {
      * Subscribing and unsubscribing are always answered.
      */
     boolean isLastAnswered() {
-        return !unanswered.get(slots.size()) || last instanceof NodeRequest.Subscribe
+        return !suppressedReplies.get(slots.size()) || last instanceof NodeRequest.Subscribe
             || last instanceof NodeRequest.Unsubscribe;
     }
 
@@ -369,7 +369,7 @@ final class RequestBatch {
         final Slot slot = slots.get(position);
         conversation.reads().answered(slot.call, reply);
         final KvReply shown = slot.shown == null ? reply : slot.shown.apply(reply);
-        if (!unanswered.get(position)) {
+        if (!suppressedReplies.get(position)) {
             room.cover(slot.shown == null ? reply.keptBytes() : Math.max(reply.keptBytes(), shown.keptBytes()));
             writer.reply(ages.get(position) ? conversation.reads().lastAge() : shown);
         }
@@ -397,7 +397,7 @@ final class RequestBatch {
         slots.clear();
         room.written();
         hasSlowSlot = false;
-        unanswered.clear();
+        suppressedReplies.clear();
         ages.clear();
         last = null;
         permissions.answered();

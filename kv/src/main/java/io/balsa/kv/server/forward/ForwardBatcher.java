@@ -115,7 +115,7 @@ final class ForwardBatcher {
     /** Runs a sender: forwards {@code first}, and then further batches until {@code queue} is empty. */
     private void serve(Kind kind, RoundQueue queue, List<ForwardedCall> first) {
         try {
-            for (List<ForwardedCall> batch = first; !batch.isEmpty(); batch = next(queue)) {
+            for (List<ForwardedCall> batch = first; !batch.isEmpty(); batch = takeNextBatch(queue)) {
                 forward(kind.caller, batch);
             }
         } finally {
@@ -123,7 +123,7 @@ final class ForwardBatcher {
         }
     }
 
-    private synchronized List<ForwardedCall> next(RoundQueue queue) {
+    private synchronized List<ForwardedCall> takeNextBatch(RoundQueue queue) {
         return takeBatch(queue);
     }
 

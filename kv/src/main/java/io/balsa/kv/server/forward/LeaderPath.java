@@ -86,7 +86,7 @@ public final class LeaderPath {
         final Optional<HostPort> address = Forwarder.leaderAddress(known);
         if (address.isPresent() && last.filter(probe -> probe.address.equals(address.get()) && probe.fault.isEmpty()
             && nowNs - probe.atNs < PROBE_INTERVAL_NS).isEmpty()) {
-            last = Optional.of(new Probe(address.get(), nowNs, attempt(known.leaderId(), address.get(), nowNs)));
+            last = Optional.of(new Probe(address.get(), nowNs, runProbe(known.leaderId(), address.get(), nowNs)));
         }
     }
 
@@ -101,7 +101,7 @@ public final class LeaderPath {
      * that refuses for too many clients counts as reachable. The result is recorded in {@code unreachable}, and success
      * clears {@code isUnproven}.
      */
-    private Optional<Fault> attempt(int leader, HostPort address, long nowNs) {
+    private Optional<Fault> runProbe(int leader, HostPort address, long nowNs) {
         final long answerByNs = System.nanoTime() + TIMEOUT_NS;
         try (RespConnection connection = connector.open(address, answerByNs, answerByNs + TIMEOUT_NS)) {
             PeerStatus.ask(connection, leader, replica.status().clusterId(), TIMEOUT_NS);

@@ -27,7 +27,7 @@ public final class Upstream {
     private long begunNs;
     private long bytesBefore;
     /** Whether this round has asked for a receipt, which need not have arrived. */
-    private boolean hasReceipt;
+    private boolean askedForReceipt;
     private boolean probing;
     private boolean isShared;
     private boolean handshakeIsReceipt;
@@ -59,9 +59,9 @@ public final class Upstream {
         final boolean followsQuickly = nowNs - begunNs < SUCCESSION_NS;
         begunNs = nowNs;
         bytesBefore = handshakeIsReceipt ? 0 : connection.bytesReceived();
-        hasReceipt = !handshakeIsReceipt && (needsReceipt || !followsQuickly || connection.hasMuchToSend());
+        askedForReceipt = !handshakeIsReceipt && (needsReceipt || !followsQuickly || connection.hasMuchToSend());
         handshakeIsReceipt = false;
-        if (hasReceipt) {
+        if (askedForReceipt) {
             connection.requestReceipt(clock.toSystemNs(nowNs + SILENCE_NS));
         }
         connection.flush(SENDERS);
@@ -77,7 +77,7 @@ public final class Upstream {
      * has asked for a receipt or started keepalive probes. Otherwise silence may be a slow commit.
      */
     boolean provesDeadConnection(long nowNs) {
-        return isOverdue(nowNs) && (hasReceipt || probing);
+        return isOverdue(nowNs) && (askedForReceipt || probing);
     }
 
     private boolean isOverdue(long nowNs) {

@@ -40,7 +40,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     private final SocketLoop loop;
     private final ReadAhead ahead;
     private final long timeoutNs;
-    private boolean readsAhead;
+    private boolean mayReadAhead;
     /** Whether the requests behind a blocked one have used up the budget; {@code backedUpNs} says since when. */
     private boolean backedUp;
     private long backedUpNs;
@@ -178,12 +178,12 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
 
     /** Sets whether a blocked write may read the client's next requests into memory. */
     public void allowReadAhead(boolean allowed) {
-        readsAhead = allowed;
+        mayReadAhead = allowed;
     }
 
     /** Drops the requests that were read ahead, and reads no more ahead. For the thread that has the connection. */
     public void dropReadAhead() {
-        readsAhead = false;
+        mayReadAhead = false;
         ahead.clear();
     }
 
@@ -331,7 +331,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         final long unreadNs = nowNs - unreadSinceNs;
         final long checkAtNs = reportStall(nowNs);
         final long before = ahead.received();
-        if (!readsAhead || ahead.hasEnded()) {
+        if (!mayReadAhead || ahead.hasEnded()) {
             await(SelectionKey.OP_WRITE, checkAtNs);
         } else if (unreadNs < STALL_NS) {
             await(SelectionKey.OP_WRITE, unreadSinceNs + STALL_NS);

@@ -17,7 +17,7 @@ final class ReadAhead {
     /** The first chunk is small, on the heap and outside the budget, since it usually stays empty. */
     private static final int PROBE_BYTES = 1 << 10;
     /** After an overflow, {@link #fill} returns once it has discarded this many bytes. */
-    private static final int DROPPED_BYTES = 4 << 20;
+    private static final int MAX_DROPPED_BYTES = 4 << 20;
 
     private final ClientBudget.Account budget;
     /** The buffered input, oldest first. A chunk's unread bytes lie between its position and its limit. */
@@ -37,7 +37,7 @@ final class ReadAhead {
      */
     boolean fill(ReadableByteChannel channel) throws IOException {
         int dropped = 0;
-        while (!ended && dropped < DROPPED_BYTES) {
+        while (!ended && dropped < MAX_DROPPED_BYTES) {
             if ((chunks.isEmpty() || chunks.getLast().limit() == chunks.getLast().capacity()) && !addChunk()) {
                 return false;
             }

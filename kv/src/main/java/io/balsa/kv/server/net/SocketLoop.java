@@ -116,7 +116,7 @@ public final class SocketLoop implements AutoCloseable {
                     thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
                 }
             }
-            selector.keys().forEach(key -> connection(key).abandon());
+            selector.keys().forEach(key -> handlerOf(key).abandon());
         } catch (IOException e) {
             LOG.log(System.Logger.Level.ERROR, "cannot wait for the sockets of clients any more; restart this node", e);
         }
@@ -148,7 +148,7 @@ public final class SocketLoop implements AutoCloseable {
             checkAtNs = nowNs + CHECK_NS;
             answersDue = false;
             for (final SelectionKey key : selector.keys()) {
-                answersDue |= connection(key).checkOverdue(nowNs);
+                answersDue |= handlerOf(key).checkOverdue(nowNs);
             }
         }
     }
@@ -158,7 +158,7 @@ public final class SocketLoop implements AutoCloseable {
         if (asleep.getPlain()) {
             asleep.set(false);
         }
-        connection(key).ready();
+        handlerOf(key).ready();
     }
 
     /** Runs up to {@code MAX_TASKS_PER_TURN} queued tasks, and leaves the rest in the queue. */
@@ -179,7 +179,7 @@ public final class SocketLoop implements AutoCloseable {
         }
     }
 
-    private static Handler connection(SelectionKey key) {
+    private static Handler handlerOf(SelectionKey key) {
         return (Handler) key.attachment();
     }
 

@@ -224,7 +224,7 @@ public final class Pipeline {
         while (next < slots.size()) {
             numberFrom(slots, next);
             final int before = next;
-            round(slots, answers);
+            runRound(slots, answers);
             if (next < slots.size() && next == before && slots.get(next).reply == null) {
                 pause();
             }
@@ -352,7 +352,7 @@ public final class Pipeline {
      * Submits the unanswered slots, unless {@link #begin} has done so, and awaits their results in order. The round
      * ends at the first slot that has to be retried.
      */
-    private void round(List<Slot> slots, Answers answers) throws IOException {
+    private void runRound(List<Slot> slots, Answers answers) throws IOException {
         answerKnown(slots, answers);
         if (next == slots.size()) {
             return;
