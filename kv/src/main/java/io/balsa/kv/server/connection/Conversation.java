@@ -85,6 +85,10 @@ final class Conversation {
         return !silent && !skipsThisReply;
     }
 
+    /**
+     * Reads or changes a setting, and returns the reply. A SELECT that fails still sets {@code elsewhere}.
+     * {@code CLIENT REPLY SKIP} suppresses its own reply and the next one, and changes nothing while replies are off.
+     */
     private KvReply applyAndAnswer(Request.OfConnection about) {
         return switch (about) {
             case Request.OfConnection.Id asked -> new KvReply.Int(id);

@@ -53,8 +53,10 @@ final class OpenTransaction {
     private boolean hasFailed;
     /** Whether a WATCH has failed, so that EXEC answers null as if a watched key had changed. */
     private boolean hasLostWatch;
+    /** The length of the watched keys and queued commands, including those that {@code makeRoom} refused. */
     private long bytes;
     private long wordCount;
+    /** The bytes reserved in {@code budget} for the current watches and transaction. */
     private int reserved;
     /** The bytes still reserved for ended transactions whose batch is not yet answered. */
     private int reservedByEnded;
@@ -75,7 +77,11 @@ final class OpenTransaction {
         return isOpen ? takeInside(request, words) : takeOutside(request, words);
     }
 
-    /** Handles a request outside MULTI. A WATCH that was refused with any code but ERR sets {@code hasLostWatch}. */
+    /**
+     * Handles a request outside a transaction. MULTI opens one, UNWATCH drops the watches, WATCH becomes a read of the
+     * revision, and EXEC and DISCARD get an error. Other requests pass through. A WATCH that was refused with any code
+     * but ERR sets {@code hasLostWatch}.
+     */
     private Taken takeOutside(Request request, List<byte[]> words) {
         return switch (request) {
             case Step.MULTI -> {
@@ -95,8 +101,9 @@ final class OpenTransaction {
     }
 
     /**
-     * Watches {@code keys} from {@code revision} on, and returns the reply to WATCH. A failure also aborts the next
-     * EXEC, which a pipelining client has sent already.
+     * Watches {@code keys} from {@code revision} on, and returns the reply to WATCH. If {@code revision} is an error or
+     * {@code makeRoom} refuses the keys, it returns that failure. The next EXEC, which a pipelining client has sent
+     * already, then answers null.
      */
     private KvReply watch(List<byte[]> keys, KvReply revision) {
         final KvReply refusal = revision instanceof KvReply.Int ? makeRoom(keys) : revision;
@@ -109,8 +116,9 @@ final class OpenTransaction {
     }
 
     /**
-     * Handles a request after MULTI. QUIT passes through. A nested MULTI or WATCH gets an error and leaves the
-     * transaction intact, while any other request that cannot be queued fails it.
+     * Handles a request after MULTI, usually by queueing it. EXEC and DISCARD end the transaction, and QUIT passes
+     * through. An error that Redis finds only on execution is queued as the result of its command. A nested MULTI or
+     * WATCH gets an error and leaves the transaction intact, while any other request that cannot be queued fails it.
      */
     private Taken takeInside(Request request, List<byte[]> words) {
         return switch (request) {
@@ -239,6 +247,7 @@ final class OpenTransaction {
         reservedByEnded = 0;
     }
 
+    /** Discards the transaction and the watches, and releases all reserved memory at once. */
     void close() {
         end();
         answered();

@@ -50,6 +50,7 @@ final class RequestBatch {
     private final ExpectedReplies expected = new ExpectedReplies();
     private final RequestReader requests;
     private final OpenTransaction transaction;
+    /** The raw requests of the batch, whose memory stays reserved until they are answered. */
     private final List<RequestReader.RawRequest> held = new ArrayList<>();
     /** The positions of the requests whose replies {@code CLIENT REPLY} has turned off. */
     private final BitSet suppressedReplies = new BitSet();
@@ -61,6 +62,7 @@ final class RequestBatch {
     private Request last;
     /** The protocol error that follows the requests of this batch, or null. */
     private ProtocolException broken;
+    /** Whether {@code Slot.takesTime} holds for some slot, as it does for a range read. */
     private boolean hasSlowSlot;
     private boolean becomesDirect;
     /** Whether a node passes on the requests of several clients over this connection. */
@@ -132,7 +134,8 @@ final class RequestBatch {
     /**
      * Reads and parses the available requests, up to the limits of a batch. Runs on the loop's thread. Requests about
      * the connection take effect here. Reads that precede a write of the batch are changed to go through the log, so
-     * that they cannot see that write.
+     * that they cannot see that write. A request is deferred to the next batch if the expected replies fill this one,
+     * if it needs another read consistency, or if it follows a slow slot and {@code isLook} is false for it.
      */
     void collect() throws IOException {
         final int batchBytes = shared.batchBytes().getAsInt();
@@ -231,7 +234,11 @@ final class RequestBatch {
         }
     }
 
-    /** Adds {@code request} to the batch, after an open transaction has seen it. Returns false if it ends the batch. */
+    /**
+     * Passes {@code request} through {@code transaction}, and adds the result to the batch. Returns false if it ends
+     * the batch. A new slot without a conversion of its reply gets one: packing if {@code words} ask for that, or else
+     * the transaction's, if any.
+     */
     private boolean take(Request request, List<byte[]> words) {
         final OpenTransaction.Taken taken = transaction.take(request, words);
         final int position = slots.size();
@@ -264,8 +271,11 @@ final class RequestBatch {
     }
 
     /**
-     * Adds {@code request} as a slot or as {@link #last}. Returns false if it ends the batch. {@code BALSA.AS} changes
-     * the caller at once. Requests about transactions or the connection's settings must have been handled before.
+     * Adds {@code request} as a slot or as {@link #last}. Returns false if it ends the batch, as do a {@code last}
+     * request, KEYS, SCAN, {@code BALSA.AS}, most controls and a slot whose {@code endsBatch} holds. Blocking pops and
+     * reads become {@code last}, as do requests about snapshots, the group, the node and, except for {@code BALSA.AS},
+     * access. {@code BALSA.AS} changes the caller at once. Requests about transactions or the connection's settings
+     * must have been handled before.
      */
     private boolean accept(Request request) {
         switch (request) {
@@ -363,7 +373,8 @@ final class RequestBatch {
      * Writes the reply to the slot at {@code position}. Returns false if the socket is congested afterwards. The slot's
      * {@code shown} transforms the reply first, and {@code BALSA.AGE} gets the age of the last read instead. Nothing is
      * written if {@code CLIENT REPLY} has turned that reply off. Off the loop's thread, it flushes the writer after a
-     * slot that runs at the leader, such as a script.
+     * slot that runs at the leader, such as a script. The reply is charged to {@code room}, and stays charged if the
+     * socket is congested.
      */
     boolean answer(int position, KvReply reply) throws IOException {
         final Slot slot = slots.get(position);
@@ -383,7 +394,10 @@ final class RequestBatch {
         return true;
     }
 
-    /** Releases the memory of the answered requests before {@link #last}, which may block for long. */
+    /**
+     * Releases the memory of the answered requests before {@link #last}, which may block for long. Placeholders replace
+     * their slots, so that {@code slots} keeps its size.
+     */
     void keepOnlyLast() {
         slots.replaceAll(slot -> Slot.answered(KvReply.Ok.OK));
         transaction.answered();

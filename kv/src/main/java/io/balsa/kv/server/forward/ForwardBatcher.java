@@ -45,8 +45,13 @@ final class ForwardBatcher {
     private static final class RoundQueue {
         private final ArrayDeque<List<ForwardedCall>> rounds = new ArrayDeque<>();
         private int senders;
+        /** When a batch was last taken from this queue. */
         private long sentNs;
 
+        /**
+         * Tells whether rounds wait and another sender may start. From {@code USUAL_SENDERS} up to {@code MAX_SENDERS},
+         * that requires that no batch was taken for {@code APART_NS}.
+         */
         boolean needsSender(long nowNs) {
             return !rounds.isEmpty()
                 && (senders < USUAL_SENDERS || (senders < MAX_SENDERS && nowNs - sentNs > APART_NS));
@@ -76,13 +81,17 @@ final class ForwardBatcher {
         hasNewRounds = true;
     }
 
-    /** Starts senders for the queued rounds, up to the limit on senders. Does not block. */
+    /**
+     * Starts senders for the queued rounds, up to the limit on senders. Does not block. It does nothing unless a round
+     * was added since {@code startSenders} last ran.
+     */
     void dispatch() {
         if (hasNewRounds) {
             startSenders();
         }
     }
 
+    /** Clears {@code hasNewRounds}, and starts senders, each with a first batch, while a queue needs one. */
     private synchronized void startSenders() {
         hasNewRounds = false;
         queues.forEach((kind, queue) -> {
@@ -137,7 +146,11 @@ final class ForwardBatcher {
         }
     }
 
-    /** Sends {@code batch} to the leader, and completes every call with its result or as abandoned. */
+    /**
+     * Sends {@code batch} to the leader, and completes every call with its result or as abandoned. All calls are
+     * abandoned if there is no route. Once more than {@code MAX_DROPPED_BYTES} of replies were dropped, the remaining
+     * reads are abandoned.
+     */
     private void forward(Caller caller, List<ForwardedCall> batch) {
         final long byNs = deadlineNs;
         int answered = 0;

@@ -38,7 +38,7 @@ final class ForwardedCall extends ReplicaCall {
         this.acknowledged = acknowledged;
     }
 
-    /** Submits this call to {@code leader}, or returns a refusal if its caller has given up already. */
+    /** Claims this call and submits it to {@code leader}. Returns OVERLOADED if its caller has given up already. */
     Attempt submitTo(Route leader) {
         if (isClaimed.getAndSet(true)) {
             return Route.Unsent.OVERLOADED;
@@ -58,7 +58,7 @@ final class ForwardedCall extends ReplicaCall {
         return isKept ? 0 : bytes;
     }
 
-    /** Completes this call without an answer from the leader; see {@link #overdue}. */
+    /** Completes this call without an answer from the leader: as refused if it was unclaimed, or else as lost. */
     void abandon() {
         complete(overdue());
     }

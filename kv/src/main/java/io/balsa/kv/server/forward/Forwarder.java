@@ -70,7 +70,8 @@ public final class Forwarder {
 
     /**
      * Returns a route that forwards {@code slots} together with other clients' calls. Returns null if no leader is
-     * known, the group's level is too low, or the batch is too large or slow. Does not block.
+     * known, the group's level is too low, or the batch is too large or slow. Does not block. The caller still has to
+     * submit the calls and flush: {@code slots} are only inspected here.
      */
     public Route shared(List<Slot> slots, Caller caller, long deadlineNs) {
         final Leadership known = replica.leadership();
@@ -89,10 +90,11 @@ public final class Forwarder {
     }
 
     /**
-     * Borrows a connection to the leader, if one is known. If connecting fails, the route refuses every call. It
-     * returns empty if this node leads. After a FINE round the leader has {@code CONNECT_NS} to answer a new
-     * connection; after any other it has until the deadline, while it leads. After a LOST round the connection is
-     * always new. {@code isShared} tells the leader that it carries several clients' calls.
+     * Returns a route over a connection borrowed from {@code upstreams}. If connecting fails, the route refuses every
+     * call. It returns empty if this node leads or the leader's address is unknown. After a FINE round the leader has
+     * {@code CONNECT_NS} to answer a new connection; after any other it has until the deadline, while it leads, and the
+     * round needs a receipt. After a LOST round the connection is always new. {@code isShared} tells the leader that it
+     * carries several clients' calls.
      */
     private Optional<Route> remote(Leadership known, ReplyRoom room, LastRound last, boolean isShared,
                                    long deadlineNs) {

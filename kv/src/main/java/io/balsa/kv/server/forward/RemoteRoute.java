@@ -44,6 +44,7 @@ final class RemoteRoute implements Route {
     private final RespConnection connection;
     private final BooleanSupplier stillLeads;
     private Caller caller = Caller.ANONYMOUS;
+    /** The requests buffered or sent in this round, including the notices about sharing and the caller. */
     private long sent;
     private long received;
     private boolean broken;
@@ -62,6 +63,7 @@ final class RemoteRoute implements Route {
     private boolean unpacks;
     /** The time spent waiting for reply memory, by which the deadline is extended. */
     private long waitedNs;
+    /** Whether the latest reservation for a reply failed, in which case a break is no fault of the connection. */
     private boolean lacksRoom;
 
     /**
@@ -126,7 +128,10 @@ final class RemoteRoute implements Route {
         return send(words, command.hasNeeds());
     }
 
-    /** Buffers a call without session numbers. Throws {@code IllegalArgumentException} for an update. */
+    /**
+     * Buffers a call without session numbers. Throws {@code IllegalArgumentException} for an update. The round needs a
+     * receipt after a range read, or a point read with {@code Needs.EFFORT}.
+     */
     @Override
     public Attempt submit(Call call) {
         needsReceipt |= call instanceof Call.Range
@@ -191,7 +196,8 @@ final class RemoteRoute implements Route {
 
     /**
      * Buffers a request until {@link #flush}; {@code isPacked} asks for a {@link PackedReply}. If the connection cannot
-     * act for {@code caller}, it buffers nothing and returns {@code WITHOUT_KEY}.
+     * act for {@code caller}, it buffers nothing and returns {@code WITHOUT_KEY}. If the connection's caller changes, a
+     * notice of that precedes the request.
      */
     private Attempt send(List<byte[]> words, boolean isPacked) {
         if (!connection.canActFor(caller)) {
@@ -207,7 +213,8 @@ final class RemoteRoute implements Route {
 
     /**
      * Waits for the next reply; returns null after the deadline, or when the connection is broken. A change of the
-     * leader during the wait counts as a break.
+     * leader during the wait counts as a break, and so does a silence that {@code checkSilence} rejects. The deadline
+     * is extended by {@code waitedNs}. After a timeout, a call with the same deadline returns null at once.
      */
     private KvReply receive(long deadlineNs) {
         while (!broken && !(silent && silentUntilNs == deadlineNs)) {
@@ -268,6 +275,7 @@ final class RemoteRoute implements Route {
     }
 
     private final class RemoteAttempt implements Attempt {
+        /** The number of this attempt's request within the round, counted from 1. */
         private final long position;
         private final boolean isPacked;
 

@@ -115,7 +115,8 @@ final class SharedRoute implements Route, ForwardedCall.Round {
      * Charges a reply of {@code bytes}, and returns false if it must be dropped. Replies are free while
      * {@code uncounted} stays within {@link #MAX_BYTES}. Beyond that, the reply of a read that bypasses the log is
      * dropped: the pipeline repeats the read on a route of its own. Any other reply needs room in {@code budget} for
-     * itself and for {@code uncounted}, which then restarts at 0.
+     * itself and for {@code uncounted}, which then restarts at 0. One reservation is capped at the budget's total, so
+     * that any reply fits an unused budget. After {@code close}, only free replies are kept.
      */
     @Override
     public synchronized boolean keep(long bytes, boolean isLook) {

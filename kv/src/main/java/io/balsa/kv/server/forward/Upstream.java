@@ -25,6 +25,7 @@ public final class Upstream {
     public final RespConnection connection;
     private final CallClock clock;
     private long begunNs;
+    /** The bytes received before this round, or 0 if the handshake stands for its receipt. */
     private long bytesBefore;
     /** Whether this round has asked for a receipt, which need not have arrived. */
     private boolean askedForReceipt;
@@ -53,7 +54,7 @@ public final class Upstream {
     /**
      * Starts a round: requests a receipt if one is due, and sends the buffered commands. One is due with
      * {@code needsReceipt}, after {@code SUCCESSION_NS} since the last round began, or with much to send, unless a
-     * handshake stands for it.
+     * handshake stands for it. A virtual thread writes long output, which may go on after this call has returned.
      */
     void begin(boolean needsReceipt, long nowNs) throws IOException {
         final boolean followsQuickly = nowNs - begunNs < SUCCESSION_NS;
@@ -80,6 +81,7 @@ public final class Upstream {
         return isOverdue(nowNs) && (askedForReceipt || probing);
     }
 
+    /** Tells whether the round began at least {@code SILENCE_NS} ago. */
     private boolean isOverdue(long nowNs) {
         return nowNs - begunNs >= SILENCE_NS;
     }

@@ -109,7 +109,10 @@ public final class Upstreams implements AutoCloseable {
         return free == null ? null : free.poll();
     }
 
-    /** Connects and logs in, and records the success or failure in {@code unreachable}. */
+    /**
+     * Connects and logs in, and records the success or failure in {@code unreachable}. If the two deadlines are equal,
+     * the attempt counts as hurried: a timeout is then reported with the earlier cause of the outage, if there is one.
+     */
     private Upstream open(int peer, HostPort address, long answerByNs, long loginByNs) throws IOException {
         try {
             final RespConnection connection = connector.open(address, answerByNs, loginByNs);

@@ -125,6 +125,7 @@ public final class ClientBudget {
     public final class Account implements Memory {
         private final Holder holder;
         private long held;
+        /** The part of {@code held} that replies take. */
         private long replies;
         private boolean isClosed;
 
@@ -139,7 +140,7 @@ public final class ClientBudget {
 
         /**
          * Reserves memory for a request without blocking, and tells whether it succeeded. It may evict clients that
-         * have been stalled for longer than this one.
+         * have been stalled for longer than this one. It ignores the queue of waiting connections.
          */
         @Override
         public boolean reserve(long bytes) {
@@ -149,7 +150,8 @@ public final class ClientBudget {
         /**
          * Evicts clients stalled for longer than both {@code STALL_NS} and this one if room is lacking, and reserves if
          * the bytes then fit. The limit is {@code total}, or {@code ceiling} with {@code hasTurn} if no other account
-         * holds replies. A closed account gets nothing.
+         * holds replies. A closed account gets nothing. No client is evicted if {@code bytes} alone exceed
+         * {@code total}.
          */
         private boolean reserve(long bytes, boolean isReply, boolean hasTurn) {
             final boolean isTaken;
@@ -174,7 +176,10 @@ public final class ClientBudget {
             return reserve(bytes, true, hasTurn);
         }
 
-        /** Charges an existing reply even beyond the budget, and then evicts clients as needed, perhaps this one. */
+        /**
+         * Charges an existing reply even beyond the budget, and then evicts clients as needed, perhaps this one.
+         * Stalled clients go first; above {@code ceiling}, those that hold most follow. With 0 bytes it only evicts.
+         */
         public void overdraw(long bytes) {
             synchronized (ClientBudget.this) {
                 add(bytes, true);
@@ -204,6 +209,7 @@ public final class ClientBudget {
             }
         }
 
+        /** Gives back the memory of requests. Does nothing once the account is closed. */
         @Override
         public void release(long bytes) {
             if (bytes != 0) {

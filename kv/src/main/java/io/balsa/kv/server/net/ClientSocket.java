@@ -58,7 +58,10 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     /** The thread that is parked until the socket is ready, or null. */
     private volatile Thread waiter;
 
-    /** Gives a client {@code timeoutNs} to read replies before it loses the requests that exceed the budget. */
+    /**
+     * Wraps {@code channel}, and charges input that is read ahead to {@code pipelines}. If that budget is used up and
+     * the client has read no reply for {@code timeoutNs}, all such input is discarded.
+     */
     public ClientSocket(SocketChannel channel, SocketLoop loop, ClientBudget pipelines, long timeoutNs) {
         this.ahead = new ReadAhead(pipelines.open(this));
         this.timeoutNs = timeoutNs;
@@ -115,6 +118,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         loop.execute(handler::abandon);
     }
 
+    /** Returns the client's IP address and port. */
     @Override
     public String name() {
         return remoteAddress().toString();
@@ -164,14 +168,21 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         return tls == null ? receive(ByteBuffer.wrap(into)) : tls.read(into);
     }
 
-    /** Reads raw bytes below TLS, beginning with those that were read ahead. Returns -1 at the end of input. */
+    /**
+     * Reads raw bytes below TLS, beginning with those that were read ahead. Returns -1 at the end of input. It does not
+     * block, and clears {@code backedUp}. It throws {@code ProtocolException} if the input that was read ahead has
+     * overflowed.
+     */
     @Override
     public int receive(ByteBuffer into) throws IOException {
         backedUp = false;
         return ahead.hasInput() ? ahead.take(into) : channel.read(into);
     }
 
-    /** Tells whether input was read ahead and is unconsumed. The selector does not report such input. */
+    /**
+     * Tells whether input was read ahead and is unconsumed. The selector does not report such input. It is also true
+     * after an overflow, which reading reports.
+     */
     public boolean hasReadAhead() {
         return ahead.hasInput();
     }
@@ -181,7 +192,10 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         mayReadAhead = allowed;
     }
 
-    /** Drops the requests that were read ahead, and reads no more ahead. For the thread that has the connection. */
+    /**
+     * Drops the requests that were read ahead, and keeps blocked writes from reading ahead. For the thread that has the
+     * connection.
+     */
     public void dropReadAhead() {
         mayReadAhead = false;
         ahead.clear();
@@ -234,6 +248,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         write(new byte[] {(byte) one}, 0, 1);
     }
 
+    /** Writes the bytes as {@code send} does, after encrypting them if the socket uses TLS. */
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
         if (length == 0) {
@@ -285,7 +300,11 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         kept.limit(end + length).put(end, data, data.position(), length);
     }
 
-    /** Blocks until the kernel has taken all of {@code data}, and tracks since when the client is stalled. */
+    /**
+     * Blocks until the kernel has taken all of {@code data}, and tracks since when the client is stalled. It stops the
+     * stall timer first, even for empty {@code data}, and yields after {@code TURN_BYTES}. A stall counts from the last
+     * written byte, without grace. Input from the client restarts it, for up to {@code timeoutNs} after that byte.
+     */
     private void drain(ByteBuffer data) throws IOException {
         long progressNs = System.nanoTime();
         stopStallTimer();
@@ -322,9 +341,10 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
     }
 
     /**
-     * Waits a while for the socket to become writable, and reads ahead if the client has stopped reading. It runs
-     * {@code onStall} when that is due. If the budget is used up and the client has read nothing for {@code timeoutNs},
-     * the client loses the requests that exceed it.
+     * Waits a while for the socket to become writable. With {@code mayReadAhead}, it first reads ahead if the client
+     * has read nothing for {@code STALL_NS}. It runs {@code onStall} when that is due. If the budget is used up and the
+     * client has read nothing for {@code timeoutNs}, all requests that were read ahead and all later ones are
+     * discarded.
      */
     private void awaitRoom(long unreadSinceNs) throws IOException {
         final long nowNs = System.nanoTime();
@@ -346,7 +366,10 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         }
     }
 
-    /** Runs {@code onStall} if the client has been stalled for long enough, and returns the time of the next check. */
+    /**
+     * Runs {@code onStall} if the client has been stalled for longer than {@code ClientBudget.HURRIED_STALL_NS}, and
+     * returns the time of the next check.
+     */
     private long reportStall(long nowNs) {
         final long stalledNs = stalledNs(nowNs);
         if (stalledNs <= ClientBudget.HURRIED_STALL_NS) {
@@ -356,7 +379,11 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         return nowNs + ClientBudget.STALL_NS - stalledNs % ClientBudget.STALL_NS + 1;
     }
 
-    /** Parks until the socket is ready for {@code operation} or closed, the deadline passes, or an interrupt comes. */
+    /**
+     * Parks until the socket is ready for {@code operation} or closed, the deadline passes, or an interrupt comes.
+     * {@code Long.MAX_VALUE} means no deadline. The call replaces the selector's interest with {@code operation}, and
+     * resets {@code bytesOfTurn}.
+     */
     private void await(int operation, long deadlineNs) {
         final Thread thread = Thread.currentThread();
         bytesOfTurn = 0;

@@ -33,7 +33,7 @@ final class ReadAhead {
 
     /**
      * Buffers all available input without blocking, or discards input after an {@link #overflow}. Returns false if the
-     * budget has no room for another chunk.
+     * budget has no room for another chunk. At the end of input it returns true; see {@code hasEnded}.
      */
     boolean fill(ReadableByteChannel channel) throws IOException {
         int dropped = 0;
@@ -87,7 +87,10 @@ final class ReadAhead {
         return ended;
     }
 
-    /** Tells whether {@link #take} has to be called before the socket is read again. */
+    /**
+     * Tells whether bytes are buffered or an overflow is to be reported, so that {@code take} has to be called before
+     * the socket is read again.
+     */
     boolean hasInput() {
         return overflowed || (!chunks.isEmpty() && chunks.getFirst().hasRemaining());
     }

@@ -126,7 +126,7 @@ public final class SocketLoop implements AutoCloseable {
         }
     }
 
-    /** Waits for socket events or tasks, serves them, and checks for overdue answers. */
+    /** Waits for socket events or tasks, serves them, runs {@code afterTurn}, and checks for overdue answers. */
     private void turn() throws IOException {
         asleep.set(true);
         if (tasks.isEmpty()) {

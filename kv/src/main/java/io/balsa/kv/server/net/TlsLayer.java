@@ -27,6 +27,7 @@ final class TlsLayer {
         /** Blocks until input arrives, the socket closes or the deadline passes. Not for the loop's thread. */
         void awaitInput(long deadlineNs);
 
+        /** Sends all of {@code data}. It may block, or buffer what the kernel does not take. */
         void send(ByteBuffer data) throws IOException;
 
         /** Tells whether output is buffered because the kernel did not take it. */
@@ -75,7 +76,10 @@ final class TlsLayer {
         }
     }
 
-    /** Performs the next step of the handshake. Returns false if the handshake was complete already. */
+    /**
+     * Performs the next step of the handshake. Returns false if the handshake was complete already. It may block for
+     * input or for {@code computing}, and throws if the connection ends or the deadline passes meanwhile.
+     */
     private boolean step(SlowWork computing, long deadlineNs) throws IOException, TimeoutException {
         switch (engine.getHandshakeStatus()) {
             case NEED_TASK -> {
@@ -127,7 +131,7 @@ final class TlsLayer {
     /**
      * Decrypts available input without waiting for more. Returns the byte count, which may be 0, or -1 at the end of
      * input. If {@code into} is filled, the caller must read again, since the selector does not report input that is
-     * buffered here.
+     * buffered here. It reads the socket at most once, answers key updates, and throws if the client renegotiates.
      */
     int read(byte[] into) throws IOException {
         int length = 0;

@@ -14,6 +14,7 @@ final class NodeSession {
         this.owner = owner;
     }
 
+    /** Returns the sequence number up to which all replies have arrived, or 0 before the first. */
     long acknowledged() {
         return acknowledged;
     }

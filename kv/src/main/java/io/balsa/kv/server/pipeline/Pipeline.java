@@ -110,7 +110,10 @@ public final class Pipeline {
     private Route sharedRoute;
     /** Whether memory is reserved for the replies that this member's log will give to the batch. */
     private boolean hasRoom;
-    /** Whether a script of this batch was outdated, after which the leader's state has a time within the batch. */
+    /**
+     * Whether the effects of a script in this batch were rejected as outdated. The leader's state then has a time
+     * within the batch, and later submissions pass an {@code outdated} count of at least 1.
+     */
     private boolean wasOutdated;
 
     /** Creates a pipeline for a blocking thread, which reads at the leader and has no budget for replies. */
@@ -144,7 +147,10 @@ public final class Pipeline {
         nonBlockingRoute.actFor(next);
     }
 
-    /** Starts a batch, and submits its slots if that is possible without blocking. */
+    /**
+     * Starts a batch, and submits its slots if that is possible without blocking. It submits nothing if the batch has
+     * to wait for a feature level, a new session or reply memory, or has to be forwarded and gets no shared route.
+     */
     public void begin(List<Slot> slots) {
         start();
         if (!router.levels().passes(slots)) {
@@ -350,7 +356,9 @@ public final class Pipeline {
 
     /**
      * Submits the unanswered slots, unless {@link #begin} has done so, and awaits their results in order. The round
-     * ends at the first slot that has to be retried.
+     * ends at the first slot that has to be retried. It hands out the replies and updates the session. Without a route,
+     * or without memory for local replies, it submits nothing and judges the first unanswered slot as refused. Of these
+     * two refusals, only the missing route allows a retry.
      */
     private void runRound(List<Slot> slots, Answers answers) throws IOException {
         answerKnown(slots, answers);
@@ -427,6 +435,8 @@ public final class Pipeline {
     /**
      * Submits the unanswered slots from {@code first} on, and stops where a slot could overtake an earlier one. If the
      * group's entries cannot bound their memory yet, a local route also stops before a costly command behind a write.
+     * The stops for order are after an attempt that is refused at once, and before a slot that lacks its number or may
+     * not follow the last write. Each submitted slot gets its {@code attempt}; the caller flushes the route.
      */
     private void submit(Route way, List<Slot> slots, int first) {
         final boolean isLocal = way.equals(nonBlockingRoute) || way.equals(blockingRoute);
@@ -469,7 +479,9 @@ public final class Pipeline {
 
     /**
      * Returns what {@code result} means for {@code slot}, and sets the slot's reply if the result is final. A lost
-     * attempt marks a write as {@code unknown}, and outdated effects of a script are counted in the slot.
+     * attempt marks a write as {@code unknown}, and outdated effects of a script are counted in the slot. Until the
+     * deadline or an interrupt, a lost attempt gives {@code AGAIN} and sets {@code lastRound} to {@code LOST}. A
+     * refusal that allows a retry gives {@code AGAIN} for as long, except for NOTLEADER on a {@code direct} pipeline.
      */
     private Verdict judge(Slot slot, Result result) {
         final boolean late = clock.nowNs() >= deadlineNs || Thread.currentThread().isInterrupted();
@@ -494,9 +506,11 @@ public final class Pipeline {
     }
 
     /**
-     * Judges a reply of the state machine. An answered script restarts the batch's deadline. For a slot that this
-     * member numbers, a session error gives {@code EXPIRED} unless an attempt may have been executed; in that case a
-     * SEQUENCE error is retried while there is time. Any other session error ends the slot.
+     * Judges a reply of the state machine. Unless it is a session error, it becomes the slot's reply, with
+     * {@code NOT_KEPT} in place of STALE if this member numbers the slot. An answered script restarts the batch's
+     * deadline. For a slot that this member numbers, a session error gives {@code EXPIRED} unless an attempt may have
+     * been executed; in that case a SEQUENCE error is retried while there is time. Any other session error ends the
+     * slot.
      *
      * @param late whether the deadline has passed or the thread is interrupted
      */
@@ -519,7 +533,11 @@ public final class Pipeline {
         return refuse(slot, (KvReply.Failure) reply);
     }
 
-    /** Ends a slot that has no answer: as refused, or as unknown if any attempt may have been executed. */
+    /**
+     * Ends a slot that has no answer: as refused, or as unknown if any attempt may have been executed. It sets the
+     * slot's reply. In a refusal, {@code notLeader} replaces NOTLEADER, and another failure goes through
+     * {@code forSessions} unless this member numbers the slot.
+     */
     private Verdict refuse(Slot slot, KvReply.Failure failure) {
         if (slot.unknown) {
             slot.reply = new KvReply.Failure(Code.UNKNOWN, "it may have been executed, or may yet be: "
@@ -539,8 +557,11 @@ public final class Pipeline {
 
     /**
      * Updates the session, and the later writes under it, after a verdict. It does nothing unless this member numbers
-     * the slot at {@code position}. {@code EXPIRED} also empties the pool of idle sessions. A later write may get its
-     * final reply here, and the call may briefly wait for its attempt.
+     * the slot at {@code position}. {@code ANSWERED} acknowledges the number. {@code REFUSED} frees it, or gives up the
+     * session and refuses the later writes if they have numbers; a script or an OOM goes to {@code renumberAfter}
+     * instead. {@code UNKNOWN} gives up the session and settles the later writes. {@code EXPIRED} gives it up, clears
+     * the numbers from this slot on, and empties the pool of idle sessions. A later write may get its final reply here,
+     * and the call may briefly wait for its attempt.
      */
     private void updateSession(Verdict verdict, List<Slot> slots, int position) {
         final Slot slot = slots.get(position);
@@ -577,7 +598,7 @@ public final class Pipeline {
      * Clears the numbers of the writes behind one that was refused for lack of memory or as a script, since that reason
      * need not hold for them. None of them was executed: a session executes its numbers in order. It briefly awaits
      * their attempts, and a write with a final refusal of its own keeps that as its reply. The session is given up if
-     * an attempt may yet reach the log.
+     * an attempt may yet reach the log; otherwise it is rolled back, so that the refused number is assigned next.
      */
     private void renumberAfter(List<Slot> slots, int position) {
         final long untilNs = Settlement.deadlineNs(clock);
