@@ -129,11 +129,11 @@ final class EntryPlaces {
      */
     long firstAt(long place, long durableIndex) {
         final boolean hot = firstHot <= durableIndex && (location(firstHot) <= place || indexMap.isEmpty());
-        return hot ? firstHotAt(place, durableIndex) : firstColdAt(place);
+        return hot ? lastHotAtOrBefore(place, durableIndex) : anchorIndexNear(place);
     }
 
     /** Returns the index of the last hot entry at or before {@code place}, or {@code firstHot} if there is none. */
-    private long firstHotAt(long place, long durableIndex) {
+    private long lastHotAtOrBefore(long place, long durableIndex) {
         long low = firstHot;
         long high = durableIndex;
         while (low < high) {
@@ -151,7 +151,7 @@ final class EntryPlaces {
      * Returns the index of the last anchored entry at or before {@code place} in the same segment. Without one, it
      * returns that of the next anchor, or {@code firstHot}.
      */
-    private long firstColdAt(long place) {
+    private long anchorIndexNear(long place) {
         final int anchor = indexMap.anchorAt(place);
         final boolean inSegment = anchor >= indexMap.firstAnchor()
             && IndexMap.segment(indexMap.anchorLocation(anchor)) == IndexMap.segment(place);

@@ -75,7 +75,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private final int maxCommandLength;
     private final TailGrowth growth;
     /** The first index after those that were recovered when the log was opened. */
-    private final long firstOfRun;
+    private final long firstIndexSinceOpen;
     /** Whether entries are reported as persisted before their force, as under {@link Durability#MEMORY_QUORUM}. */
     private final boolean countsInMemory;
     /** The indexes of configuration entries that await their force. These never count in memory alone. */
@@ -138,7 +138,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         this.countedIndex = lastIndex;
         this.forcedIndex = lastIndex;
         this.places = new EntryPlaces(tail, recovered.indexMap(), lastIndex + 1);
-        this.firstOfRun = lastIndex + 1;
+        this.firstIndexSinceOpen = lastIndex + 1;
         this.growth = new TailGrowth(config, tail, places, memory);
         this.name = name;
     }
@@ -620,7 +620,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         long next = firstIndex;
         if (next < places.firstHot() && next <= lastIndex) {
             final long lastCold = Math.min(lastIndex, places.firstHot() - 1);
-            if (lastCold >= firstOfRun && tail.hasLapped(head)) {
+            if (lastCold >= firstIndexSinceOpen && tail.hasLapped(head)) {
                 growth.tryStep(appended); // a follower or the state machine is further behind than the tail reaches
             }
             final long consumed = coldReader.read(next, lastCold, consumer);

@@ -28,7 +28,7 @@ public final class IndexMap {
     private int size;
     private long lastIndex;
     private int lastSegment;
-    private boolean broken = true;
+    private boolean needsAnchor = true;
 
     public IndexMap() {
         chunks[0] = new long[FIRST_ANCHORS * 2];
@@ -65,11 +65,11 @@ public final class IndexMap {
      * index that is not one above the last added always becomes one.
      */
     public void add(long index, long location) {
-        if (broken || index % SPACING == 0 || index != lastIndex + 1 || segment(location) != lastSegment
+        if (needsAnchor || index % SPACING == 0 || index != lastIndex + 1 || segment(location) != lastSegment
             || location - anchorLocation(size - 1) >= SPACING_BYTES) {
             set(size, index, location);
             size++;
-            broken = false;
+            needsAnchor = false;
         }
         lastIndex = index;
         lastSegment = segment(location);
@@ -77,7 +77,7 @@ public final class IndexMap {
 
     /** Makes the next added entry an anchor, because it does not directly follow the last one on disk. */
     public void breakRun() {
-        broken = true;
+        needsAnchor = true;
     }
 
     /** Forgets {@code index} and everything after it. */
@@ -85,7 +85,7 @@ public final class IndexMap {
         while (size > first && anchorIndex(size - 1) >= index) {
             size--;
         }
-        broken = true;
+        needsAnchor = true;
     }
 
     /**
@@ -95,7 +95,7 @@ public final class IndexMap {
     public void dropBefore(long index) {
         if (index > lastIndex) {
             first = size;
-            broken = true;
+            needsAnchor = true;
         }
         while (first + 1 < size && anchorIndex(first + 1) <= index) {
             first++;

@@ -30,7 +30,7 @@ public final class SegmentSpace {
     /** The number of different offsets over which {@code firstSoftEnd} spreads the members. */
     private static final int TURNS = 8;
     /** The minimum segment size for which {@link #firstSoftEnd} differs between members. */
-    private static final int SMALLEST_STAGGERED = 16 << 20;
+    private static final int MIN_STAGGERED_BYTES = 16 << 20;
 
     private SegmentSpace() {
     }
@@ -66,10 +66,10 @@ public final class SegmentSpace {
     /**
      * Returns the soft end of the first segment after a start, staggered by {@code nodeId}. Members write the same
      * records, so they would otherwise all change segments at the same entry, and a commit would have to wait for that.
-     * Segments below {@code SMALLEST_STAGGERED} are not staggered.
+     * Segments below {@code MIN_STAGGERED_BYTES} are not staggered.
      */
     public static int firstSoftEnd(int segmentBytes, int nodeId) {
-        final int turn = segmentBytes < SMALLEST_STAGGERED ? 0 : Math.floorMod(nodeId, TURNS);
+        final int turn = segmentBytes < MIN_STAGGERED_BYTES ? 0 : Math.floorMod(nodeId, TURNS);
         return softEnd(segmentBytes) - turn * (segmentBytes / 4 / TURNS);
     }
 }

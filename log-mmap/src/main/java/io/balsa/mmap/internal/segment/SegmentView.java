@@ -131,7 +131,7 @@ public final class SegmentView implements AutoCloseable {
      * @throws IndexOutOfBoundsException when the header does not lie within the file
      */
     public int at(int payload) {
-        if (!holds(payload, Records.HEADER)) {
+        if (!ensureLoaded(payload, Records.HEADER)) {
             throw new IndexOutOfBoundsException(payload + " of " + length + " bytes in " + file);
         }
         return payload - from;
@@ -154,7 +154,7 @@ public final class SegmentView implements AutoCloseable {
      * Loads {@code bytes} bytes at the file offset {@code position} into the window, unless they are there. Returns
      * false if they do not lie within the file.
      */
-    private boolean holds(int position, int bytes) {
+    private boolean ensureLoaded(int position, int bytes) {
         return position >= from && position + bytes <= to
             || position >= 0 && bytes <= length - position && load(position, bytes);
     }
@@ -220,7 +220,7 @@ public final class SegmentView implements AutoCloseable {
      */
     public int payloadFrom(int position) {
         int at = position;
-        while (holds(at, WORD)) {
+        while (ensureLoaded(at, WORD)) {
             final int word = word(at);
             final int payloadLength = word & LENGTH;
             if ((word & NOT_COMPLETE) != 0 || payloadLength == 0 || payloadLength > length - at - WORD) {
@@ -256,7 +256,7 @@ public final class SegmentView implements AutoCloseable {
 
     /** Returns the length in the word before {@code payload}, or 0 if that word lies outside the file. */
     private int framedLength(int payload) {
-        return holds(payload - WORD, WORD) ? word(payload - WORD) & LENGTH : 0;
+        return ensureLoaded(payload - WORD, WORD) ? word(payload - WORD) & LENGTH : 0;
     }
 
     /**
@@ -270,13 +270,13 @@ public final class SegmentView implements AutoCloseable {
 
     /** Returns whether the record at {@code payload} {@link #fits} and its checksum is right. */
     public boolean isRecord(int payload) {
-        return fits(payload) && holds(payload, (int) recordLength(payload))
+        return fits(payload) && ensureLoaded(payload, (int) recordLength(payload))
             && Records.storedCrc(buffer, payload - from) == crc(payload);
     }
 
     /** Returns whether the header at {@code payload} states a possible length, which ends within the file. */
     public boolean fits(int payload) {
-        return holds(payload, Records.HEADER)
+        return ensureLoaded(payload, Records.HEADER)
             && recordLength(payload) <= Math.min(length - payload, MAX_RECORD_BYTES);
     }
 
@@ -290,7 +290,7 @@ public final class SegmentView implements AutoCloseable {
      * returned true for it.
      */
     public int computedCrc(int payload) {
-        if (!holds(payload, (int) recordLength(payload))) {
+        if (!ensureLoaded(payload, (int) recordLength(payload))) {
             throw new UnreadableException(file, payload, new IOException("the file ends at " + length + " now"));
         }
         return crc(payload);
@@ -309,7 +309,7 @@ public final class SegmentView implements AutoCloseable {
      * @return the file offset of the first such record, or {@link #NONE}
      */
     public int search(int from, int storeTag) {
-        for (int at = from + 3 & ~3; holds(at, Records.HEADER); at += WORD) {
+        for (int at = from + 3 & ~3; ensureLoaded(at, Records.HEADER); at += WORD) {
             if (word(at + Records.tagOffset()) == storeTag && isRecord(at)) {
                 return at;
             }

@@ -9,14 +9,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Gathers consecutive short entries of one term, a run, in the newest item of the {@link Tail}, in their disk format.
  * The log thread can then copy, and the loop evict, a whole run at a time. Only the loop thread uses it.
  *
- * <p>The item takes at least {@link #MIN_BYTES} for each entry, which keeps {@link Tail#maxEntries} true.
+ * <p>The item takes at least {@link #MIN_BYTES_PER_ENTRY} for each entry, which keeps {@link Tail#maxEntries} true.
  */
 public final class TailRun {
     public static final long NONE = -1;
 
     /** Bounds the walk to an entry within its run, and the space that a packed record leaves unused. */
     private static final int MAX_BYTES = 4 << 10;
-    private static final int MIN_BYTES = Tail.itemLength(Records.ENTRY_OVERHEAD);
+    private static final int MIN_BYTES_PER_ENTRY = Tail.itemLength(Records.ENTRY_OVERHEAD);
 
     private final Tail tail;
     private UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -94,8 +94,8 @@ public final class TailRun {
         return start;
     }
 
-    /** Returns the bytes that a run takes in the ring: at least {@code MIN_BYTES} for each entry. */
+    /** Returns the bytes that a run takes in the ring: at least {@code MIN_BYTES_PER_ENTRY} for each entry. */
     private static int itemLength(int recordLength, int entries) {
-        return Math.max(Tail.itemLength(recordLength), entries * MIN_BYTES);
+        return Math.max(Tail.itemLength(recordLength), entries * MIN_BYTES_PER_ENTRY);
     }
 }

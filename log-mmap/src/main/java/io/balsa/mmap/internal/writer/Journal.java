@@ -44,7 +44,7 @@ public final class Journal implements AutoCloseable {
         ChronicleStart.start();
     }
 
-    private final UnsafeBuffer words = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer mappedSegment = new UnsafeBuffer(0, 0);
     private final SpareSpace disk;
     private final Path runDirectory;
     private final ChronicleQueue queue;
@@ -94,12 +94,12 @@ public final class Journal implements AutoCloseable {
             start = (int) bytes.writePosition();
             mapping = bytes.addressForWrite(start) - start;
             adviseSmallPages();
-            words.wrap(mapping, segmentBytes);
-            words.putBytes(start, record, 0, length);
+            mappedSegment.wrap(mapping, segmentBytes);
+            mappedSegment.putBytes(start, record, 0, length);
             bytes.writeSkip(length);
         }
         final int end = SegmentSpace.fileEnd(start + length);
-        if (words.getInt(end) != 0) {
+        if (mappedSegment.getInt(end) != 0) {
             throw new RaftException("Chronicle Queue put something of its own behind a record, at " + end + " of "
                 + namedFile() + "; use the version this log was built for");
         }
@@ -120,8 +120,8 @@ public final class Journal implements AutoCloseable {
                 + " instead of " + payload);
         }
         mapping = bytes.addressForWrite(payload) - payload;
-        words.wrap(mapping, segmentBytes);
-        words.putBytes(payload, source, offset, length);
+        mappedSegment.wrap(mapping, segmentBytes);
+        mappedSegment.putBytes(payload, source, offset, length);
         bytes.writeSkip(length);
         document.close();
     }
