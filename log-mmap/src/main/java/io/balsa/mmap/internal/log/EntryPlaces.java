@@ -26,7 +26,9 @@ final class EntryPlaces {
         this.firstHot = firstHot;
     }
 
-    /** Allocates the positions for a tail of this length. Any thread. */
+    /**
+     * Allocates a position table for all entries that a tail of {@code tailBytes} can hold. Any thread may call this.
+     */
     static long[] positionsFor(int tailBytes) {
         return new long[BitUtil.findNextPositivePowerOfTwo(Tail.maxEntries(tailBytes))];
     }
@@ -50,6 +52,7 @@ final class EntryPlaces {
         positionMask = positions.length - 1;
     }
 
+    /** Returns the index of the oldest hot entry, or the next index to be appended if no entry is hot. */
     long firstHot() {
         return firstHot;
     }
@@ -59,13 +62,15 @@ final class EntryPlaces {
         return positions[(int) hotIndex & positionMask];
     }
 
+    /** Notes that the new entry {@code index} is in the item at the tail position {@code position}. */
     void add(long index, long position) {
         positions[(int) index & positionMask] = position;
     }
 
     /**
      * Moves the entries {@code first} to {@code last} to the index map, because their item at {@code position} leaves
-     * the tail. It skips entries that a truncation or a compaction has removed.
+     * the tail. It skips entries that a truncation or a compaction has removed. It advances {@code firstHot} past the
+     * entries that it moves.
      *
      * @param lastOfLog the log's current last index
      */
@@ -87,7 +92,8 @@ final class EntryPlaces {
     }
 
     /**
-     * Forgets the cold entries from {@code index} on. The positions of hot ones stay until {@code add} overwrites them.
+     * Forgets the cold entries from {@code index} on, and lowers {@code firstHot} to {@code index} if it is above. The
+     * positions of hot entries stay until {@code add} overwrites them.
      */
     void truncateFrom(long index) {
         if (index < firstHot) {
@@ -96,7 +102,10 @@ final class EntryPlaces {
         }
     }
 
-    /** Forgets the entries before {@code index}, but keeps the anchor that leads to that entry. */
+    /**
+     * Forgets the entries before {@code index}, but keeps the anchor that leads to that entry. It raises
+     * {@code firstHot} to {@code index} if it is below.
+     */
     void dropBefore(long index) {
         firstHot = Math.max(firstHot, index);
         indexMap.dropBefore(index);
@@ -123,7 +132,8 @@ final class EntryPlaces {
 
     /**
      * Returns the index with which the log can begin if it is kept from about the disk location {@code place} on. That
-     * is the last hot entry or anchor at or before {@code place}, or else the next one after it.
+     * is the last hot entry or anchor at or before {@code place}, or else the next one after it. An anchor in an
+     * earlier segment than {@code place} does not count.
      *
      * @param durableIndex a durable entry after {@code place}, which bounds the search
      */
@@ -159,6 +169,7 @@ final class EntryPlaces {
         return next < indexMap.size() ? indexMap.anchorIndex(next) : firstHot;
     }
 
+    /** Returns the disk location of the record that holds the entry {@code hotIndex}, which must be durable. */
     private long location(long hotIndex) {
         return tail.location(position(hotIndex));
     }

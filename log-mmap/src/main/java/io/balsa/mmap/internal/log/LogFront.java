@@ -20,6 +20,7 @@ final class LogFront {
     private long announcedFirstIndex;
     private long announcedBaseTerm;
     private long recordPosition;
+    /** The tail position after that record, or {@code NONE} if no such record awaits its force. */
     private long recordEnd = NONE;
     private long neededFrom;
     private boolean due;
@@ -87,7 +88,10 @@ final class LogFront {
         return due;
     }
 
-    /** Applies the announced first index, and returns the disk location from which the segments must be kept. */
+    /**
+     * Applies the announced first index and base term, and clears {@code isDue}. Returns the disk location from which
+     * the segments must be kept.
+     */
     long move() {
         due = false;
         moveTo(announcedFirstIndex - 1, announcedBaseTerm);

@@ -105,7 +105,9 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     /** The last index that was reported as persisted, if {@code countsInMemory}. */
     private long countedIndex;
     private long forcedIndex;
-    /** Whether {@code room} has answered {@code DISK_FULL} for lack of a next segment, which is still refused. */
+    /**
+     * Whether {@code room} has answered {@code DISK_FULL}, and allocating the next segment still fails.
+     */
     private boolean hasRefused;
     private boolean inBatch;
     /** Whether commands get {@code BUSY} until the tail's borrowed memory has been returned to the host. */
@@ -143,11 +145,15 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         this.name = name;
     }
 
+    /** Returns the length of a single-entry record with the longest command that {@code config} allows. */
     static int maxRecordLength(MmapConfig config) {
         return Records.ENTRY_OVERHEAD + config.maxCommandBytes();
     }
 
-    /** Starts the log thread, from {@code factory} if one is given. */
+    /**
+     * Starts the log thread, from {@code factory} if one is given and otherwise as a daemon. It also sets
+     * {@code isLendable}, and has the preparer unpark the writer when a segment is ready.
+     */
     void start(Optional<ThreadFactory> factory) {
         // The thread is a daemon, so that a log left open by a failed start does not keep the process alive.
         writerThread = factory.isPresent() ? Threads.start(factory.get(), name + "-log", this::write)
@@ -156,7 +162,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         isLendable = factory.isEmpty() && !countsInMemory;
     }
 
-    /** Sets the writer up to run as a task on {@code forces}, in place of a thread of its own. */
+    /**
+     * Sets the writer up to run as a task on {@code forces}, in place of a thread of its own. It has the preparer
+     * unpark the writer and wake the loop when a segment is ready.
+     */
     void startPooled(Executor forces) {
         writerTask = new PooledTask(forces, writer::writePooled);
         preparer.setReadyCallback(() -> {
@@ -203,8 +212,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Answers as {@code room} does. {@code BUSY} also requests a force, and any refusal wakes a pooled preparer that is
-     * due.
+     * Tells whether the tail and the disk have room for {@code bytes}, as {@code room} does. {@code BUSY} also requests
+     * a force. In a pooled log, any answer but {@code YES} wakes the preparer if its work is due.
      */
     @Override
     public Room roomFor(int bytes) {
@@ -221,7 +230,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     /**
      * Returns whether both the tail and the disk have room for {@code bytes}, and grows the tail if needed.
      * {@code BUSY} means that the caller should ask again later. {@code DISK_FULL} comes only once all items are
-     * durable. After it even shorter commands are refused, until the preparer gets space.
+     * durable. After it even shorter commands are refused, until the preparer gets space. While {@code isDraining}, any
+     * positive {@code bytes} get {@code BUSY}.
      */
     private Room room(int bytes) {
         refreshDurable();
@@ -253,6 +263,11 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return isFull ? Room.DISK_FULL : Room.BUSY;
     }
 
+    /**
+     * Adds an entry to the tail, in the open run if possible, and returns its index. Outside a batch it hands the entry
+     * to the writer at once. With {@code countsInMemory}, a configuration entry also requests a force. Throws if the
+     * log has failed, the command exceeds {@code maxCommandLength}, or the tail is full and cannot grow.
+     */
     @Override
     public long append(long term, byte kind, DirectBuffer command, int offset, int length) {
         progress.checkHealthy();
@@ -350,8 +365,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Appends a compaction record for the entries up to {@code baseIndex}. They are dropped once that record is
-     * durable.
+     * Appends a compaction record for the entries up to {@code baseIndex}, and requests a force. The entries are
+     * dropped once that record is durable.
      *
      * @param neededFrom the disk location from which the segments must be kept
      * @return false if the tail has no room for the record now
@@ -370,11 +385,18 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return true;
     }
 
+    /**
+     * Returns whether the entry {@code index} was on disk at the last {@code refreshDurable}. It is false beyond
+     * {@code lastIndex}.
+     */
     private boolean isDurable(long index) {
         return index <= lastIndex && places.isDurable(index, durable);
     }
 
-    /** Empties the log at once, and appends a reset record. The disk space is freed once that is durable. */
+    /**
+     * Empties the log at once, so that it continues after the entry with {@code index} and {@code term}. It appends a
+     * reset record and requests a force. The disk space is freed once that record is durable.
+     */
     @Override
     public void reset(long index, long term) {
         progress.checkHealthy();
@@ -413,7 +435,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Wakes the writer if the group's committed feature level allows new forms that the vote file has yet to record.
+     * Notes the group's committed feature level. If that level allows newer record formats and the vote file does not
+     * say so yet, it wakes the writer to record that.
      */
     @Override
     public void onLevel(int committed) {
@@ -425,16 +448,19 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
+    /** Sets the bytes of entries expected between two compactions, which bound the disk space kept for reuse. */
     @Override
     public void expectBytes(long bytes) {
         preparer.expectBytes(bytes);
     }
 
+    /** Holds appended items back from the writer until {@code endBatch} or {@code forceBatch}. */
     @Override
     public void beginBatch() {
         inBatch = true;
     }
 
+    /** Ends the batch and hands its items to the writer, without waiting for their force. */
     @Override
     public void endBatch() {
         inBatch = false;
@@ -442,8 +468,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Tells whether the loop may force the batch itself: it is not empty and has at most {@code QUICK_BYTES}, the log
-     * is lendable, and the writer is parked and quick.
+     * Tells whether the loop may force the batch itself: it is not empty and has at most {@code QUICK_BYTES},
+     * {@code isLendable} is set, and the writer is parked and quick.
      */
     @Override
     public boolean isBatchQuick() {
@@ -473,8 +499,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Gives the log thread what was appended, with one fence and one wake-up for all of it. It also ends the pause
-     * between forces if items are urgent or the tail is filling.
+     * Closes the open run and gives the writer what was appended, with one fence and one wake-up for all of it. It also
+     * ends the pause between forces if items are urgent or the tail is filling.
      */
     private void handOver() {
         if (published != appended) {
@@ -534,6 +560,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         return start;
     }
 
+    /** Charges the tail's later growth to {@code share}, this log's part of the host's memory budget. */
     @Override
     public void borrowFrom(MemoryBudget.Share share) {
         growth.borrowFrom(share);
@@ -609,7 +636,8 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
 
     /**
      * Reads evicted entries from disk, on this thread, and the rest from the tail. Reading evicted entries that were
-     * appended since the log was opened may make the tail grow.
+     * appended since the log was opened may make the tail grow. Returns the last index that {@code consumer} accepted,
+     * or {@code firstIndex - 1} if there is none. Throws if the range reaches outside the log.
      */
     @Override
     public long read(long firstIndex, long lastIndex, EntryConsumer consumer) {
@@ -634,7 +662,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
 
     /**
      * Passes the entries {@code first} to {@code last} from the tail to {@code consumer}, and returns the last index
-     * that it accepted.
+     * that it accepted. It stops at the first refusal, and returns {@code first - 1} if no entry was accepted.
      */
     private long readHot(long first, long last, EntryConsumer consumer) {
         long next = first;
@@ -667,9 +695,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Reports the newest persisted entry, if there is news, and returns 1 or 0. It also completes a durable compaction
-     * or reset and, for a pooled log, wakes the preparer when due and closes unused files. Throws if the log has
-     * failed.
+     * Passes the newest persisted entry to {@code consumer} and returns 1, or returns 0 if there is none to report.
+     * With {@code countsInMemory} it reports as {@code pollAppended} does; otherwise it reports nothing while a
+     * truncation awaits its force. It also completes a durable compaction or reset and, for a pooled log, wakes the
+     * preparer when due and closes unused files. Throws if the log has failed.
      */
     @Override
     public int pollPersisted(PersistedConsumer consumer) {
@@ -762,6 +791,10 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         }
     }
 
+    /**
+     * Sets the callback that wakes the loop after a force or a failure and, in a pooled log, when a segment is ready.
+     * Always returns true.
+     */
     @Override
     public boolean onProgress(Runnable wake) {
         progress.setListener(wake);
@@ -769,8 +802,9 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Ends any batch, waits for the writer to finish, and stops the preparer. Throws a failure of the log that was not
-     * reported yet. A second call does nothing.
+     * Closes the log: checks that its files are in place, ends any batch, waits for the writer to force the rest and
+     * end, closes {@code coldReader} and stops the preparer. Throws a failure of the log that was not reported yet. A
+     * second call does nothing.
      */
     @Override
     public void close() {

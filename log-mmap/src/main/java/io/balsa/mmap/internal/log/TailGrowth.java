@@ -36,7 +36,10 @@ final class TailGrowth {
     private ByteBuffer first;
     /** Whether entries that are too long for {@link #first} have asked for room since the last {@link #isAwaited}. */
     private boolean isAsked;
-    /** The tail has served the need that it was borrowed for once it reaches this position. */
+    /**
+     * The tail position from which the entries that memory was borrowed for count as appended. It is
+     * {@code Long.MAX_VALUE} while they still wait for that memory.
+     */
     private long servedAt;
 
     TailGrowth(MmapConfig config, Tail tail, EntryPlaces places, BufferGrowth memory) {
@@ -49,6 +52,9 @@ final class TailGrowth {
         this.memory = memory;
     }
 
+    /**
+     * Allocates the initial tail of a log with its own thread: {@code FIRST_BYTES}, or the configured maximum if less.
+     */
     static Tail firstTail(MmapConfig config) {
         return new Tail(Math.min(FIRST_BYTES, config.tailBytes()));
     }
@@ -115,6 +121,7 @@ final class TailGrowth {
         return isAwaited;
     }
 
+    /** Returns whether this log's demand for memory is waiting for its turn at the host's budget. */
     boolean waitsForBudget() {
         return share.isWaiting();
     }
@@ -136,14 +143,17 @@ final class TailGrowth {
         nextPositions = null;
     }
 
-    /** Grows by a step if the memory is ready, or else asks for it. Says whether it grew. */
+    /**
+     * Switches to a larger tail if its buffer is ready, or else asks {@code memory} for one of {@code nextBytes}
+     * without waiting. Returns whether the tail grew. At the maximum size it does nothing.
+     */
     boolean tryStep(long appended) {
         return tail.capacity() < maxBytes && take(memory.poll(nextBytes(), allocator), appended);
     }
 
     /**
-     * Switches the tail to {@code larger} at {@code appended}. Returns false if {@code larger} is null or no larger
-     * than the tail.
+     * Switches the tail to {@code larger} at {@code appended}, and {@code places} to {@code nextPositions}. Returns
+     * false if {@code larger} is null or no larger than the tail.
      */
     private boolean take(ByteBuffer larger, long appended) {
         if (larger == null || larger.capacity() <= tail.capacity()) { // a forced step may have overtaken it
@@ -156,7 +166,7 @@ final class TailGrowth {
 
     /**
      * Grows the tail at once, on this thread and regardless of the budget, for a record that has no room. Returns false
-     * if the tail has its maximum size.
+     * if the tail has its maximum size. The new buffer is still charged to {@code share}.
      */
     boolean step(long appended) {
         if (tail.capacity() == maxBytes) {
@@ -169,6 +179,7 @@ final class TailGrowth {
         return true;
     }
 
+    /** Returns the tail's size after one more step: {@code FACTOR} times its capacity, and at most {@code maxBytes}. */
     private int nextBytes() {
         return (int) Math.min(maxBytes, (long) FACTOR * tail.capacity());
     }

@@ -15,6 +15,7 @@ public final class IndexMap {
     /** How far apart two anchors are at most, but for a long entry. */
     static final int SPACING_BYTES = 64 << 10;
     private static final int CHUNK_BITS = 14;
+    /** The number of anchors in a full chunk. Each takes two longs: its index, then its location. */
     private static final int CHUNK = 1 << CHUNK_BITS;
     private static final int FIRST_ANCHORS = 64;
 
@@ -80,7 +81,7 @@ public final class IndexMap {
         needsAnchor = true;
     }
 
-    /** Forgets {@code index} and everything after it. */
+    /** Removes the anchors of the entries from {@code index} on. The next added entry becomes an anchor. */
     public void truncateFrom(long index) {
         while (size > first && anchorIndex(size - 1) >= index) {
             size--;
@@ -109,7 +110,7 @@ public final class IndexMap {
         }
     }
 
-    /** Whether there is no entry. */
+    /** Returns whether the map holds no anchor, apart from dropped ones. */
     public boolean isEmpty() {
         return first == size;
     }
@@ -152,6 +153,7 @@ public final class IndexMap {
         return low;
     }
 
+    /** Returns the log index of the entry that has the anchor number {@code anchor}. */
     public long anchorIndex(int anchor) {
         return chunks[anchor >>> CHUNK_BITS][(anchor & (CHUNK - 1)) * 2];
     }

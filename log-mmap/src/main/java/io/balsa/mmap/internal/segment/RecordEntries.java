@@ -14,6 +14,7 @@ import org.agrona.MutableDirectBuffer;
  * instance is a flyweight. The parameters {@code record} and {@code entry} are offsets in the buffer.
  */
 public final class RecordEntries {
+    // GROUP and COUNT are offsets in a run's record: of the header of its SBE group, and of the number of entries.
     private static final int GROUP = Records.HEADER + EntriesDecoder.BLOCK_LENGTH;
     private static final int COUNT = GROUP + GroupSizeEncodingDecoder.numInGroupEncodingOffset();
     private static final int KIND_LENGTH = EntriesDecoder.EntryDecoder.sbeBlockLength();
@@ -74,17 +75,17 @@ public final class RecordEntries {
         return entry;
     }
 
-    /** Returns the kind of the entry of a run that begins at {@code entry}. */
+    /** Returns the kind of the entry at the offset {@code entry}, which must belong to a run. */
     public static byte kindAt(DirectBuffer buffer, int entry) {
         return buffer.getByte(entry);
     }
 
-    /** Returns the length of the command of the entry of a run that begins at {@code entry}. */
+    /** Returns the command length of the entry at the offset {@code entry}, which must belong to a run. */
     public static int lengthAt(DirectBuffer buffer, int entry) {
         return unsignedShort(buffer, entry + KIND_LENGTH);
     }
 
-    /** Writes what precedes the command of an entry in a run. */
+    /** Writes the kind and the command length of a run's entry at the offset {@code entry}. */
     public static void putEntryHeader(MutableDirectBuffer buffer, int entry, byte kind, int length) {
         buffer.putByte(entry, kind);
         buffer.putShort(entry + KIND_LENGTH, (short) length, LITTLE_ENDIAN);

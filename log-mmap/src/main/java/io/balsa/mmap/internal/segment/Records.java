@@ -32,6 +32,7 @@ public final class Records {
     public static final int ENTRIES_VERSION = 4;
 
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
+    // The following constants are byte offsets from the start of a record.
     private static final int CRC = RecordHeaderDecoder.crc32cEncodingOffset();
     private static final int BODY_LENGTH = RecordHeaderDecoder.bodyLengthEncodingOffset();
     private static final int TEMPLATE = RecordHeaderDecoder.templateIdEncodingOffset();
@@ -127,6 +128,7 @@ public final class Records {
         return buffer.getLong(record + COMPACTED_TO, ORDER);
     }
 
+    /** Returns the term of the last entry that a compaction record drops. */
     public static long compactedTerm(DirectBuffer buffer, int record) {
         return buffer.getLong(record + COMPACTED_TERM, ORDER);
     }
@@ -141,6 +143,7 @@ public final class Records {
         return buffer.getLong(record + RESET_TO, ORDER);
     }
 
+    /** Returns the term at the base index of a reset record. */
     public static long resetTerm(DirectBuffer buffer, int record) {
         return buffer.getLong(record + RESET_TERM, ORDER);
     }

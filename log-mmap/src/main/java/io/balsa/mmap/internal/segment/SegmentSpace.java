@@ -22,7 +22,7 @@ public final class SegmentSpace {
     public static final int BEGIN = 48 << 10;
     /** How long the writer sleeps between checks for the next segment. */
     public static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** The unit of the layout and of zeros ahead. The kernel's page may be a multiple of it. */
+    /** The page size for the layout and for zeroing ahead of the writer. The kernel's page may be a multiple of it. */
     public static final int PAGE = FileSpace.PAGE;
     // For the end mark, and for the further index page that a million records would need.
     private static final int LIBRARY_END = 24 << 10;
@@ -41,7 +41,7 @@ public final class SegmentSpace {
     }
 
     /**
-     * Rounds {@code position}, the end of a record, up to the offset at which the next frame begins or the file may
+     * Rounds {@code position}, the end of a record, up to a multiple of 4, where the next frame begins or the file may
      * end.
      */
     public static int fileEnd(int position) {
@@ -64,9 +64,10 @@ public final class SegmentSpace {
     }
 
     /**
-     * Returns the soft end of the first segment after a start, staggered by {@code nodeId}. Members write the same
-     * records, so they would otherwise all change segments at the same entry, and a commit would have to wait for that.
-     * Segments below {@code MIN_STAGGERED_BYTES} are not staggered.
+     * Returns the soft end of the first segment after a start, staggered by {@code nodeId}. It lies at {@code softEnd}
+     * or less than a quarter of a segment before it. Members write the same records, so they would otherwise all change
+     * segments at the same entry, and a commit would have to wait for that. Segments below {@code MIN_STAGGERED_BYTES}
+     * are not staggered.
      */
     public static int firstSoftEnd(int segmentBytes, int nodeId) {
         final int turn = segmentBytes < MIN_STAGGERED_BYTES ? 0 : Math.floorMod(nodeId, TURNS);

@@ -159,7 +159,11 @@ public final class SegmentView implements AutoCloseable {
             || position >= 0 && bytes <= length - position && load(position, bytes);
     }
 
-    /** Refills the window, and enlarges it if needed. Returns false if the file ends before the requested bytes do. */
+    /**
+     * Refills the window from the word before the file offset {@code position}, and enlarges it if the {@code bytes}
+     * bytes at {@code position} need that. Returns false, and lowers {@code length}, if the file ends before those
+     * bytes do.
+     */
     private boolean load(int position, int bytes) {
         // The window includes the word before position, because callers read a payload together with its word.
         from = Math.max(0, position - WORD);

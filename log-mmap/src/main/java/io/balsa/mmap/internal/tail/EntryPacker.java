@@ -37,7 +37,8 @@ public final class EntryPacker {
      *
      * @param from  the position of an item that is no padding
      * @param until the position before which items may be read
-     * @return the position after the last packed item, or {@code from} if that item needs a record of its own
+     * @return the position after the packed items and any padding behind them, or {@code from} if the first item holds
+     *     no entries or is too long, and so needs a record of its own
      */
     public long pack(long from, long until) {
         final UnsafeBuffer first = tail.buffer(from);

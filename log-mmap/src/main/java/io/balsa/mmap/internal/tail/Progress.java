@@ -13,6 +13,7 @@ public final class Progress {
     /** Stands for the position of an entry when there is none. Real positions begin at 0. */
     public static final long NO_ENTRY = -1;
 
+    // These constants are byte offsets in the buffer fields, whose size is LENGTH.
     private static final int APPENDED = 128;
     private static final int DURABLE = 256;
     private static final int DURABLE_ENTRY = 384;
@@ -83,8 +84,8 @@ public final class Progress {
 
     /**
      * Returns the position of the last item with entries before {@code durable}, a result of {@link #durable()}.
-     * Returns {@link #NO_ENTRY} if there is none, or if the writer has since published a later one, for which it runs
-     * the listener.
+     * Returns {@link #NO_ENTRY} if there is none, or if the writer has since published a later one. The writer's call
+     * of the listener then makes the loop ask again.
      */
     public long entryBefore(long durable) {
         final long entry = fields.getLongAcquire(DURABLE_ENTRY);
@@ -148,7 +149,10 @@ public final class Progress {
         poison(new Failure(message, cause));
     }
 
-    /** Fails the log with a preallocated failure, unless it has failed already. It works when the heap is full. */
+    /**
+     * Fails the log with a preallocated failure and wakes the loop thread, unless the log has failed already. It works
+     * when the heap is full.
+     */
     public synchronized void poison(Failure first) {
         if (failure == null) {
             failure = first;

@@ -36,6 +36,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Tail {
     static final int ITEM_HEADER = 16;
     private static final int ALIGNMENT = 8;
+    // RECORD_LENGTH and LOCATION are byte offsets in an item's header.
     private static final int RECORD_LENGTH = 4;
     private static final int LOCATION = 8;
 
@@ -94,8 +95,8 @@ public final class Tail {
     }
 
     /**
-     * Switches back to the initial buffer {@code first} at {@code position}, and releases the larger ones. All earlier
-     * items must be durable and evicted.
+     * Switches back to the initial buffer {@code first} at {@code position}, and passes the larger ones to
+     * {@code SpareBuffers} for reuse. All earlier items must be durable and evicted.
      */
     public void shrinkAt(long position, ByteBuffer first) {
         final Ring grown = newest;
@@ -178,7 +179,10 @@ public final class Tail {
         entries.wrapAndApplyHeader(newest.buffer, record, header).firstIndex(firstIndex).term(term).entryCount(0);
     }
 
-    /** Sets the lengths of an item that the log thread has not been given yet. */
+    /**
+     * Writes both lengths into the header of the item whose record is at the buffer offset {@code record}. The log
+     * thread must not have been given the item yet.
+     */
     static void resize(UnsafeBuffer buffer, int record, int itemLength, int recordLength) {
         buffer.putInt(record - ITEM_HEADER, itemLength);
         buffer.putInt(record - ITEM_HEADER + RECORD_LENGTH, recordLength);
@@ -192,8 +196,8 @@ public final class Tail {
     }
 
     /**
-     * Builds the item that says that entries up to {@code baseIndex} may be missing. Here {@code baseTerm} is the term
-     * at that index, and {@code lastIndex} is the log's last index now.
+     * Builds the item of a compaction, after which the entries up to {@code baseIndex} may be deleted from disk. Here
+     * {@code baseTerm} is the term at that index, and {@code lastIndex} is the log's last index now.
      */
     public void putCompaction(long position, long start, long baseIndex, long baseTerm, long lastIndex) {
         final int record = claim(position, start, Records.HEADER + CompactionEncoder.BLOCK_LENGTH);

@@ -33,7 +33,10 @@ public final class TailRun {
         this.tail = tail;
     }
 
-    /** Returns whether a command is short enough to begin a run. */
+    /**
+     * Returns whether a command of {@code length} bytes is short enough to begin a run: at most half of
+     * {@code MAX_BYTES}.
+     */
     public static boolean takes(int length) {
         return length <= MAX_BYTES / 2;
     }
@@ -80,7 +83,10 @@ public final class TailRun {
         return isOpen && itemLength <= room && entryTerm == term ? start + itemLength : NONE;
     }
 
-    /** Adds an entry that the tail has room for, and returns where the item ends now. */
+    /**
+     * Adds an entry to the run, and returns the tail position at which the run's item now ends. The caller must have
+     * made room for the entry.
+     */
     public long add(byte kind, DirectBuffer command, int offset, int length) {
         final int entry = record + recordLength;
         buffer.putBytes(entry + RecordEntries.ENTRY_OVERHEAD, command, offset, length); // first, as it may throw
@@ -89,7 +95,7 @@ public final class TailRun {
         return start + itemLength(recordLength, ++count);
     }
 
-    /** Returns the position of the item. */
+    /** Returns the tail position of the item of the run that was begun last. */
     public long start() {
         return start;
     }

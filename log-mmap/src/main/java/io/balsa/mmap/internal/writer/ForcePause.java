@@ -27,7 +27,8 @@ public final class ForcePause {
 
     /**
      * Exempts the items before the tail position {@code position} from the pause. Returns whether the caller must wake
-     * the writer for that.
+     * the writer for that. It returns false, and does nothing, if {@code pauseNs} is 0 or those items are exempt
+     * already.
      */
     public boolean endBefore(long position) {
         if (pauseNs == 0 || position <= urgent) {
@@ -39,7 +40,8 @@ public final class ForcePause {
 
     /**
      * Waits until the items from the tail position {@code written} on may be forced, and then starts the next pause.
-     * The wait ends early if one of them is urgent, or the log closes or fails. The writer calls it before a force.
+     * The wait ends early if one of them is urgent, or the log closes or fails. The writer calls it before a force. It
+     * returns at once if {@code pauseNs} is 0.
      */
     void await(long written) {
         if (pauseNs == 0) {

@@ -111,6 +111,7 @@ public final class Journal implements AutoCloseable {
      * writes to its place; the journal can only be closed then.
      *
      * @param payload where in the segment's file the record has to lie
+     * @throws IOException when Chronicle would put the record at another offset
      */
     void append(UnsafeBuffer source, int offset, int length, int payload) throws IOException {
         final DocumentContext document = appender.writingDocument();
@@ -126,7 +127,7 @@ public final class Journal implements AutoCloseable {
         document.close();
     }
 
-    /** Returns the address of the current segment's first byte. */
+    /** Returns the memory address at which the segment of the last {@code begin} or {@code append} is mapped. */
     long address() {
         return mapping;
     }

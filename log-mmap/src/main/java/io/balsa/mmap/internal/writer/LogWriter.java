@@ -99,6 +99,9 @@ public final class LogWriter implements Runnable {
     private int quickForces;
     private volatile boolean isQuick;
     private volatile boolean isShrinkDue;
+    /**
+     * The tail position of the last item with entries that was added to {@code batch}, or {@code Progress.NO_ENTRY}.
+     */
     private long lastEntry = Progress.NO_ENTRY;
 
     public LogWriter(Identity identity, Path runDirectory, MmapConfig config, int maxRecordLength, Tail tail,
@@ -225,8 +228,9 @@ public final class LogWriter implements Runnable {
     }
 
     /**
-     * Ends the log. Nothing is tried again: after a failed force the kernel may have dropped the pages, and the next
-     * force would succeed without them. This only publishes the failure; {@code release} closes the files.
+     * Fails the log for good with {@code cause}. Nothing is tried again: after a failed force the kernel may have
+     * dropped the pages, and the next force would succeed without them. This only publishes the failure;
+     * {@code release} closes the files.
      *
      * @param cause an {@link InternalError} is a mapped page that could not be read or written (SIGBUS)
      */
@@ -290,9 +294,10 @@ public final class LogWriter implements Runnable {
 
     /**
      * Writes and forces one batch on a thread that has {@link Progress#borrow borrowed} this work, and gives it back.
-     * What may take long, such as a new segment, is left to the log thread.
+     * What may take long, such as a new segment, is left to the log thread. An error fails the log instead of being
+     * thrown.
      *
-     * @return whether the log thread is needed now
+     * @return whether the caller must wake the log thread, because work is left or the log is closing or has failed
      */
     public boolean writeBorrowed() {
         try {
@@ -335,8 +340,8 @@ public final class LogWriter implements Runnable {
 
     /**
      * Adds the items from {@code written} up to {@code appended} to {@code batch}, and stops after about
-     * {@link #BATCH_BYTES}. The caller forces them. If the segment fills meanwhile, this forces it and begins the next,
-     * which may block.
+     * {@link #BATCH_BYTES}. Short entries share records if {@code packs} is true. The caller forces the batch. If the
+     * segment fills meanwhile, this forces it and begins the next, which may block.
      */
     private void writeBatch(long appended) throws IOException {
         final long enough = written + BATCH_BYTES;
@@ -357,7 +362,8 @@ public final class LogWriter implements Runnable {
 
     /**
      * Adds the packer's record to {@code batch}, stores its location in the items that it covers, and moves
-     * {@code written} to {@code end}.
+     * {@code written} to {@code end}. It first begins the next segment if needed, and updates {@code nextIndex} and
+     * {@code lastEntry}.
      */
     private void writePacked(long end) throws IOException {
         final int length = packer.length();
@@ -374,8 +380,9 @@ public final class LogWriter implements Runnable {
     }
 
     /**
-     * Adds the record of the item at {@code written} to {@code batch}, and stores its location. The caller advances
-     * {@code written}.
+     * Completes the record of the item at {@code written}, which has {@code length} bytes, adds it to {@code batch},
+     * and stores its location in the item. It first begins the next segment if needed, and keeps {@code nextIndex} and
+     * {@code lastEntry} up to date. The caller advances {@code written}.
      */
     private void writeItem(int length) throws IOException {
         rollIfFull(length);
@@ -398,7 +405,9 @@ public final class LogWriter implements Runnable {
     }
 
     /**
-     * Gives a record its store tag, the next sequence number, and a checksum that is chained to the previous record.
+     * Gives the record at the offset {@code record} its store tag, the next sequence number, {@code durableRecordSeq},
+     * and a checksum that is chained to the previous record. It advances {@code nextRecordSeq} and {@code prevCrc}.
+     * {@code buffer} and {@code bytes} are views of the same memory.
      */
     private void completeHeader(UnsafeBuffer buffer, ByteBuffer bytes, int record, int length) {
         header.wrap(buffer, record).storeTag(storeTag).prevCrc(prevCrc & 0xFFFF_FFFFL).recordSeq(nextRecordSeq)
@@ -469,7 +478,9 @@ public final class LogWriter implements Runnable {
     }
 
     /**
-     * Writes and forces a new segment's header record, requests the next segment, and returns the record's file offset.
+     * Switches all writing to the journal's current segment, and returns the file offset of its header record. It
+     * writes and forces that record, forces the directory, enters the segment in {@code segments}, requests the next
+     * one, and publishes the new limits. Unless the file is reused, it also starts the zeroing ahead of the records.
      */
     private int beginSegment() throws IOException {
         storeTag = Records.storeTag(identity.storeId(), journal.segment());
@@ -491,7 +502,10 @@ public final class LogWriter implements Runnable {
         return payload;
     }
 
-    /** Records that all records so far are durable, and publishes the space that is left. */
+    /**
+     * Advances {@code durableRecordSeq} to the last record, notes that number in the file of {@code LogLength} without
+     * a force, and publishes the space that is left. It does not publish the durable tail position.
+     */
     private void onAllDurable() {
         durableRecordSeq = nextRecordSeq - 1;
         length.reached(durableRecordSeq);
