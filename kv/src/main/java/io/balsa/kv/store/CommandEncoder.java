@@ -35,7 +35,7 @@ public final class CommandEncoder {
     }
 
     /** Writes the prefix that names the caller, unless that is anonymous, and returns the offset of the command. */
-    private int begin() {
+    private int writeCallerPrefix() {
         return caller.isAnonymous() ? 0
             : asUser.wrapAndApplyHeader(buffer, 0, header).user(caller.user()).password(caller.password()).limit();
     }
@@ -48,13 +48,13 @@ public final class CommandEncoder {
 
     /** Encodes the opening of a session, and returns the encoded length. */
     public int open() {
-        open.wrapAndApplyHeader(buffer, begin(), header);
+        open.wrapAndApplyHeader(buffer, writeCallerPrefix(), header);
         return open.limit();
     }
 
     /** Encodes the closing of session {@code client}, and returns the encoded length. */
     public int close(long client) {
-        close.wrapAndApplyHeader(buffer, begin(), header).client(client);
+        close.wrapAndApplyHeader(buffer, writeCallerPrefix(), header).client(client);
         return close.limit();
     }
 
@@ -68,7 +68,7 @@ public final class CommandEncoder {
             // One large value must not cost its connection that much memory for good.
             buffer = new ExpandableArrayBuffer(INITIAL_BYTES);
         }
-        execute.wrapAndApplyHeader(buffer, begin(), header)
+        execute.wrapAndApplyHeader(buffer, writeCallerPrefix(), header)
             .client(client)
             .sequence(sequence)
             .acknowledged(acknowledged)

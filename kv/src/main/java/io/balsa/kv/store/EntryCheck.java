@@ -28,16 +28,16 @@ final class EntryCheck {
     void requireWhole(long entryIndex, DirectBuffer entry, int offset, int length) {
         index = entryIndex;
         end = offset + length;
-        int at = behindBlock(entry, offset);
+        int at = skipHeaderAndBlock(entry, offset);
         if (header.templateId() == AsUserDecoder.TEMPLATE_ID) {
             require(header.blockLength() >= AsUserDecoder.BLOCK_LENGTH);
-            at = behindBlock(entry, at);
+            at = skipHeaderAndBlock(entry, at);
             require(header.templateId() != AsUserDecoder.TEMPLATE_ID);
         }
         switch (header.templateId()) {
             case ExecuteDecoder.TEMPLATE_ID -> requireArguments(entry, at);
             case CloseSessionDecoder.TEMPLATE_ID -> require(header.blockLength() >= CloseSessionDecoder.BLOCK_LENGTH);
-            case ChangeUsersDecoder.TEMPLATE_ID -> behindBytes(entry, at);
+            case ChangeUsersDecoder.TEMPLATE_ID -> skipBytes(entry, at);
             default -> {
                 // it has no fields, or the state machine refuses its kind
             }
@@ -51,7 +51,7 @@ final class EntryCheck {
      */
     private void requireArguments(DirectBuffer entry, int group) {
         require(header.blockLength() >= ExecuteDecoder.BLOCK_LENGTH);
-        int at = behind(group, ExecuteDecoder.ArgumentsDecoder.HEADER_SIZE);
+        int at = skip(group, ExecuteDecoder.ArgumentsDecoder.HEADER_SIZE);
         final ExecuteDecoder.ArgumentsDecoder arguments =
             execute.wrap(entry, group - header.blockLength(), header.blockLength(), header.version()).arguments();
         final int count = arguments.count();
@@ -65,7 +65,7 @@ final class EntryCheck {
                 + ", which this version does not know; upgrade this node");
         });
         for (int i = 0; i < count; i++) {
-            at = behindBytes(entry, behind(at, arguments.actingBlockLength()));
+            at = skipBytes(entry, skip(at, arguments.actingBlockLength()));
         }
     }
 
@@ -79,19 +79,19 @@ final class EntryCheck {
     }
 
     /** Wraps {@code header} at offset {@code at}, and returns the offset after the message's fixed block. */
-    private int behindBlock(DirectBuffer entry, int at) {
-        final int block = behind(at, MessageHeaderDecoder.ENCODED_LENGTH);
-        return behind(block, header.wrap(entry, at).blockLength());
+    private int skipHeaderAndBlock(DirectBuffer entry, int at) {
+        final int block = skip(at, MessageHeaderDecoder.ENCODED_LENGTH);
+        return skip(block, header.wrap(entry, at).blockLength());
     }
 
     /** Returns the offset after the length-prefixed bytes that begin at {@code at}. */
-    private int behindBytes(DirectBuffer entry, int at) {
-        final int bytes = behind(at, Integer.BYTES);
-        return behind(bytes, entry.getInt(at, ByteOrder.LITTLE_ENDIAN));
+    private int skipBytes(DirectBuffer entry, int at) {
+        final int bytes = skip(at, Integer.BYTES);
+        return skip(bytes, entry.getInt(at, ByteOrder.LITTLE_ENDIAN));
     }
 
     /** Returns {@code at + length}, or throws if that is outside the entry. */
-    private int behind(int at, int length) {
+    private int skip(int at, int length) {
         require(length >= 0 && length <= end - at);
         return at + length;
     }

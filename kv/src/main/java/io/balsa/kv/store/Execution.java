@@ -125,7 +125,7 @@ sealed class Execution permits ScriptRun {
         int first = 0;
         String name = CommandTable.name(words.getFirst());
         while (name.equals(Needs.IF) && first + Needs.IF_WORDS < words.size()) {
-            final KvReply unmet = unmet(words.get(first + 1), words.get(first + 2));
+            final KvReply unmet = checkRevision(words.get(first + 1), words.get(first + 2));
             if (unmet != null) {
                 return unmet;
             }
@@ -150,7 +150,7 @@ sealed class Execution permits ScriptRun {
         final long seen = draft.elementsSeen();
         final KvReply reply = execute(spec, words.subList(1, words.size()));
         if (!countsSteps) {
-            estimate(spec.effort(), draft.elementsSeen() - seen, reply);
+            addEstimatedSteps(spec.effort(), draft.elementsSeen() - seen, reply);
         }
         return asKept.apply(reply);
     }
@@ -159,7 +159,7 @@ sealed class Execution permits ScriptRun {
      * Adds to {@code estimatedSteps} the cost of a command that has accessed values with so many {@code elements}. An
      * ERR reply of any command but a lookup adds the cost of the longest reply.
      */
-    private void estimate(Effort effort, long elements, KvReply reply) {
+    private void addEstimatedSteps(Effort effort, long elements, KvReply reply) {
         estimatedSteps += switch (effort) {
             case LOOKS_UP, LISTS -> 0;
             case STEPS -> Math.min(Limits.RANGE_KEYS, elements);
@@ -179,7 +179,7 @@ sealed class Execution permits ScriptRun {
     }
 
     /** Returns null if the revision of {@code key} equals {@code expected}, or else the error reply. */
-    private KvReply unmet(byte[] key, byte[] expected) {
+    private KvReply checkRevision(byte[] key, byte[] expected) {
         if (!Decimal.isNumber(expected)) {
             return KvReply.Failure.error("value is not an integer or out of range");
         }

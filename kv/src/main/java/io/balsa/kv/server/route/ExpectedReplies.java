@@ -38,8 +38,8 @@ public final class ExpectedReplies {
         long bytes = 0;
         for (; next < slots.size(); next++) {
             final Slot slot = slots.get(next);
-            slot.expectedBytes = slot.call instanceof Call.Update(Command update) ? of(update, view)
-                : slot.call instanceof Call.Point(Command point) ? of(point, view) : 0;
+            slot.expectedBytes = slot.call instanceof Call.Update(Command update) ? estimate(update, view)
+                : slot.call instanceof Call.Point(Command point) ? estimate(point, view) : 0;
             bytes += slot.expectedBytes;
         }
         return bytes;
@@ -52,11 +52,11 @@ public final class ExpectedReplies {
      * as 1, and a command with {@code Needs.EFFORT} counts only as {@code longestWritten}; neither updates that field.
      * A transaction counts as the sum of its commands, up to {@code Limits.REPLY_BYTES}.
      */
-    private long of(Command command, KvView view) {
+    private long estimate(Command command, KvView view) {
         if (command.op() == OpCode.TRANSACTION) {
             long bytes = 0;
             for (final List<byte[]> words : Transaction.of(command.arguments()).commands()) {
-                bytes += of(Command.call(words), view);
+                bytes += estimate(Command.call(words), view);
             }
             return Math.min(bytes, Limits.REPLY_BYTES);
         }

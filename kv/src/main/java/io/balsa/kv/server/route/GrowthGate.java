@@ -20,7 +20,7 @@ public final class GrowthGate {
 
     private final KvStateMachine machine;
     /** The bytes of growth that are reserved for commands in flight. */
-    private final AtomicLong underWay = new AtomicLong();
+    private final AtomicLong reservedBytes = new AtomicLong();
     private final Fullness fullness = new Fullness(GuardedLogger.of("io.balsa.kv.server.GrowthGate")::log);
     private volatile long followersLimit = Long.MAX_VALUE;
 
@@ -60,14 +60,14 @@ public final class GrowthGate {
         return growth == 0 || tryReserve(growth) ? growth : REFUSED;
     }
 
-    /** Returns by how many bytes the state may still grow. The reservations in {@code underWay} are not subtracted. */
+    /** Returns by how many bytes the state may still grow. The {@code reservedBytes} are not subtracted. */
     public long room() {
         return Math.max(0, limit() - machine.heapBytes());
     }
 
     /** Returns the memory that one request may take beside the state, at every member. */
     public long allowance() {
-        return HeapShare.allowance(machine.heapBytes(), Math.max(0, room() - underWay.get()));
+        return HeapShare.allowance(machine.heapBytes(), Math.max(0, room() - reservedBytes.get()));
     }
 
     /**
@@ -75,17 +75,17 @@ public final class GrowthGate {
      * case nothing stays reserved.
      */
     boolean tryReserve(long growth) {
-        if (machine.heapBytes() + underWay.addAndGet(growth) <= limit()) {
+        if (machine.heapBytes() + reservedBytes.addAndGet(growth) <= limit()) {
             return true;
         }
-        underWay.addAndGet(-growth);
+        reservedBytes.addAndGet(-growth);
         return false;
     }
 
     /** Releases the growth of a command that was applied or refused, or is left to another leader. */
     void settled(long growth) {
         if (growth != 0) {
-            underWay.addAndGet(-growth);
+            reservedBytes.addAndGet(-growth);
         }
     }
 

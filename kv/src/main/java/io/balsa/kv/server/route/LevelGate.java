@@ -84,8 +84,8 @@ public final class LevelGate {
             && replica.status().members().membership().level() >= needed) {
             return; // a follower that awaits a snapshot learns of no commit; the leader has a gate of its own
         }
-        final boolean isSettled = awaitLevel(needed, deadlineNs);
-        held.forEach(slot -> slot.reply = refusal("this command", slot.call.level(), isSettled));
+        final boolean isDefinite = awaitLevel(needed, deadlineNs);
+        held.forEach(slot -> slot.reply = refusal("this command", slot.call.level(), isDefinite));
         // A follower may load a snapshot for long, and leaves the wait for the time to the leader's gate.
         while (!passes(held) && !(reading.equals(Reading.LEADER) && followsLeader())) {
             if (isLate(deadlineNs)) {
@@ -108,7 +108,7 @@ public final class LevelGate {
     @SuppressWarnings("FutureReturnValueIgnored") // the wait never fails
     public void ask(String what, int needed, Duration timeout, Consumer<KvReply.Failure> then) {
         replica.awaitLevel(needed, timeout)
-            .thenAccept(obstacle -> then.accept(refusal(what, needed, isSettled(obstacle))));
+            .thenAccept(obstacle -> then.accept(refusal(what, needed, isDefinite(obstacle))));
     }
 
     /**
@@ -121,7 +121,7 @@ public final class LevelGate {
         }
         final long leftNs = Math.max(0, deadlineNs - System.nanoTime());
         try {
-            return isSettled(
+            return isDefinite(
                 replica.awaitLevel(needed, Duration.ofNanos(leftNs)).get(leftNs + SLACK_NS, TimeUnit.NANOSECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -132,20 +132,20 @@ public final class LevelGate {
     }
 
     /** Tells whether a wait ended definitely: with the level, or with the finding that the group lacks it. */
-    private static boolean isSettled(Optional<Reason> obstacle) {
+    private static boolean isDefinite(Optional<Reason> obstacle) {
         return obstacle.map(reason -> reason == Reason.NOT_UPGRADED).orElse(true);
     }
 
     /**
-     * Returns null if level {@code needed} is committed; otherwise a final error if {@code isSettled}, or a temporary
+     * Returns null if level {@code needed} is committed; otherwise a final error if {@code isDefinite}, or a temporary
      * one.
      */
-    private KvReply.Failure refusal(String what, int needed, boolean isSettled) {
+    private KvReply.Failure refusal(String what, int needed, boolean isDefinite) {
         final int level = level();
         if (needed <= level) {
             return null;
         }
-        return !isSettled ? NOT_YET : KvReply.Failure.error(what + " needs level " + needed
+        return !isDefinite ? NOT_YET : KvReply.Failure.error(what + " needs level " + needed
             + ", and the group is at level " + level + "; not executed. "
             + (level == Levels.FIRST ? "If the group is new, start all its founders; otherwise run" : "Run")
             + " 'balsa member upgrade' when all nodes are up and run this program");

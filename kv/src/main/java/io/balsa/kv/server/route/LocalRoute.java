@@ -83,7 +83,7 @@ public final class LocalRoute implements Route {
      */
     @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
-        if (couldEndEarly(command)) {
+        if (ttlCouldEndEarly(command)) {
             final Write refused = new Write(gate, 0, false);
             refused.complete(TIME_LAGS);
             return refused;
@@ -107,7 +107,7 @@ public final class LocalRoute implements Route {
      * It refuses them if the store lacks that room, or if they start a TTL while the cluster time lags.
      */
     public Attempt submit(long client, long sequence, long acknowledged, Command effects, long growth) {
-        if (couldEndEarly(effects)) {
+        if (ttlCouldEndEarly(effects)) {
             return new Unsent(TIME_LAGS);
         }
         return growth == 0 || gate.tryReserve(growth)
@@ -123,7 +123,7 @@ public final class LocalRoute implements Route {
     }
 
     /** Tells whether to refuse {@code command} because it starts a TTL that a lagging cluster time could cut short. */
-    private boolean couldEndEarly(Command command) {
+    private boolean ttlCouldEndEarly(Command command) {
         return machine.timeLags() && checksAdmission() && Lifetimes.areStartedBy(command);
     }
 
@@ -147,7 +147,7 @@ public final class LocalRoute implements Route {
             case Call.OpenSession open -> offer(encoder.open(), 0);
             case Call.CloseSession close -> offer(encoder.close(close.client()), 0);
             case Call.ChangeUsers change -> offer(encoder.change(change.change()), 0);
-            case Call.Look look -> look(look);
+            case Call.Look look -> startRead(look);
             case Call.Update update -> throw new IllegalArgumentException("an update needs a session");
         };
     }
@@ -171,7 +171,7 @@ public final class LocalRoute implements Route {
     }
 
     /** Starts a read that bypasses the log, behind the read barrier of this round or of the socket loop. */
-    private Attempt look(Call.Look look) {
+    private Attempt startRead(Call.Look look) {
         if (isNonBlocking()) {
             barrier = shared.next(reads.needed());
         } else if (barrier == null) {

@@ -18,7 +18,7 @@ import io.balsa.kv.server.route.Route.Result;
  * reply is received. Each waits if the budget is used up. A reply that exceeds its reservation overdraws the budget.
  */
 public final class ReplyRoom {
-    private static final long FIRST_RESERVED_BYTES = 256 << 10;
+    private static final long MIN_RETRY_BYTES = 256 << 10;
     /** After a lack of memory, the next attempt reserves this many times as much, which bounds the wasted work. */
     private static final int GROWTH = 4;
     /** A reply of up to the budget divided by this number need not queue behind longer ones. */
@@ -45,7 +45,7 @@ public final class ReplyRoom {
      */
     private long asked;
     private boolean wasRefused;
-    /** Whether {@code take} has reached its turn among the connections that wait for memory. */
+    /** Whether {@code runOrWait} has reached its turn among the connections that wait for memory. */
     private boolean hasTurn;
 
     public ReplyRoom(ClientBudget.Account account, BooleanSupplier mayWait) {
@@ -62,7 +62,7 @@ public final class ReplyRoom {
      */
     Result build(Function<LongPredicate, Result> read) {
         endExpecting(); // logged commands precede the reads of their batch
-        return take(read);
+        return runOrWait(read);
     }
 
     /** Runs {@code builder} within the budget, as {@link #build} does, and returns its reply or {@link #NO_ROOM}. */
@@ -72,8 +72,8 @@ public final class ReplyRoom {
     }
 
     /** Runs {@code read}. If memory is lacking and this thread may block, queues for memory and runs it again. */
-    private Result take(Function<LongPredicate, Result> read) {
-        Result result = attempt(read);
+    private Result runOrWait(Function<LongPredicate, Result> read) {
+        Result result = runOnce(read);
         if (result != null || !mayWait.getAsBoolean()) {
             return result != null ? result : new Result.Refused(NO_ROOM, true);
         }
@@ -81,12 +81,12 @@ public final class ReplyRoom {
         hasTurn = account.awaitTurn();
         try {
             while (hasTurn && result == null) {
-                final long wanted = counted(Math.max(FIRST_RESERVED_BYTES, asked));
+                final long wanted = chargeFor(Math.max(MIN_RETRY_BYTES, asked));
                 if (!account.await(wanted, sinceNs)) {
                     break;
                 }
                 held = wanted;
-                result = attempt(read);
+                result = runOnce(read);
             }
         } finally {
             if (hasTurn) {
@@ -100,7 +100,7 @@ public final class ReplyRoom {
     /**
      * Runs {@code read} once. Returns null if memory was lacking; {@link #asked} is then what the next attempt needs.
      */
-    private Result attempt(Function<LongPredicate, Result> read) {
+    private Result runOnce(Function<LongPredicate, Result> read) {
         asked = 0;
         wasRefused = false;
         final Result result = read.apply(grant);
@@ -115,7 +115,7 @@ public final class ReplyRoom {
     /** Reserves {@code bytes} more for the read in progress, and tells whether it succeeded. */
     private boolean grant(long bytes) {
         asked += bytes;
-        wasRefused = counted(asked) > held && !resize(asked);
+        wasRefused = chargeFor(asked) > held && !resize(asked);
         return !wasRefused;
     }
 
@@ -124,7 +124,7 @@ public final class ReplyRoom {
      * A long reply also cannot grow while others wait for memory, unless it has the turn; see {@code PASSING_PART}.
      */
     private boolean resize(long bytes) {
-        final long wanted = counted(bytes);
+        final long wanted = chargeFor(bytes);
         if (wanted <= held) {
             account.releaseReply(held - wanted);
         } else if ((!hasTurn && wanted > account.total() / PASSING_PART && account.isAwaited())
@@ -139,12 +139,12 @@ public final class ReplyRoom {
      * Returns the charge for a reply of {@code bytes}: 0 if it is small, or else half as much again, up to
      * {@code maxBytes}. Short values in nested arrays take that much more than {@link KvReply#keptBytes} says.
      */
-    private long counted(long bytes) {
+    private long chargeFor(long bytes) {
         return bytes <= ReadBudget.SMALL_BYTES ? 0 : Math.min(bytes + bytes / 2, maxBytes);
     }
 
     /** Reserves memory for a next reply of {@code bytes}, blocking if this thread may. Tells whether it succeeded. */
-    private boolean await(long bytes) {
+    private boolean reserveOrWait(long bytes) {
         if (resize(bytes)) {
             return true;
         }
@@ -154,7 +154,7 @@ public final class ReplyRoom {
         resize(0);
         final long sinceNs = System.nanoTime();
         if (account.awaitTurn()) {
-            held = account.await(counted(bytes), sinceNs) ? counted(bytes) : 0;
+            held = account.await(chargeFor(bytes), sinceNs) ? chargeFor(bytes) : 0;
             account.endTurn(held > 0);
         }
         return held > 0;
@@ -166,7 +166,7 @@ public final class ReplyRoom {
      */
     public boolean receive(long bytes) {
         if (held == 0) {
-            return await(bytes);
+            return reserveOrWait(bytes);
         }
         cover(bytes); // two connections with partial replies must not wait for each other
         return true;
@@ -179,10 +179,11 @@ public final class ReplyRoom {
      */
     public boolean expect(long bytes, Function<LongPredicate, KvReply> dryRun) {
         expects = true;
-        if (dryRun != null && take(memory -> new Result.Answered(dryRun.apply(memory))) instanceof Result.Refused) {
+        if (dryRun != null
+            && runOrWait(memory -> new Result.Answered(dryRun.apply(memory))) instanceof Result.Refused) {
             return false;
         }
-        if (!await(bytes + (dryRun == null ? 0 : asked))) {
+        if (!reserveOrWait(bytes + (dryRun == null ? 0 : asked))) {
             return false;
         }
         if (held > 0) {
@@ -254,7 +255,7 @@ public final class ReplyRoom {
 
     /** Charges the reply that is written next, and overdraws the budget if necessary. Does not block. */
     public void cover(long bytes) {
-        final long wanted = counted(bytes);
+        final long wanted = chargeFor(bytes);
         if (wanted > held) {
             account.overdraw(wanted - held - takeFromBehind(wanted - held));
             held = wanted;

@@ -135,7 +135,7 @@ public final class Slot {
      * of one session. A SCRIPT command, however, may follow no write but another SCRIPT.
      */
     public boolean mayFollow(Slot write) {
-        if (write != null && isOfScriptCache() && !write.isOfScriptCache()) {
+        if (write != null && isScriptCacheCommand() && !write.isScriptCacheCommand()) {
             return false; // SCRIPT acts before the log, and an earlier script may yet have to run again
         }
         return write == null || isHarmless() || (isShared && write.isShared)
@@ -143,7 +143,7 @@ public final class Slot {
     }
 
     /** Tells whether the command is SCRIPT, with any subcommand. */
-    private boolean isOfScriptCache() {
+    private boolean isScriptCacheCommand() {
         return call instanceof Call.Update(Command command) && command.runsAtLeader()
             && command.name().equals("SCRIPT");
     }

@@ -54,7 +54,7 @@ final class WriteOrder {
         } else {
             before.next = write;
             if (before.hasPassed) {
-                advance(behind(before));
+                advance(markPassed(before));
             }
         }
         return activates;
@@ -111,15 +111,15 @@ final class WriteOrder {
         }
         final InFlight.Entry entry = inFlight.add(effects, clockNs.getAsLong());
         local.actFor(script.caller);
-        return watched(entry, local.submit(script.client, script.sequence, script.acknowledged, effects, growth));
+        return trackOutcome(entry, local.submit(script.client, script.sequence, script.acknowledged, effects, growth));
     }
 
     /**
      * Makes the result of {@code attempt} the result of {@code script}, and lets the later writes of its round proceed.
      */
     synchronized void pass(QueuedWrite script, Attempt attempt) {
-        follow(script, attempt);
-        advance(behind(script));
+        completeWhenDone(script, attempt);
+        advance(markPassed(script));
     }
 
     /**
@@ -128,9 +128,9 @@ final class WriteOrder {
      * up.
      */
     private void advance(QueuedWrite first) {
-        for (QueuedWrite write = first; write != null; write = behind(write)) {
+        for (QueuedWrite write = first; write != null; write = markPassed(write)) {
             if (write.roundBytes <= 0) {
-                follow(write, Route.Unsent.OVERLOADED);
+                completeWhenDone(write, Route.Unsent.OVERLOADED);
             } else if (write.command.runsAtLeader()) {
                 scripts.add(write);
                 return;
@@ -138,7 +138,7 @@ final class WriteOrder {
                 held.add(write);
                 return;
             } else {
-                follow(write, write.claim() ? offer(write) : Route.Unsent.OVERLOADED);
+                completeWhenDone(write, write.claim() ? offer(write) : Route.Unsent.OVERLOADED);
             }
         }
     }
@@ -147,7 +147,7 @@ final class WriteOrder {
      * Records that {@code passed} is dealt with, and returns its successor or null. The successor inherits the round's
      * remaining byte budget.
      */
-    private static QueuedWrite behind(QueuedWrite passed) {
+    private static QueuedWrite markPassed(QueuedWrite passed) {
         final QueuedWrite next = passed.next;
         passed.hasPassed = true;
         passed.next = null;
@@ -163,11 +163,11 @@ final class WriteOrder {
             isActive ? inFlight.add(local.withAllowance(write.command), clockNs.getAsLong()) : null;
         local.actFor(write.caller);
         final Attempt attempt = local.submit(write.client, write.sequence, write.acknowledged, write.command);
-        return entry == null ? attempt : watched(entry, attempt);
+        return entry == null ? attempt : trackOutcome(entry, attempt);
     }
 
     /** Arranges for {@code inFlight} to learn the outcome of {@code entry}, and returns {@code attempt}. */
-    private Attempt watched(InFlight.Entry entry, Attempt attempt) {
+    private Attempt trackOutcome(InFlight.Entry entry, Attempt attempt) {
         if (attempt.isRefused()) {
             inFlight.refused(entry);
         } else {
@@ -182,7 +182,7 @@ final class WriteOrder {
     /**
      * Completes {@code write} when {@code attempt} is done. An immediate refusal also refuses the rest of the round.
      */
-    private static void follow(QueuedWrite write, Attempt attempt) {
+    private static void completeWhenDone(QueuedWrite write, Attempt attempt) {
         if (attempt.isRefused()) {
             write.roundBytes = 0;
         }
