@@ -13,6 +13,7 @@ public record Caller(long user, long password) {
     /** A node or an operator that has proved to hold the cluster key, and has all rights. */
     public static final Caller KEY_HOLDER = new Caller(-1, 0);
 
+    /** Tells whether this equals {@code ANONYMOUS}. The default user with a password is not anonymous. */
     public boolean isAnonymous() {
         return user == 0 && password == 0;
     }
@@ -21,7 +22,10 @@ public record Caller(long user, long password) {
         return user == KEY_HOLDER.user;
     }
 
-    /** Returns whose sessions this caller opens and uses. Key holders share those of the default user. */
+    /**
+     * Returns the ID of the user whose sessions this caller opens and uses. Key holders share those of the default
+     * user, whose ID is 0.
+     */
     public long owner() {
         return Math.max(0, user);
     }

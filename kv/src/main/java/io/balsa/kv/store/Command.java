@@ -47,7 +47,8 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
     }
 
     /**
-     * Returns the lowest of the {@link Levels} that supports this command. {@link ScriptRun} checks a script's calls.
+     * Returns the lowest of the {@link Levels} that supports this command. A transaction needs the highest level of its
+     * commands. Effects always give {@code STORE_TYPES}, since {@link ScriptRun} checks the levels of a script's calls.
      */
     public int level() {
         return switch (op) {
@@ -75,8 +76,8 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
     /**
      * Returns this command with a memory allowance of {@code bytes}, which needs {@link Levels#COUNTED_WORK}. The
      * command then counts its work, and fails if it needs more memory in addition to the state. The members' heaps
-     * differ, so the leader puts the allowance into the entry, as KiB in the upper half of {@code number}. A command of
-     * level 1 other than GET, MGET, DEL and MSET is returned unchanged.
+     * differ, so the leader puts the allowance into the entry, as whole KiB (at least 1) in the upper half of
+     * {@code number}. A command of level 1 other than GET, MGET, DEL and MSET is returned unchanged.
      */
     public Command allowing(long bytes) {
         final long kibibytes = Math.clamp(bytes >> 10, 1, Integer.MAX_VALUE);
@@ -88,6 +89,7 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
         return takesAllowance() ? (number >>> Integer.SIZE) << 10 : 0;
     }
 
+    /** Tells whether {@code number} can carry an allowance: above level 1, and for GET, MGET, DEL and MSET. */
     private boolean takesAllowance() {
         return hasNeeds() || op == OpCode.GET || op == OpCode.MGET || op == OpCode.DEL || op == OpCode.MSET;
     }

@@ -47,7 +47,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
     record Published(byte[] channel, byte[] message) implements Event {
     }
 
-    /** Captures a state of the draft for {@link Draft#rollBackTo}. */
+    /** Captures the view and the number of events, for {@link Draft#rollBackTo}. */
     record Savepoint(KvView view, int events) {
     }
 
@@ -80,7 +80,10 @@ sealed class Draft implements Keyspace permits TracedDraft {
         this.seed = seed;
     }
 
-    /** Returns a scratch draft, for a read or a dry run, which is never published. */
+    /**
+     * Returns a scratch draft, for a read or a dry run, which is never published. Its index is the view's revision plus
+     * 1.
+     */
     static Draft aside(KvView view, long seed) {
         return new Draft(view, view.revision() + 1, seed);
     }
@@ -219,13 +222,17 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return value;
     }
 
+    /** Returns the key's expiry, or {@code NEVER} if the key has none, is absent or has expired. */
     @Override
     public final long expiresAt(byte[] key) {
         final Item item = item(key);
         return item == null ? NEVER : item.expiresAt();
     }
 
-    /** Sets the key, or removes it if the expiry is due already. Throws if the key is too long. */
+    /**
+     * Sets the key, or removes it if the expiry is due already. Throws if the key is too long. A string's length is
+     * added to {@code stringBytes} even if the expiry is due.
+     */
     @Override
     public final void put(byte[] key, Value value, long expiresAt) {
         Needs.checkKey(key);
@@ -237,6 +244,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
         }
     }
 
+    /** Removes an unexpired key, and tells whether there was one. An expired key is left to {@code removeExpired}. */
     @Override
     public final boolean remove(byte[] key) {
         final boolean isThere = item(key) != null;
@@ -246,6 +254,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return isThere;
     }
 
+    /** Removes all keys, and records one {@code Cleared} event instead of an event for each key. */
     @Override
     public final void clear() {
         view = view.cleared(revision);
@@ -266,12 +275,13 @@ sealed class Draft implements Keyspace permits TracedDraft {
             .filter(pair -> !walked.moment().isDue(pair.getValue().expiresAt())).map(Map.Entry::getKey).iterator();
     }
 
-    /** Charges the visit of {@code key} during a scan. */
+    /** Counts a key that a scan visits in {@code elementsSeen}, and charges the reading of it to {@code work()}. */
     void pass(byte[] key) {
         elementsSeen++;
         work().read(key.length);
     }
 
+    /** Returns the revision of the key's last change, or 0 if the key is absent or expired. */
     @Override
     public long revision(byte[] key) {
         final Item item = item(key);
@@ -294,11 +304,13 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return expiry;
     }
 
+    /** Converts {@code date}, in milliseconds since 1970, to the form of expiry that {@code put} takes. */
     @Override
     public final long on(long date) {
         return view.moment().expiryOn(date);
     }
 
+    /** Converts {@code expiry} to the date at which it is due, in milliseconds since 1970. */
     @Override
     public final long dateOf(long expiry) {
         return view.moment().dateOf(expiry);

@@ -19,6 +19,7 @@ final class EntryCheck {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ExecuteDecoder execute = new ExecuteDecoder();
     private long index;
+    /** The offset just after the entry that is being checked. */
     private int end;
 
     /**
@@ -96,6 +97,7 @@ final class EntryCheck {
         return at + length;
     }
 
+    /** Throws the exception of {@code damaged} for the entry at {@code index}, unless {@code holds}. */
     private void require(boolean holds) {
         if (!holds) {
             throw damaged(index, null);

@@ -60,7 +60,7 @@ sealed class Execution permits ScriptRun {
     /**
      * Executes {@code command}, and returns its reply. The caller has to check the watched keys of a transaction. If
      * the command has a memory allowance, that replaces any meter that {@code bound} has set. EFFECTS cannot be run
-     * here, and throws.
+     * here, and throws. A command that exceeds the meter's limits is rolled back as a whole, and gets an error reply.
      */
     final KvReply run(Command command) {
         if (command.allowance() > 0) {
@@ -93,9 +93,10 @@ sealed class Execution permits ScriptRun {
     }
 
     /**
-     * Executes the commands of a transaction. As in Redis, a failed command does not stop the later ones. If the work
-     * or the reply exceeds its limit, the draft is rolled back to {@code start}. {@code isExhausted} is checked only
-     * before each command, so the last one may exceed its limits.
+     * Executes the commands of a transaction, and returns the array of their replies, whose bytes it charges to the
+     * draft's meter. As in Redis, a failed command does not stop the later ones. It rolls back to {@code start} and
+     * returns {@code TOO_LONG} if the replies exceed their limits, or {@code TOO_COSTLY} if {@code isExhausted} holds
+     * before a command. The last command may therefore exceed the limits of {@code isExhausted}.
      */
     private KvReply callAll(List<List<byte[]>> commands, Draft.Savepoint start) {
         final List<KvReply> replies = new ArrayList<>(commands.size());
@@ -156,8 +157,9 @@ sealed class Execution permits ScriptRun {
     }
 
     /**
-     * Adds to {@code estimatedSteps} the cost of a command that has accessed values with so many {@code elements}. An
-     * ERR reply of any command but a lookup adds the cost of the longest reply.
+     * Adds to {@code estimatedSteps} the cost of a command that has accessed values with so many {@code elements}.
+     * SEARCHES costs all of them, STEPS at most {@code Limits.RANGE_KEYS}, and the other efforts nothing. An ERR reply
+     * adds {@code Limits.REPLY_VALUES}, unless the effort is LOOKS_UP.
      */
     private void addEstimatedSteps(Effort effort, long elements, KvReply reply) {
         estimatedSteps += switch (effort) {
@@ -178,7 +180,10 @@ sealed class Execution permits ScriptRun {
         return estimatedSteps > Work.STEPS || draft.stringBytes() > MAX_STRING_BYTES;
     }
 
-    /** Returns null if the revision of {@code key} equals {@code expected}, or else the error reply. */
+    /**
+     * Returns null if the revision of {@code key}, 0 for an absent key, equals the decimal number {@code expected}.
+     * Otherwise returns an error reply, also if {@code expected} is no number or the draft refuses to read the key.
+     */
     private KvReply checkRevision(byte[] key, byte[] expected) {
         if (!Decimal.isNumber(expected)) {
             return KvReply.Failure.error("value is not an integer or out of range");
@@ -221,7 +226,10 @@ sealed class Execution permits ScriptRun {
         return why;
     }
 
-    /** Tells whether {@code reply} is within the limits on items and nesting that a snapshot has for stored replies. */
+    /**
+     * Tells whether {@code reply} is within the limits on items and nesting that a snapshot has for stored replies.
+     * {@code depth} is the number of arrays around the reply. Its size in bytes is not checked.
+     */
     private static boolean fits(KvReply reply, int depth) {
         return switch (reply) {
             case KvReply.Values values -> values.values().size() <= Limits.REPLY_VALUES;

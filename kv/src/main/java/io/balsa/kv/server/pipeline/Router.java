@@ -93,12 +93,15 @@ public final class Router {
         usersAreConfirmed = are;
     }
 
-    /** Returns a route to the replica in this process, whether it leads or not. */
+    /** Returns a new blocking route to the replica in this process, whether it leads or not. */
     Route local(ConnectionReads reads) {
         return local(reads, null);
     }
 
-    /** Returns a local route, which is non-blocking if {@code shared} is given to request its read indexes. */
+    /**
+     * Returns a new {@code ScriptRoute} over a {@code LocalRoute} to the replica in this process. The route is
+     * non-blocking and gets its read indexes from {@code shared}, or is blocking if {@code shared} is null.
+     */
     Route local(ConnectionReads reads, SharedReads shared) {
         return new ScriptRoute(new LocalRoute(replica, machine, gate, shared, reads, this::usersAreConfirmed), runner);
     }
@@ -113,9 +116,12 @@ public final class Router {
 
     /**
      * Reserves memory in {@code room} for the replies to the logged commands from slot {@code first} on, and tells
-     * whether it succeeded. It skips answered slots, and waits for memory if {@code room} lets this thread block.
+     * whether it succeeded. It skips answered slots, and waits for memory if {@code room} lets this thread block. The
+     * amount is the sum of their {@code expectedBytes}, plus the reply of a dry run if {@code Footprint.mayAnswerMuch}
+     * holds for a command, which is then the last of its batch.
      *
-     * @param mayTakeTime whether this thread may do a dry run; if not, a command that needs one yields false
+     * @param mayTakeTime whether this thread may do a dry run; if not, a command that needs one yields false.
+     *     That includes the dry run before a proposal; see {@code countsWork}
      */
     boolean expect(List<Slot> slots, int first, ReplyRoom room, boolean mayTakeTime) {
         long bytes = 0;
@@ -167,7 +173,7 @@ public final class Router {
         return forwarder.route(known, reads.room(), last, deadlineNs);
     }
 
-    /** Returns the refusal that tells a client where the leader is, as far as this member knows. */
+    /** Returns a NOTLEADER error with the leader's address, or "?" if that is unknown or this member leads. */
     public KvReply.Failure notLeader() {
         return new KvReply.Failure(KvReply.Code.NOTLEADER,
             Forwarder.leaderAddress(replica.leadership()).map(HostPort::toString).orElse("?"));

@@ -17,7 +17,7 @@ final class Settlement {
     private Settlement() {
     }
 
-    /** Returns the deadline, by {@link System#nanoTime}, of a settlement that begins now. */
+    /** Returns the moment {@code TIMEOUT_NS} from now on {@code clock}, converted to {@code System.nanoTime}. */
     static long deadlineNs(CallClock clock) {
         return clock.toSystemNs(clock.nowNs() + TIMEOUT_NS);
     }
@@ -49,8 +49,10 @@ final class Settlement {
     }
 
     /**
-     * Awaits and clears the attempt of a write, and sets {@code slot.unknown} if the attempt is lost. Returns the reply
-     * if the write was executed, or else null. The attempt of a harmless call is only cleared.
+     * Awaits and clears the attempt of a write, and returns its reply without storing it in the slot. Returns null if
+     * there is no attempt, or it is refused, lost or answered with a session error. A lost attempt sets
+     * {@code slot.unknown}. If {@code slot.isHarmless()}, the attempt is cleared without a wait, and the result is
+     * null.
      */
     static KvReply settle(Slot slot, long untilNs) {
         final Attempt attempt = slot.attempt;

@@ -26,8 +26,9 @@ public final class ConnectionReads {
     private Reading ofBatch;
     /** Whether the state of this member may lack a write of this connection. */
     private boolean behindOwnWrites;
-    /** Whether this member has served the read whose answer comes next, and from how old a state. */
+    /** Whether this member has served the read whose answer comes next. */
     private boolean servedHere;
+    /** The age of the state that served that read, or {@code UNKNOWN_AGE}. It is valid only if {@code servedHere}. */
     private long servedAgeMs;
     private long lastAgeMs = ReadingWords.UNKNOWN_AGE;
 
@@ -55,14 +56,15 @@ public final class ConnectionReads {
         chosen = reading;
     }
 
+    /** Forgets the consistency of the previous batch, so that the next request is admitted whatever it needs. */
     public void beginBatch() {
         ofBatch = null;
     }
 
     /**
-     * Admits {@code request} to the batch. Returns false if it needs another consistency, and so the next batch. Reads
-     * ask for {@code chosen}; writes, read index requests, steps of a transaction and commands in a client's own
-     * session ask for the leader. Other requests fit any batch.
+     * Admits {@code request} to the batch. Returns false if it needs another consistency, and so the next batch. WATCH
+     * and reads that bypass the log ask for {@code chosen}. Logged calls, read index requests, steps of a transaction
+     * and commands in a client's own session ask for the leader. Other requests fit any batch.
      */
     public boolean admit(Request request) {
         return switch (request) {
@@ -87,7 +89,7 @@ public final class ConnectionReads {
 
     /**
      * Returns the consistency that this batch needs. A read of bounded staleness becomes linearizable while this member
-     * may lack one of the connection's writes.
+     * may lack one of the connection's writes. The result is {@code LEADER} while no request has set {@code ofBatch}.
      */
     public Reading needed() {
         if (ofBatch == null) {
@@ -97,8 +99,9 @@ public final class ConnectionReads {
     }
 
     /**
-     * Notes the age of the replica's state. Called before the state is read: it can only become newer. A linearizable
-     * read has age 0, and a bounded one has at most its bound.
+     * Records that this member serves the next read, and the age of its state, for {@code answered}. Call it before the
+     * state is read, since the state can only become newer. A linearizable read has age 0. Any other has the replica's
+     * age plus 1 ms, capped at the read's staleness bound, or {@code UNKNOWN_AGE} if neither is known.
      */
     void serving(Reading reading, Replica replica) {
         servedHere = true;
@@ -112,8 +115,10 @@ public final class ConnectionReads {
     }
 
     /**
-     * Records the age of a read, or that this member may lack a write. Call it for each reply, in order. A read of age
-     * 0 that this member served clears {@code behindOwnWrites}, unless its batch was for the leader.
+     * Sets {@code lastAgeMs} after a read, or {@code behindOwnWrites} after a write, even a failed one. Call it for
+     * each reply, in order; it resets {@code servedHere}. A forwarded or logged read has age 0, and a failed one
+     * {@code UNKNOWN_AGE}. A read of age 0 that this member served clears {@code behindOwnWrites}, unless its batch was
+     * for the leader.
      */
     public void answered(Call call, KvReply reply) {
         if (call instanceof Call.Update update && !update.command().isRead()) {

@@ -33,7 +33,10 @@ public final class ExpectedReplies {
         longestWritten = 0;
     }
 
-    /** Sets {@code expectedBytes} in each slot that was added since the last call, and returns their sum. */
+    /**
+     * Sets {@code expectedBytes} in each slot that was added since the last call, and returns their sum. Only a
+     * {@code Call.Update} or a {@code Call.Point} is estimated; any other slot gets 0.
+     */
     public long count(List<Slot> slots, KvView view) {
         long bytes = 0;
         for (; next < slots.size(); next++) {
@@ -83,8 +86,9 @@ public final class ExpectedReplies {
     }
 
     /**
-     * Returns the most bytes, at least 1, that one value may add to the reply, taking every word as a key. A string
-     * counts in full; a collection counts as its mean element times a pop's count, which is the last word.
+     * Estimates the most bytes, at least 1, that one value adds to the reply, taking every word as a key. A string
+     * counts in full. A collection counts as its mean element times a pop's count, up to its whole size. That count is
+     * the last word if there are more than two and it is a positive number, or else 1.
      */
     private static long longestElement(List<byte[]> words, KvView view) {
         final byte[] last = words.getLast();

@@ -33,7 +33,7 @@ public final class GrowthGate {
         followersLimit = bytes;
     }
 
-    /** Returns the size in bytes to which the state may grow. */
+    /** Returns the size in bytes to which the state may grow: the lower of this member's and the followers' limit. */
     public long limit() {
         return Math.min(machine.share().growth(), followersLimit);
     }
@@ -48,7 +48,8 @@ public final class GrowthGate {
 
     /**
      * Reserves the bytes by which {@code command} may grow the state and returns them, or returns {@link #REFUSED}. The
-     * caller passes the bytes to {@link #settled} when the outcome is known.
+     * caller passes the bytes to {@link #settled} when the outcome is known. A cheap upper bound is tried first, and if
+     * that does not fit, the growth given the current values.
      */
     long admit(Command command) {
         final long unpacking = Footprint.unpacking(machine.view(), command);
@@ -60,12 +61,15 @@ public final class GrowthGate {
         return growth == 0 || tryReserve(growth) ? growth : REFUSED;
     }
 
-    /** Returns by how many bytes the state may still grow. The {@code reservedBytes} are not subtracted. */
+    /** Returns {@code limit()} minus the state's size, at least 0. The {@code reservedBytes} are not subtracted. */
     public long room() {
         return Math.max(0, limit() - machine.heapBytes());
     }
 
-    /** Returns the memory that one request may take beside the state, at every member. */
+    /**
+     * Returns the memory that one request may take beside the state, at every member. {@code HeapShare.allowance}
+     * derives these bytes from the state's size and the unreserved part of {@code room()}.
+     */
     public long allowance() {
         return HeapShare.allowance(machine.heapBytes(), Math.max(0, room() - reservedBytes.get()));
     }

@@ -43,13 +43,16 @@ public final class LevelGate {
         return replica.leadership().level();
     }
 
-    /** Tells whether a call may be submitted. Does not wait. */
+    /**
+     * Tells whether the call's level is committed and, if the call has {@code Needs}, the state has a cluster time. A
+     * call of level 1 always passes. Does not wait.
+     */
     public boolean passes(Call call) {
         final int needed = call.level();
         return needed == Levels.FIRST || (needed <= level() && (!call.hasNeeds() || machine.view().knowsTime()));
     }
 
-    /** Tells whether all slots may be submitted. Does not wait. */
+    /** Tells whether the calls of all unanswered slots may be submitted. Does not wait. */
     public boolean passes(List<Slot> slots) {
         if (level() >= Levels.newest() && machine.view().knowsTime()) {
             return true; // every command passes, so none need be parsed for its level
@@ -151,6 +154,7 @@ public final class LevelGate {
             + " 'balsa member upgrade' when all nodes are up and run this program");
     }
 
+    /** Tells whether another member is known to lead. */
     private boolean followsLeader() {
         final Leadership known = replica.leadership();
         return known.hasLeader() && !known.leads();

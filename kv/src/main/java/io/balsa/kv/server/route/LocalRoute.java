@@ -77,9 +77,10 @@ public final class LocalRoute implements Route {
     }
 
     /**
-     * Proposes {@code command}, unless it needs too much memory or would start a TTL while the cluster time lags. See
-     * {@code checksAdmission} for the refusals that a follower skips. Below {@code COUNTED_WORK} the memory check may
-     * execute the command as a dry run on this thread.
+     * Proposes {@code command} with its memory allowance, and reserves its growth at {@code gate}. If
+     * {@code checksAdmission} holds, it refuses a command for which the store is too full, or which would start a TTL
+     * while the cluster time lags. Below {@code COUNTED_WORK} it also refuses a command that exceeds the allowance, and
+     * may execute a dry run on this thread to find that out.
      */
     @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
@@ -122,7 +123,10 @@ public final class LocalRoute implements Route {
         return replica.leadership().level() >= Levels.COUNTED_WORK ? command.allowing(gate.allowance()) : command;
     }
 
-    /** Tells whether to refuse {@code command} because it starts a TTL that a lagging cluster time could cut short. */
+    /**
+     * Tells whether to refuse {@code command} because it starts a TTL that a lagging cluster time could cut short. The
+     * result is false unless {@code checksAdmission} holds.
+     */
     private boolean ttlCouldEndEarly(Command command) {
         return machine.timeLags() && checksAdmission() && Lifetimes.areStartedBy(command);
     }
@@ -152,6 +156,7 @@ public final class LocalRoute implements Route {
         };
     }
 
+    /** Does nothing, since this route buffers no calls. */
     @Override
     public void flush() {
         // Each call was offered to the replica when it was submitted.
@@ -170,7 +175,10 @@ public final class LocalRoute implements Route {
         return write;
     }
 
-    /** Starts a read that bypasses the log, behind the read barrier of this round or of the socket loop. */
+    /**
+     * Starts a read that bypasses the log, behind the read barrier of this round or of the socket loop. On a blocking
+     * route, the first read of a round creates {@code barrier} and submits it to the replica.
+     */
     private Attempt startRead(Call.Look look) {
         if (isNonBlocking()) {
             barrier = shared.next(reads.needed());
@@ -270,6 +278,7 @@ public final class LocalRoute implements Route {
             refuse(reason);
         }
 
+        /** Completes with {@code Lost}, since the command may or may not be committed. */
         @Override
         public void onIndeterminate(Outcome.Cause cause) {
             complete(new Result.Lost(switch (cause) {

@@ -22,6 +22,10 @@ public abstract class ReplicaCall implements Attempt {
         return result instanceof Result.Refused;
     }
 
+    /**
+     * Registers {@code wake} to run on completion, and tells whether the result is still pending. If the result arrives
+     * during this call, {@code wake} may run even though false is returned.
+     */
     @Override
     public final boolean wakeWhenDone(Runnable wake) {
         if (result != null) {
@@ -56,7 +60,7 @@ public abstract class ReplicaCall implements Attempt {
         return result;
     }
 
-    /** Returns the result for a caller whose time is up. */
+    /** Returns the result of an {@code await} whose deadline has passed, which by default is {@code Lost}. */
     protected Result overdue() {
         return new Result.Lost("no majority answered in time");
     }
@@ -66,7 +70,10 @@ public abstract class ReplicaCall implements Attempt {
         return result instanceof Result.Answered answered ? answered.reply().keptBytes() : 0;
     }
 
-    /** Handles the return {@code code} of an offer to the engine: any refusal completes this call. */
+    /**
+     * Handles the return {@code code} of an offer to the engine: any refusal completes this call. {@code ACCEPTED}
+     * leaves it pending, and an unknown code throws.
+     */
     final void onOffered(int code) {
         switch (code) {
             case RaftNode.ACCEPTED -> {

@@ -18,6 +18,7 @@ import io.balsa.kv.server.route.Route.Result;
  * reply is received. Each waits if the budget is used up. A reply that exceeds its reservation overdraws the budget.
  */
 public final class ReplyRoom {
+    /** A read that has to wait for memory reserves for a reply of at least this size before it runs again. */
     private static final long MIN_RETRY_BYTES = 256 << 10;
     /** After a lack of memory, the next attempt reserves this many times as much, which bounds the wasted work. */
     private static final int GROWTH = 4;
@@ -27,6 +28,7 @@ public final class ReplyRoom {
         "too many large replies wait for their readers at this node; not executed");
 
     private final ClientBudget.Account account;
+    /** Tells whether the calling thread may block for memory. */
     private final BooleanSupplier mayWait;
     /** A longer reply counts as this long, so that any one fits and requests still have room. */
     private final long maxBytes;
@@ -44,6 +46,7 @@ public final class ReplyRoom {
      * those bytes if the read was refused memory.
      */
     private long asked;
+    /** Whether the running read's latest call of {@code grant} failed. */
     private boolean wasRefused;
     /** Whether {@code runOrWait} has reached its turn among the connections that wait for memory. */
     private boolean hasTurn;
@@ -71,7 +74,11 @@ public final class ReplyRoom {
             ? reply : NO_ROOM;
     }
 
-    /** Runs {@code read}. If memory is lacking and this thread may block, queues for memory and runs it again. */
+    /**
+     * Runs {@code read}, and returns its result with the reply's memory reserved in {@code held}. If memory is lacking,
+     * a thread that must not block gets a {@code NO_ROOM} refusal that may be retried. Any other thread queues for
+     * memory and repeats the read until it fits; if the wait fails, the refusal is final.
+     */
     private Result runOrWait(Function<LongPredicate, Result> read) {
         Result result = runOnce(read);
         if (result != null || !mayWait.getAsBoolean()) {
@@ -98,7 +105,8 @@ public final class ReplyRoom {
     }
 
     /**
-     * Runs {@code read} once. Returns null if memory was lacking; {@link #asked} is then what the next attempt needs.
+     * Runs {@code read} once, resizes {@code held} to fit its reply, and returns its result. If memory was lacking,
+     * releases {@code held} and returns null; {@code asked} is then what the next attempt needs.
      */
     private Result runOnce(Function<LongPredicate, Result> read) {
         asked = 0;
@@ -112,7 +120,10 @@ public final class ReplyRoom {
         return null;
     }
 
-    /** Reserves {@code bytes} more for the read in progress, and tells whether it succeeded. */
+    /**
+     * Adds {@code bytes} to {@code asked}, grows {@code held} to cover the sum, and tells whether it succeeded. It
+     * records the outcome in {@code wasRefused}, and does not block.
+     */
     private boolean grant(long bytes) {
         asked += bytes;
         wasRefused = chargeFor(asked) > held && !resize(asked);
@@ -143,7 +154,10 @@ public final class ReplyRoom {
         return bytes <= ReadBudget.SMALL_BYTES ? 0 : Math.min(bytes + bytes / 2, maxBytes);
     }
 
-    /** Reserves memory for a next reply of {@code bytes}, blocking if this thread may. Tells whether it succeeded. */
+    /**
+     * Reserves memory for a next reply of {@code bytes}, blocking if this thread may. Tells whether it succeeded. The
+     * reservation replaces {@code held}, which is released before any wait.
+     */
     private boolean reserveOrWait(long bytes) {
         if (resize(bytes)) {
             return true;
@@ -173,7 +187,9 @@ public final class ReplyRoom {
     }
 
     /**
-     * Reserves memory for {@code bytes} of replies to logged commands, and tells whether it succeeded.
+     * Reserves memory for {@code bytes} of replies to logged commands, and tells whether it succeeded. It waits for
+     * memory if this thread may block. The reservation includes the reply of {@code dryRun}, and is added to
+     * {@code heldBehind}.
      *
      * @param dryRun builds one further reply without changing the state, to measure it; or null
      */
@@ -230,7 +246,10 @@ public final class ReplyRoom {
         return more;
     }
 
-    /** Ends the {@link #watch} of {@code slot}, whose reply is about to be written. */
+    /**
+     * Ends the {@link #watch} of {@code slot}, whose reply is about to be written. The reply's bytes leave
+     * {@code arrived}, but stay reserved in {@code heldBehind}.
+     */
     public synchronized void unwatch(Slot slot) {
         arrived -= slot.arrivedBytes;
         slot.arrivedBytes = -1;
@@ -253,7 +272,10 @@ public final class ReplyRoom {
         return taken;
     }
 
-    /** Charges the reply that is written next, and overdraws the budget if necessary. Does not block. */
+    /**
+     * Grows {@code held} to fit the reply of {@code bytes} that is written next, and never shrinks it. It uses the
+     * spare part of {@code heldBehind} first, and charges the rest even if that overdraws the budget. Does not block.
+     */
     public void cover(long bytes) {
         final long wanted = chargeFor(bytes);
         if (wanted > held) {

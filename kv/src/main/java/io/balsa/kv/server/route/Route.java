@@ -46,7 +46,8 @@ public interface Route extends AutoCloseable {
         boolean isRefused();
 
         /**
-         * Registers {@code wake} to run, perhaps more than once, when the result arrives.
+         * Registers {@code wake} to run, perhaps more than once, when the result arrives. The default registers nothing
+         * and returns false.
          *
          * @return false if the caller must not count on {@code wake}: the result is there, or only {@link #await} can
          *         get it

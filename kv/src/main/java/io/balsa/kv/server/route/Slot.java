@@ -14,6 +14,7 @@ public final class Slot {
     public final Call call;
     /** Whether this member assigns {@code client} and {@code sequence}, since the client has no session of its own. */
     public final boolean numberedHere;
+    /** The ID of the command's session, or 0 until one is assigned. */
     public long client;
     /** The sequence number in session {@code client}, or 0 until one is assigned. */
     public long sequence;
@@ -130,9 +131,9 @@ public final class Slot {
     }
 
     /**
-     * Tells whether this slot can be submitted while {@code write}, which may be null, is in flight, without breaking
-     * the order that the client relies on. That holds for a harmless call, for two shared slots, and for two commands
-     * of one session. A SCRIPT command, however, may follow no write but another SCRIPT.
+     * Tells whether this slot can be submitted while {@code write} is in flight, without breaking the order that the
+     * client relies on. That holds if {@code write} is null, this call is harmless, both slots are shared, or both are
+     * commands of one session. A SCRIPT command, however, may follow no write but another SCRIPT.
      */
     public boolean mayFollow(Slot write) {
         if (write != null && isScriptCacheCommand() && !write.isScriptCacheCommand()) {

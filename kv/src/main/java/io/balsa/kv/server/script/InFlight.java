@@ -45,6 +45,7 @@ final class InFlight {
      * The latest applied state on which speculation can build; null before the first entry and after {@link #clear}.
      */
     private volatile Applied applied;
+    /** When a listed entry was last applied. It starts so far in the past that {@code isBusy} is false. */
     private volatile long appliedNs;
     private volatile long commitNs;
     private volatile boolean isUnreliable;
@@ -79,8 +80,10 @@ final class InFlight {
 
     /**
      * Records the outcome of {@code entry}. Takes no lock, since the node's loop calls it right after applying. A
-     * refused, lost or outdated entry, or a session error, sets {@code isUnreliable}. The speculative state is dropped
-     * if it lacks the entry.
+     * refused, lost or outdated entry, or one with a session error, is marked as failed and sets {@code isUnreliable}.
+     * Any other advances {@code applied} to the current view, unless that is null or includes the entry already. Every
+     * {@code Answered} result updates {@code appliedNs} and {@code commitNs}. The speculative state is dropped if it
+     * lacks the entry.
      */
     void settled(Entry entry, Result result, long nowNs) {
         if (result instanceof Result.Answered answered && !answered.reply().equals(Effects.OUTDATED)
@@ -198,7 +201,10 @@ final class InFlight {
         return built;
     }
 
-    /** Keeps a speculative state that has one entry more than the last, unless it exceeds the allowance. */
+    /**
+     * Makes {@code longer}, which has one entry more than the last speculative state, the new {@code state}, and
+     * increments {@code speculatedSerial}. Does nothing if {@code longer} keeps more than {@code allowance} bytes.
+     */
     void extend(SpeculativeState longer, long allowance) {
         if (longer.keptBytes() <= allowance) {
             final long serial = speculatedSerial + 1;
@@ -214,7 +220,8 @@ final class InFlight {
     }
 
     /**
-     * Restarts speculation from {@code view}, which includes the entries up to {@code serial}, and returns that state.
+     * Sets {@code baseSerial} and {@code speculatedSerial} to {@code serial}, and returns a new speculative state of
+     * {@code view}, which includes the entries up to {@code serial}. The field {@code state} is left to the caller.
      */
     private SpeculativeState beginAt(long serial, KvView view) {
         baseSerial = serial;

@@ -47,6 +47,7 @@ final class QueuedWrite extends ReplicaCall {
         this.outdated = outdated;
     }
 
+    /** Tells whether {@code result} is the answer {@code Effects.OUTDATED}. It is false for any refusal. */
     static boolean isOutdated(Result result) {
         return result instanceof Result.Answered(KvReply reply) && reply.equals(Effects.OUTDATED);
     }

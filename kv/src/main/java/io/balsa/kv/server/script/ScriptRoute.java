@@ -61,6 +61,7 @@ public final class ScriptRoute implements Route {
         local.flush();
     }
 
+    /** Ends the round of {@code local}. Queued writes stay queued, and only {@code flush} clears {@code last}. */
     @Override
     public void close() {
         local.close();

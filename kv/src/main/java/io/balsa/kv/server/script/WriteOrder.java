@@ -20,7 +20,9 @@ final class WriteOrder {
     private final InFlight inFlight;
     private final LongSupplier clockNs;
     private final Runnable onSettled;
+    /** The scripts that are ready to run, until {@code moveScriptsTo} takes them. */
     private final ArrayDeque<QueuedWrite> scripts = new ArrayDeque<>();
+    /** The plain writes that wait for {@code release}, since {@code holds} was set when their turn came. */
     private final ArrayDeque<QueuedWrite> held = new ArrayDeque<>();
     private boolean holds;
     private volatile boolean isActive;
@@ -42,7 +44,8 @@ final class WriteOrder {
     }
 
     /**
-     * Queues or proposes {@code write}. Returns true if it is a script that has activated this order.
+     * Chains {@code write} behind {@code before} if that has not passed yet, or else proposes, queues or refuses it as
+     * {@code advance} does. A script activates an inactive order, and only then is the result true.
      *
      * @param before the preceding write of the same round, or null
      */
@@ -92,9 +95,10 @@ final class WriteOrder {
     }
 
     /**
-     * Offers a script's effects. If other writes were offered during its run, holds writes back and returns null. A
-     * script whose caller has given up is refused as OVERLOADED. Otherwise the script is claimed, and its effects are
-     * charged to the round's byte budget.
+     * Offers a script's effects, and returns the attempt. If {@code inFlight} has entries that the last speculative
+     * state lacks, calls {@code hold} instead and returns null. A script whose caller has given up gets an attempt
+     * refused as OVERLOADED. Otherwise the script is claimed, and its effects are listed in {@code inFlight} and
+     * charged to the round's byte budget. The script itself is completed only through {@code pass}.
      *
      * @param growth the bytes that the effects add to the state
      */
@@ -116,6 +120,7 @@ final class WriteOrder {
 
     /**
      * Makes the result of {@code attempt} the result of {@code script}, and lets the later writes of its round proceed.
+     * It neither waits for that result nor ends a {@code hold}.
      */
     synchronized void pass(QueuedWrite script, Attempt attempt) {
         completeWhenDone(script, attempt);
@@ -166,7 +171,10 @@ final class WriteOrder {
         return entry == null ? attempt : trackOutcome(entry, attempt);
     }
 
-    /** Arranges for {@code inFlight} to learn the outcome of {@code entry}, and returns {@code attempt}. */
+    /**
+     * Arranges for {@code inFlight} to learn the outcome of {@code entry}, and returns {@code attempt}.
+     * {@code onSettled} runs after that outcome, unless the attempt is refused already.
+     */
     private Attempt trackOutcome(InFlight.Entry entry, Attempt attempt) {
         if (attempt.isRefused()) {
             inFlight.refused(entry);
