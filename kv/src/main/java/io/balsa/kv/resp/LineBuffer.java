@@ -7,11 +7,11 @@ import java.util.Arrays;
 final class LineBuffer {
     /** The limit on a line, which only an inline command comes near. */
     static final int MAX_BYTES = 64 << 10;
-    private static final int USUAL_BYTES = 64;
+    private static final int INITIAL_BYTES = 64;
     /** The most digits that a length may have, so that it cannot overflow a {@code long}. */
     private static final int MAX_DIGITS = 18;
 
-    private byte[] bytes = new byte[USUAL_BYTES];
+    private byte[] bytes = new byte[INITIAL_BYTES];
     private int length;
 
     /** Appends bytes to the line, or throws if it would exceed {@code MAX_BYTES}. */
@@ -76,8 +76,8 @@ final class LineBuffer {
     /** Begins the next line. One long line must not cost its connection that much memory for good. */
     void clear() {
         length = 0;
-        if (bytes.length > USUAL_BYTES) {
-            bytes = new byte[USUAL_BYTES];
+        if (bytes.length > INITIAL_BYTES) {
+            bytes = new byte[INITIAL_BYTES];
         }
     }
 }

@@ -28,16 +28,16 @@ public final class ReplyReader {
          */
         REDIS(Limits.REPLY_DEPTH, Limits.REPLY_VALUES, Long.MAX_VALUE, Limits.VALUE_BYTES + 1);
 
-        private final int mostDepth;
-        private final int mostItems;
-        private final long longestString;
-        private final int keptBytes;
+        private final int maxDepth;
+        private final int maxItems;
+        private final long maxStringBytes;
+        private final int maxKeptBytes;
 
-        Sender(int mostDepth, int mostItems, long longestString, int keptBytes) {
-            this.mostDepth = mostDepth;
-            this.mostItems = mostItems;
-            this.longestString = longestString;
-            this.keptBytes = keptBytes;
+        Sender(int maxDepth, int maxItems, long maxStringBytes, int maxKeptBytes) {
+            this.maxDepth = maxDepth;
+            this.maxItems = maxItems;
+            this.maxStringBytes = maxStringBytes;
+            this.maxKeptBytes = maxKeptBytes;
         }
     }
 
@@ -55,7 +55,7 @@ public final class ReplyReader {
     private LongPredicate memory = bytes -> true;
     /** The bytes so far of the reply that is being read. */
     private long replyBytes;
-    private boolean hasAskedForMuch;
+    private boolean madeLargeEstimate;
 
     public ReplyReader(InputStream in, Sender sender) {
         this.input = new ReplyInput(in);
@@ -72,13 +72,13 @@ public final class ReplyReader {
     public KvReply next() throws IOException {
         KvReply reply = null;
         while (reply == null) {
-            reply = input.isInString() ? new KvReply.Bulk(input.string()) : take(input.line());
+            reply = input.isInString() ? new KvReply.Bulk(input.string()) : processLine(input.line());
             while (reply != null && !arrays.isEmpty()) {
                 reply = addToArray(reply);
             }
         }
         replyBytes = 0;
-        hasAskedForMuch = false;
+        madeLargeEstimate = false;
         return reply;
     }
 
@@ -95,7 +95,7 @@ public final class ReplyReader {
     }
 
     /** Returns the value of a line, or null if a string's bytes or an array's items have yet to follow. */
-    private KvReply take(LineBuffer line) throws IOException {
+    private KvReply processLine(LineBuffer line) throws IOException {
         return switch (line.type()) {
             case '+' -> text(new String(line.rest(), UTF_8));
             case '-' -> failure(new String(line.rest(), UTF_8));
@@ -108,16 +108,16 @@ public final class ReplyReader {
 
     /** Returns the absent value for length -1. Otherwise it prepares to read the string, and returns null. */
     private KvReply beginString(long length) throws IOException {
-        if (length < -1 || length > sender.longestString) {
+        if (length < -1 || length > sender.maxStringBytes) {
             throw new ProtocolException("a reply of " + length + " bytes");
         }
         if (length < 0) {
             return KvReply.Bulk.ABSENT;
         }
         if (length > 0) {
-            announce(Math.min(length, sender.keptBytes));
+            requestMemory(Math.min(length, sender.maxKeptBytes));
         }
-        input.beginString(length, sender.keptBytes);
+        input.beginString(length, sender.maxKeptBytes);
         return null;
     }
 
@@ -126,12 +126,12 @@ public final class ReplyReader {
      * and throws if that is refused. An array is extrapolated from its values so far. Only the first large estimate can
      * wait for memory, so later calls count only the known bytes.
      */
-    private void announce(long length) throws IOException {
+    private void requestMemory(long length) throws IOException {
         replyBytes += length + VALUE_BYTES;
         final OpenArray array = arrays.peek();
-        final long all = array == null || hasAskedForMuch ? replyBytes
+        final long all = array == null || madeLargeEstimate ? replyBytes
             : Math.min(Limits.REPLY_BYTES, replyBytes / (array.size() + 1) * array.length);
-        hasAskedForMuch |= all > ReadBudget.SMALL_BYTES;
+        madeLargeEstimate |= all > ReadBudget.SMALL_BYTES;
         if (!memory.test(Math.max(all, replyBytes))) {
             throw new IOException("no memory for a reply of " + all + " bytes");
         }
@@ -139,7 +139,7 @@ public final class ReplyReader {
 
     /** Opens an array and returns null, or returns an empty array at once for length 0 or -1. */
     private KvReply beginArray(long length) throws ProtocolException {
-        if (arrays.size() == sender.mostDepth || length < -1 || length > sender.mostItems) {
+        if (arrays.size() == sender.maxDepth || length < -1 || length > sender.maxItems) {
             throw new ProtocolException("an array of " + length + " values inside " + arrays.size() + " arrays");
         }
         arrays.push(new OpenArray((int) length, new ArrayList<>(), new ArrayList<>()));

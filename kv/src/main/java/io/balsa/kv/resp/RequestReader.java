@@ -33,7 +33,7 @@ public final class RequestReader {
     /** Redis' limits for a client that has yet to authenticate. */
     private static final int STRANGER_WORDS = 10;
     /** The heap overhead of a word, in addition to its size in the log. */
-    private static final int WORD_BYTES = 24;
+    private static final int WORD_OVERHEAD_BYTES = 24;
     private static final int STRANGER_BYTES = ReadBudget.SMALL_BYTES;
     private static final int NONE = -1;
     private static final byte[] WORD_END = {'\r', '\n'};
@@ -50,7 +50,7 @@ public final class RequestReader {
     private long bytes;
     private int reserved;
     private KvReply.Failure refusal;
-    private ProtocolException broken;
+    private ProtocolException protocolError;
     private boolean restricted;
     /**
      * The unparsed input behind an unauthenticated client's request, or null. It is parsed after that request, which
@@ -77,12 +77,12 @@ public final class RequestReader {
     }
 
     /**
-     * Parses from offset {@code from} up to offset {@code length}, and keeps a protocol error in {@code broken}. A
+     * Parses from offset {@code from} up to offset {@code length}, and keeps a protocol error in {@code protocolError}. A
      * restricted reader stops once a request is complete, and keeps the rest in {@code postponed}.
      */
     private void parse(byte[] data, int from, int length) {
         postponed = null;
-        if (broken != null) {
+        if (protocolError != null) {
             return;
         }
         try {
@@ -96,7 +96,7 @@ public final class RequestReader {
                 at = wordLeft == NONE ? readLine(data, at, length) : readWord(data, at, length);
             }
         } catch (ProtocolException e) {
-            broken = e;
+            protocolError = e;
         }
     }
 
@@ -110,8 +110,8 @@ public final class RequestReader {
             parse(postponed, postponedFrom, postponed.length);
         }
         final RawRequest request = complete.poll();
-        if (request == null && broken != null) {
-            throw broken;
+        if (request == null && protocolError != null) {
+            throw protocolError;
         }
         return request;
     }
@@ -149,7 +149,7 @@ public final class RequestReader {
             return at;
         }
         line.end();
-        takeLine();
+        processLine();
         line.clear();
         return at + 1;
     }
@@ -175,7 +175,7 @@ public final class RequestReader {
     }
 
     /** Processes a complete line: the header of an array or a bulk string, or an inline command. */
-    private void takeLine() throws ProtocolException {
+    private void processLine() throws ProtocolException {
         final char type = line.type();
         if (wordsMissing > 0) {
             if (type != '$') {
@@ -187,13 +187,13 @@ public final class RequestReader {
                 case '*' -> startCommand(line.number("multibulk"));
                 case '$', ':', '+', '-' ->
                     throw new ProtocolException("Protocol error: expected '*', got '" + type + "'");
-                default -> takeInline(line.text());
+                default -> queueInline(line.text());
             }
         }
     }
 
     /** Queues an inline command without reserving memory. Skips a blank line, and throws for a line of HTTP. */
-    private void takeInline(String text) throws ProtocolException {
+    private void queueInline(String text) throws ProtocolException {
         if (text.isBlank()) {
             return;
         }
@@ -230,7 +230,7 @@ public final class RequestReader {
             throw new ProtocolException("Protocol error: unauthenticated bulk length");
         }
         if (refusal == null) {
-            check(length);
+            reserveOrRefuse(length);
         }
         word = refusal == null ? new byte[(int) length] : DISCARDED;
         wordLeft = (int) length + WORD_END.length;
@@ -240,7 +240,7 @@ public final class RequestReader {
      * Reserves memory for a word of {@code length} bytes, or refuses the request if it exceeds a limit. It also refuses
      * if {@code budget} has no room. A request of up to {@code ReadBudget.SMALL_BYTES} reserves nothing.
      */
-    private void check(long length) {
+    private void reserveOrRefuse(long length) {
         if (length > Limits.VALUE_BYTES) {
             refuse(KvReply.Code.TOOLARGE, "an argument of " + length + " bytes, the limit is " + Limits.VALUE_BYTES);
         } else if (!words.isEmpty() && words.size() + wordsMissing > Limits.ARGUMENTS + Limits.ENVELOPE_WORDS) {
@@ -260,7 +260,7 @@ public final class RequestReader {
 
     /** Estimates the heap bytes of the current request, including the word that has just begun. */
     private int heapBytes() {
-        return (int) bytes + WORD_BYTES * words.size();
+        return (int) bytes + WORD_OVERHEAD_BYTES * words.size();
     }
 
     /** Keeps the word unless the request is refused, and queues the request after its last word. */

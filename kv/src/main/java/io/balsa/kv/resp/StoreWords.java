@@ -53,7 +53,7 @@ public final class StoreWords {
     }
 
     static Request watch(List<byte[]> words) {
-        return new Request.OfTransaction.Watch(keys(words, 1));
+        return new Request.OfTransaction.Watch(checkedArguments(words, 1));
     }
 
     /**
@@ -61,7 +61,7 @@ public final class StoreWords {
      * that request.
      */
     static Request unpacked(List<byte[]> words) {
-        require(isPacked(words), "BALSA.PACKED");
+        requireArity(isPacked(words), "BALSA.PACKED");
         return operation(words.subList(1, words.size()));
     }
 
@@ -80,7 +80,7 @@ public final class StoreWords {
         if (words.size() == 1 && name.equals("BALSA.REVISION")) {
             return new Request.Plain(new Call.Revision());
         }
-        final Command command = fitting(name, words);
+        final Command command = commandWithinLimits(name, words);
         return command == null ? null
             : new Request.Plain(command.isLook() ? new Call.Point(command) : new Call.Update(command));
     }
@@ -89,7 +89,7 @@ public final class StoreWords {
      * Parses as {@link #command} does, and throws if the command is too large for the log. The first node checks this,
      * so that the leader never refuses a forwarded command for its size.
      */
-    private static Command fitting(String name, List<byte[]> words) {
+    private static Command commandWithinLimits(String name, List<byte[]> words) {
         final Command command = command(name, words);
         if (command != null && !command.fits()) {
             throw new CommandException(new KvReply.Failure(KvReply.Code.TOOLARGE, Command.tooLong()));
@@ -105,12 +105,12 @@ public final class StoreWords {
             case "APPEND", "CASABSENT" -> ofOneKey(name, words, 3);
             case "CAS" -> ofOneKey(name, words, 4);
             case "EXISTS", "MGET", "DEL" -> {
-                require(words.size() > 1, name);
-                yield new Command(OpCode.valueOf(name), keys(words, 1));
+                requireArity(words.size() > 1, name);
+                yield new Command(OpCode.valueOf(name), checkedArguments(words, 1));
             }
             case "MSET" -> {
-                require(words.size() > 1 && words.size() % 2 == 1, name);
-                yield new Command(OpCode.MSET, keys(words, 2));
+                requireArity(words.size() > 1 && words.size() % 2 == 1, name);
+                yield new Command(OpCode.MSET, checkedArguments(words, 2));
             }
             case "INCR", "DECR", "INCRBY", "DECRBY" -> increment(name, words);
             case Transaction.NAME -> Transaction.of(words.subList(1, words.size())).command();
@@ -120,12 +120,12 @@ public final class StoreWords {
 
     /** Parses a command of exactly {@code count} words, its name included, whose only key is the first argument. */
     private static Command ofOneKey(String name, List<byte[]> words, int count) {
-        require(words.size() == count, name);
-        return new Command(OpCode.valueOf(name), keys(words, count));
+        requireArity(words.size() == count, name);
+        return new Command(OpCode.valueOf(name), checkedArguments(words, count));
     }
 
     /** Returns all arguments, after checking the length of the keys: the first argument and every {@code step}th. */
-    private static List<byte[]> keys(List<byte[]> words, int step) {
+    private static List<byte[]> checkedArguments(List<byte[]> words, int step) {
         for (int i = 1; i < words.size(); i += step) {
             Needs.checkKey(words.get(i));
         }
@@ -135,7 +135,7 @@ public final class StoreWords {
     /** Parses INCR, DECR, INCRBY or DECRBY into an INCRBY. Throws if the amount to subtract cannot be negated. */
     private static Command increment(String name, List<byte[]> words) {
         final boolean hasAmount = name.endsWith("BY");
-        require(words.size() == (hasAmount ? 3 : 2), name);
+        requireArity(words.size() == (hasAmount ? 3 : 2), name);
         final long amount = hasAmount ? integer(words.get(2)) : 1;
         final boolean subtracts = name.startsWith("DECR");
         if (subtracts && amount == Long.MIN_VALUE) {
@@ -152,7 +152,7 @@ public final class StoreWords {
                 + "whose reply the client has, and a command");
         }
         final String name = CommandTable.name(words.get(4));
-        final Command command = fitting(name, words.subList(4, words.size()));
+        final Command command = commandWithinLimits(name, words.subList(4, words.size()));
         if (command == null) {
             throw new CommandException("BALSA.DO executes operations on the store only, not '" + name + "'");
         }
@@ -214,7 +214,7 @@ public final class StoreWords {
         return Decimal.parse(text);
     }
 
-    private static void require(boolean hasRightCount, String name) {
+    private static void requireArity(boolean hasRightCount, String name) {
         if (!hasRightCount) {
             throw Needs.arity(name);
         }

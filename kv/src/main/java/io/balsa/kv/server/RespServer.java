@@ -70,12 +70,12 @@ public final class RespServer implements AutoCloseable {
     private static final int MAX_LOOPS = 4;
     private static final int MAX_CURSORS = 4_096;
     private static final long CURSOR_BYTES = 8 << 20;
-    private static final long IDLE_CHECK_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long LOGIN_CHECK_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long FOLLOWERS_POLL_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long FIRST_POLL_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long LEADER_AWAITED_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long FAST_POLL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long FIRST_PROBE_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long USERS_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final long CONFIRMATION_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long CATCH_UP_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_BATCH_BYTES = 1 << 20;
     private static final int MIN_BATCH_BYTES = 16 << 10;
     private static final byte[] FULL = "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -113,7 +113,7 @@ public final class RespServer implements AutoCloseable {
     private final CompletableFuture<Users> confirmedUsers = new CompletableFuture<>();
     private final List<Loop> loops;
     private final Thread acceptor;
-    private final Thread idleChecker;
+    private final Thread loginChecker;
     private final Thread followersPoller;
     private volatile boolean closed;
 
@@ -151,7 +151,7 @@ public final class RespServer implements AutoCloseable {
                 .mapToObj(i -> new Loop("resp-" + i, new SharedReads(replica), router.forwarder())).toList();
         // Not virtual: the connections may have work for every carrier.
         this.acceptor = Thread.ofPlatform().daemon().name("resp-accept").unstarted(this::accept);
-        this.idleChecker = Thread.ofVirtual().name("resp-idle").unstarted(this::closeIdle);
+        this.loginChecker = Thread.ofVirtual().name("resp-idle").unstarted(this::closeUnauthenticated);
         this.followersPoller = Thread.ofVirtual().name("resp-followers").unstarted(this::pollFollowers);
     }
 
@@ -227,7 +227,7 @@ public final class RespServer implements AutoCloseable {
             new RespServer(bound, replica, machine, settings, protection, advertised, clock, stallClockNs);
         server.loops.forEach(loop -> loop.sockets.start());
         server.acceptor.start();
-        server.idleChecker.start();
+        server.loginChecker.start();
         server.followersPoller.start();
         Thread.ofVirtual().name("resp-users").start(server::confirmUsers);
         return server;
@@ -253,7 +253,7 @@ public final class RespServer implements AutoCloseable {
                 shared.router().setUsersConfirmed(true);
             } else if (!shared.replica().leadership().hasLeader()) {
                 LockSupport.parkNanos(USERS_POLL_NS);
-            } else if (!shared.access().users().catchUp(System.nanoTime() + CONFIRMATION_NS)) {
+            } else if (!shared.access().users().catchUp(System.nanoTime() + CATCH_UP_TIMEOUT_NS)) {
                 LockSupport.parkNanos(pauseNs);
                 pauseNs = Math.min(4 * pauseNs, FOLLOWERS_POLL_NS);
             }
@@ -287,7 +287,7 @@ public final class RespServer implements AutoCloseable {
         Thread.ofVirtual().name("resp-leader").start(() -> {
             while (!closed) {
                 path.poll(System.nanoTime());
-                LockSupport.parkNanos(path.awaitsFirstProbe() ? LEADER_AWAITED_NS : FIRST_POLL_NS);
+                LockSupport.parkNanos(path.awaitsFirstProbe() ? FIRST_PROBE_POLL_NS : FAST_POLL_NS);
             }
         });
     }
@@ -311,11 +311,11 @@ public final class RespServer implements AutoCloseable {
      * Periodically closes the connections that have not authenticated in time, and checks the certificates' dates. It
      * has its own thread, since a connection whose client does not read is blocked in a write.
      */
-    private void closeIdle() {
+    private void closeUnauthenticated() {
         final long loginTimeNs = shared.access().protection().costs().loginTime().toNanos();
         while (!closed) {
             shared.access().protection().tls().ifPresent(TlsContext::checkDates);
-            LockSupport.parkNanos(Math.min(IDLE_CHECK_NS, loginTimeNs / 2));
+            LockSupport.parkNanos(Math.min(LOGIN_CHECK_NS, loginTimeNs / 2));
             open.closeStrangers(System.nanoTime(), loginTimeNs);
         }
     }
@@ -327,7 +327,7 @@ public final class RespServer implements AutoCloseable {
     private void pollFollowers() {
         boolean known = false;
         while (!closed) {
-            LockSupport.parkNanos(known ? FOLLOWERS_POLL_NS : FIRST_POLL_NS);
+            LockSupport.parkNanos(known ? FOLLOWERS_POLL_NS : FAST_POLL_NS);
             known = !closed && shared.node().paths().followers().ask();
             shared.router().gate().isFull(); // logs a change of fullness even if no client asks
         }
@@ -385,7 +385,7 @@ public final class RespServer implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        LockSupport.unpark(idleChecker);
+        LockSupport.unpark(loginChecker);
         LockSupport.unpark(followersPoller);
         release(serverSocket);
         loops.forEach(loop -> loop.sockets.close());

@@ -235,7 +235,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
                 return;
             }
             switch (pipeline.advance(batch.slots, batch::answer, onAnswer)) {
-                case PENDING -> awaitAnswers();
+                case PENDING -> markPending();
                 case STUCK -> leaveLoop();
                 case DONE -> {
                     answered = true;
@@ -289,7 +289,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     }
 
     /** Records that the batch awaits answers, so that the loop checks whether they are overdue. Does not block. */
-    private void awaitAnswers() {
+    private void markPending() {
         if (!pending) {
             pending = true;
             loop.expectAnswers();
