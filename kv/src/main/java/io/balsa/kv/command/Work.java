@@ -37,12 +37,14 @@ public final class Work {
     private final long maxSteps;
     private final long maxBytes;
     private final long maxReplyBytes;
+    /** Grants or refuses a number of bytes in addition to {@code granted}. The meter never returns them. */
     private final LongPredicate memory;
     private long steps;
     /** The bytes that stay charged until the entry ends. */
     private long kept;
     /** The bytes that stay charged until the current command ends. */
     private long held;
+    /** The bytes that may be charged without asking {@code memory} again. */
     private long granted = PIECE_BYTES;
     private boolean mayShorten;
 
@@ -63,7 +65,7 @@ public final class Work {
         return new Work(maxSteps, maxBytes, Limits.REPLY_BYTES, bytes -> true);
     }
 
-    /** Returns a meter for a script, whose calls may have longer replies than a client's. */
+    /** Returns a meter for a script. It sets no limit on the size of the replies to the script's calls. */
     public static Work ofScriptRun(long maxSteps, long maxBytes) {
         return new Work(maxSteps, maxBytes, Long.MAX_VALUE, bytes -> true);
     }
@@ -89,6 +91,7 @@ public final class Work {
         mayShorten = true;
     }
 
+    /** Tells whether {@code allowShortReply} was called. */
     boolean mayShorten() {
         return mayShorten;
     }
@@ -110,7 +113,10 @@ public final class Work {
         }
     }
 
-    /** Charges the steps for reading an element of {@code bytes}. */
+    /**
+     * Charges one step for reading an element, and one more for every {@code BYTES_PER_STEP} of its {@code bytes}. It
+     * charges no memory, and throws as {@code step} does.
+     */
     public void read(long bytes) {
         step(1 + bytes / BYTES_PER_STEP);
     }
@@ -162,7 +168,7 @@ public final class Work {
         held = 0;
     }
 
-    /** Tells whether this meter has a memory limit of its own. */
+    /** Tells whether {@code maxBytes} sets a limit, which means that it is below {@code Long.MAX_VALUE}. */
     boolean boundsMemory() {
         return maxBytes != Long.MAX_VALUE;
     }

@@ -15,10 +15,12 @@ public final class Digest {
         return StateHash.of(a, b);
     }
 
+    /** Returns the digest of {@code bytes}. Null stands for an absent value, and has a digest of its own. */
     public static long of(byte[] bytes) {
         return StateHash.of(bytes);
     }
 
+    /** Returns the digest of the characters of {@code text}, which is unrelated to that of its encoded bytes. */
     public static long of(String text) {
         return StateHash.of(text);
     }

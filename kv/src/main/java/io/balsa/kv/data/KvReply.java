@@ -34,7 +34,10 @@ public sealed interface KvReply {
         public static final Int ONE = new Int(1);
     }
 
-    /** Holds one value, or null for an absent one. The store shares the array, so it must not be changed. */
+    /**
+     * Holds one value, or null for an absent one. The store shares the array, so it must not be changed. Equality
+     * compares the bytes.
+     */
     @SuppressWarnings("ArrayRecordComponent") // shared on purpose; equality is by content below
     record Bulk(byte[] value) implements KvReply {
         public static final Bulk ABSENT = new Bulk(null);
@@ -50,7 +53,7 @@ public sealed interface KvReply {
         }
     }
 
-    /** Holds several values, with null for each absent one. */
+    /** Holds several values, with null for each absent one. Equality compares their bytes. */
     record Values(List<byte[]> values) implements KvReply {
         /** Returns what one value adds to {@link #keptBytes()}. */
         public static long bytesOf(byte[] value) {
@@ -105,7 +108,10 @@ public sealed interface KvReply {
             return id;
         }
 
-        /** Returns the shape that replaces this one in RESP2, which has only arrays. */
+        /**
+         * Returns the shape that replaces this one in RESP2, which has only arrays. KEYED becomes PAIRS, ABSENT stays,
+         * and all others, including PAIRS, become a flat ARRAY.
+         */
         public Shape inResp2() {
             return switch (this) {
                 case ARRAY, SET, MAP, PAIRS -> ARRAY;
@@ -141,7 +147,10 @@ public sealed interface KvReply {
             return message.replace(NOT_EXECUTED, "");
         }
 
-        /** Returns the error as a client reads it, without the leading minus. */
+        /**
+         * Returns the error as a client reads it, without the leading minus: the code and the message, or only the
+         * message for VERBATIM.
+         */
         public String line() {
             return code == Code.VERBATIM ? message : code + " " + message;
         }

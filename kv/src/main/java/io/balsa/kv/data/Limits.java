@@ -12,7 +12,7 @@ public final class Limits {
     public static final int COMMAND_OVERHEAD = 64;
     /** The bytes of an argument's length prefix in the log. */
     public static final int ARGUMENT_OVERHEAD = Integer.BYTES;
-    /** SBE counts the arguments in 16 bits and keeps the two highest numbers for itself. */
+    /** The limit on a command's arguments. SBE counts them in 16 bits, and reserves the two highest numbers. */
     public static final int ARGUMENTS = 65_532;
     /** The most words before a command's arguments: its name, and prefixes such as {@code BALSA.DO} with numbers. */
     public static final int ENVELOPE_WORDS = 6;
@@ -20,12 +20,13 @@ public final class Limits {
     public static final int ENVELOPE_BYTES = 256;
     /** The limit on a reply's size, which bounds what one small request makes a node hold for a slow reader. */
     public static final int REPLY_BYTES = 16 << 20;
-    /** How many values one reply holds, and how deep its arrays nest. */
+    /** The limit on the number of values in one reply. */
     public static final int REPLY_VALUES = 1 << 19;
+    /** The limit on how deep the arrays of one reply nest. */
     public static final int REPLY_DEPTH = 32;
-    /** How many keys one KEYS, SCAN step or BALSA.RANGE names. */
+    /** The limit on the keys that one KEYS, SCAN step or BALSA.RANGE returns. */
     public static final int RANGE_KEYS = 10_000;
-    /** How many bytes of keys one SCAN step or BALSA.RANGE names; the first key always fits. */
+    /** The limit on the bytes of the keys that one SCAN step or BALSA.RANGE returns; the first key always fits. */
     public static final int RANGE_BYTES = 1 << 20;
 
     private Limits() {

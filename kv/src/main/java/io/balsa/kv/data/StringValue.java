@@ -26,6 +26,7 @@ public record StringValue(byte[] bytes) implements Value {
         return 1;
     }
 
+    /** Returns the whole string as the only part, even if it is empty. */
     @Override
     public Iterable<byte[]> parts() {
         return List.of(bytes);

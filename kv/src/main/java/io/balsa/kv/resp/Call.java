@@ -16,12 +16,18 @@ import io.balsa.raft.spi.Levels;
 
 /** Represents a request to the replicated store: an entry for the log, or a read of the state machine. */
 public sealed interface Call {
-    /** Returns the lowest of the {@link Levels} at which a group accepts this call. */
+    /**
+     * Returns the lowest of the {@link Levels} at which a group accepts this call. By default that is
+     * {@code STORE_TYPES} if {@code hasNeeds} is true, and otherwise {@code FIRST}.
+     */
     default int level() {
         return hasNeeds() ? Levels.STORE_TYPES : Levels.FIRST;
     }
 
-    /** Tells whether this call needs a state that knows the cluster time; see {@link Command#hasNeeds}. */
+    /**
+     * Tells whether this call needs a state that knows the cluster time; see {@link Command#hasNeeds}. By default it is
+     * false.
+     */
     default boolean hasNeeds() {
         return false;
     }
@@ -49,11 +55,13 @@ public sealed interface Call {
 
     /** Changes the users; the answer is 1, or 0 where another change came first. */
     record ChangeUsers(UsersChange change) implements Call {
+        /** Returns {@code Levels.STORE_TYPES}, although this call does not need the cluster time. */
         @Override
         public int level() {
             return Levels.STORE_TYPES;
         }
 
+        /** Returns this change as the words of a {@code BALSA.USERS} request. */
         public List<byte[]> words() {
             return List.of("BALSA.USERS".getBytes(StandardCharsets.US_ASCII), change.bytes());
         }
@@ -85,6 +93,7 @@ public sealed interface Call {
             return command.hasNeeds();
         }
 
+        /** Executes the command on {@code view}, without limits on its steps and memory. */
         @Override
         public KvReply at(KvView view, Users users, long readIndex) {
             return view.read(command);
@@ -105,10 +114,12 @@ public sealed interface Call {
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Range(byte[] prefix, byte[] after, int limit, boolean typed) implements Look {
+        /** Creates a range that lists the keys without their types. */
         public Range(byte[] prefix, byte[] after, int limit) {
             this(prefix, after, limit, false);
         }
 
+        /** Returns true only for a {@code typed} range. */
         @Override
         public boolean hasNeeds() {
             return typed;
@@ -156,6 +167,7 @@ public sealed interface Call {
 
     /** Reads the revision of the last change of any key. */
     record Revision() implements Look {
+        /** Returns true, so this read needs {@code Levels.STORE_TYPES}. */
         @Override
         public boolean hasNeeds() {
             return true;

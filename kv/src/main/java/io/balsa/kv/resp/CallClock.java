@@ -4,6 +4,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Measures the deadlines of calls and the pauses between their attempts. For any thread. */
 public interface CallClock {
+    /** The real clock, which reads {@code System.nanoTime} and pauses by parking the thread. */
     CallClock SYSTEM = new CallClock() {
         @Override
         public long nowNs() {
@@ -21,6 +22,7 @@ public interface CallClock {
         }
     };
 
+    /** Returns this clock's current time, in nanoseconds from an arbitrary origin. */
     long nowNs();
 
     /**
@@ -30,8 +32,8 @@ public interface CallClock {
     void pause(long durationNs);
 
     /**
-     * Converts the deadline of a wait that begins now, since sockets and threads go by {@link System#nanoTime}. The
-     * argument is a time of this clock.
+     * Converts {@code deadlineNs} from this clock to {@code System.nanoTime}, which sockets and threads use. The result
+     * is meant for a wait that begins now.
      */
     long toSystemNs(long deadlineNs);
 }

@@ -33,7 +33,7 @@ final class LineBuffer {
         return hasReturn;
     }
 
-    /** Returns the first character, which tells what a line is; a blank if there is none. */
+    /** Returns the first character, which is RESP's type marker, or a space if the line is empty. */
     char type() {
         return length == 0 ? ' ' : (char) bytes[0];
     }
@@ -59,7 +59,7 @@ final class LineBuffer {
         return negative ? -number : number;
     }
 
-    /** Returns the bytes behind the first character. */
+    /** Returns a copy of the bytes after the first character. The line must have at least that character. */
     byte[] rest() {
         return Arrays.copyOfRange(bytes, 1, length);
     }
@@ -73,7 +73,7 @@ final class LineBuffer {
         return new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
     }
 
-    /** Begins the next line. One long line must not cost its connection that much memory for good. */
+    /** Empties the buffer, and shrinks it to {@code INITIAL_BYTES} so that one long line does not pin memory. */
     void clear() {
         length = 0;
         if (bytes.length > INITIAL_BYTES) {

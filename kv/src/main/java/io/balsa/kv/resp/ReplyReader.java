@@ -31,6 +31,7 @@ public final class ReplyReader {
         private final int maxDepth;
         private final int maxItems;
         private final long maxStringBytes;
+        /** The length to which a longer string is cut. One above {@code maxStringBytes} is a protocol error. */
         private final int maxKeptBytes;
 
         Sender(int maxDepth, int maxItems, long maxStringBytes, int maxKeptBytes) {
@@ -53,8 +54,9 @@ public final class ReplyReader {
     /** The arrays that lack items, the innermost first. */
     private final ArrayDeque<OpenArray> arrays = new ArrayDeque<>();
     private LongPredicate memory = bytes -> true;
-    /** The bytes so far of the reply that is being read. */
+    /** The estimated heap bytes of the current reply's strings so far. */
     private long replyBytes;
+    /** Whether an estimate for the current reply has exceeded {@code ReadBudget.SMALL_BYTES}. */
     private boolean madeLargeEstimate;
 
     public ReplyReader(InputStream in, Sender sender) {
@@ -90,11 +92,15 @@ public final class ReplyReader {
         memory = source;
     }
 
+    /** Returns the total bytes read from the stream, including those that are buffered and not yet parsed. */
     long bytesRead() {
         return input.bytesRead();
     }
 
-    /** Returns the value of a line, or null if a string's bytes or an array's items have yet to follow. */
+    /**
+     * Returns the value of a line. If a string's bytes or an array's items have yet to follow, it begins that string or
+     * array and returns null.
+     */
     private KvReply processLine(LineBuffer line) throws IOException {
         return switch (line.type()) {
             case '+' -> text(new String(line.rest(), UTF_8));
@@ -106,7 +112,10 @@ public final class ReplyReader {
         };
     }
 
-    /** Returns the absent value for length -1. Otherwise it prepares to read the string, and returns null. */
+    /**
+     * Begins a bulk string and returns null, or returns the absent value for length -1. It first requests memory,
+     * unless the string is empty. Throws if that is refused, or if the length is below -1 or above the sender's limit.
+     */
     private KvReply beginString(long length) throws IOException {
         if (length < -1 || length > sender.maxStringBytes) {
             throw new ProtocolException("a reply of " + length + " bytes");
@@ -122,9 +131,9 @@ public final class ReplyReader {
     }
 
     /**
-     * Asks {@code memory} for the estimated size of the whole reply before a string of {@code length} bytes is read,
-     * and throws if that is refused. An array is extrapolated from its values so far. Only the first large estimate can
-     * wait for memory, so later calls count only the known bytes.
+     * Adds a string of {@code length} bytes to {@code replyBytes}, and asks {@code memory} for the estimated size of
+     * the whole reply. Throws if that is refused. An array is extrapolated from its values so far. Only the first large
+     * estimate can wait for memory, so later calls count only the known bytes.
      */
     private void requestMemory(long length) throws IOException {
         replyBytes += length + VALUE_BYTES;
@@ -137,7 +146,10 @@ public final class ReplyReader {
         }
     }
 
-    /** Opens an array and returns null, or returns an empty array at once for length 0 or -1. */
+    /**
+     * Opens an array and returns null, or returns an empty array at once for length 0 or -1. Throws if the length is
+     * below -1, or if the length or the nesting exceeds the sender's limit.
+     */
     private KvReply beginArray(long length) throws ProtocolException {
         if (arrays.size() == sender.maxDepth || length < -1 || length > sender.maxItems) {
             throw new ProtocolException("an array of " + length + " values inside " + arrays.size() + " arrays");
@@ -146,7 +158,10 @@ public final class ReplyReader {
         return length > 0 ? null : endArray();
     }
 
-    /** Adds {@code item} to the innermost array. Closes and returns that array if it is full, or else returns null. */
+    /**
+     * Adds {@code item} to the innermost array. Closes and returns that array if it is full, or else returns null.
+     * Throws if a member sends an item other than a bulk string.
+     */
     private KvReply addToArray(KvReply item) throws ProtocolException {
         final OpenArray array = arrays.getFirst();
         if (sender == Sender.REDIS) {
@@ -159,6 +174,7 @@ public final class ReplyReader {
         return array.size() < array.length ? null : endArray();
     }
 
+    /** Closes the innermost array, and returns it as {@code Many} from Redis or as {@code Values} from a member. */
     private KvReply endArray() {
         final OpenArray array = arrays.pop();
         return sender == Sender.REDIS ? new KvReply.Many(KvReply.Shape.ARRAY, array.items)

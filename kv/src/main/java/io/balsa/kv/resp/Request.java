@@ -103,7 +103,8 @@ public sealed interface Request permits Request.Immediate, Request.Plain, Reques
         }
 
         /**
-         * Sets the client's name; an empty name removes it. The constructor refuses spaces and all but printable ASCII.
+         * Sets the client's name; an empty name removes it. The constructor throws an {@code IllegalArgumentException}
+         * for a space or a byte outside printable ASCII.
          */
         @SuppressWarnings("ArrayRecordComponent") // never compared
         record Rename(byte[] name) implements OfConnection {

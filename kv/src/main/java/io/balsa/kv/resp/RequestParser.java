@@ -143,7 +143,10 @@ public final class RequestParser {
         return BY_NAME.containsKey(name);
     }
 
-    /** Tells whether a subscriber may send the request of this name in RESP2, and get its usual reply. */
+    /**
+     * Tells whether a subscriber may send the request {@code name}, in upper case, in RESP2 and get its usual reply.
+     * That holds for the rows marked {@code WHILE_SUBSCRIBED}, which exclude PING.
+     */
     public static boolean isForSubscribers(String name) {
         final RequestSpec spec = BY_NAME.get(name);
         return spec != null && spec.traits().contains(WHILE_SUBSCRIBED);

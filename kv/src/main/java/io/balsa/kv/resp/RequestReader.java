@@ -30,10 +30,11 @@ public final class RequestReader {
     /** As with Redis, a longer bulk string is a protocol error. */
     private static final int MAX_WORD_BYTES = 512 << 20;
     private static final int MAX_WORDS = 16 << 20;
-    /** Redis' limits for a client that has yet to authenticate. */
+    /** Redis' limit on the words of a request from a stranger, which is a client that has yet to authenticate. */
     private static final int STRANGER_WORDS = 10;
     /** The heap overhead of a word, in addition to its size in the log. */
     private static final int WORD_OVERHEAD_BYTES = 24;
+    /** The limit on the size of a stranger's request. */
     private static final int STRANGER_BYTES = ReadBudget.SMALL_BYTES;
     private static final int NONE = -1;
     private static final byte[] WORD_END = {'\r', '\n'};
@@ -47,7 +48,9 @@ public final class RequestReader {
     private final ArrayDeque<RawRequest> complete = new ArrayDeque<>();
     private List<byte[]> words = new ArrayList<>();
     private int wordsMissing;
+    /** The size of the current request so far: each word's length plus {@code Limits.ARGUMENT_OVERHEAD}. */
     private long bytes;
+    /** The bytes that the current request holds of {@code budget}. */
     private int reserved;
     private KvReply.Failure refusal;
     private ProtocolException protocolError;
@@ -77,7 +80,7 @@ public final class RequestReader {
     }
 
     /**
-     * Parses from offset {@code from} up to offset {@code length}, and keeps a protocol error in {@code protocolError}. A
+     * Parses from offset {@code from} up to offset {@code length}, and keeps an error in {@code protocolError}. A
      * restricted reader stops once a request is complete, and keeps the rest in {@code postponed}.
      */
     private void parse(byte[] data, int from, int length) {
@@ -101,7 +104,8 @@ public final class RequestReader {
     }
 
     /**
-     * Returns the next complete request, or null if more bytes are needed.
+     * Returns the next complete request, or null if more bytes are needed. If no request is queued, it first parses the
+     * {@code postponed} input.
      *
      * @throws ProtocolException once every request before the error was handed out
      */
@@ -134,7 +138,8 @@ public final class RequestReader {
 
     /**
      * Consumes input up to the end of a line, and returns the offset of the first unconsumed byte. It also processes a
-     * line that is complete. {@code length} is the offset at which the input ends.
+     * line that is complete. {@code length} is the offset at which the input ends. Throws if the line exceeds
+     * {@code LineBuffer.MAX_BYTES}, or {@code STRANGER_BYTES} in a restricted reader.
      */
     private int readLine(byte[] data, int from, int length) throws ProtocolException {
         int at = from;
@@ -154,7 +159,10 @@ public final class RequestReader {
         return at + 1;
     }
 
-    /** Consumes a part of a bulk string or of its CRLF, and returns the offset of the first unconsumed byte. */
+    /**
+     * Consumes a part of a bulk string or of its CRLF, and returns the offset of the first unconsumed byte. It calls
+     * {@code endWord} after the CRLF, and throws if other bytes stand in the CRLF's place.
+     */
     private int readWord(byte[] data, int from, int length) throws ProtocolException {
         final int ofWord = Math.min(wordLeft - WORD_END.length, length - from);
         if (ofWord > 0) {
@@ -174,7 +182,11 @@ public final class RequestReader {
         return from + 1;
     }
 
-    /** Processes a complete line: the header of an array or a bulk string, or an inline command. */
+    /**
+     * Processes a complete line: the header of an array or a bulk string, or an inline command. Throws if a request
+     * that lacks words continues with anything but a bulk string, or if a request begins as a bulk string, an integer,
+     * a simple string or an error.
+     */
     private void processLine() throws ProtocolException {
         final char type = line.type();
         if (wordsMissing > 0) {
@@ -203,7 +215,10 @@ public final class RequestReader {
         complete.add(new RawRequest(InlineWords.split(text), null, text.length(), 0));
     }
 
-    /** Begins a request of {@code count} words. A count below 1 yields no request, and one above the limit throws. */
+    /**
+     * Begins a request of {@code count} words. A count below 1 yields no request. Throws above {@code MAX_WORDS}, or
+     * above {@code STRANGER_WORDS} in a restricted reader.
+     */
     private void startCommand(long count) throws ProtocolException {
         if (count > MAX_WORDS) {
             throw new ProtocolException("Protocol error: an array of " + count + " words, the limit is " + MAX_WORDS);
@@ -218,8 +233,9 @@ public final class RequestReader {
     }
 
     /**
-     * Begins a bulk string, which is skipped if the request is refused. A length that is negative, above
-     * {@code MAX_WORD_BYTES} or beyond a restricted client's limit throws instead.
+     * Begins a bulk string, and adds its size to {@code bytes}. The string is skipped if the request is already
+     * refused, or if {@code reserveOrRefuse} refuses it now. A length that is negative, above {@code MAX_WORD_BYTES} or
+     * beyond a restricted client's limit throws instead.
      */
     private void startWord(long length) throws ProtocolException {
         if (length < 0 || length > MAX_WORD_BYTES) {

@@ -28,6 +28,7 @@ public final class RespConnection implements AutoCloseable {
     private static final int SENT_AT_ONCE_BYTES = 32 << 10;
     /** Nodes of every version answer this at once, for any user, before they look at the next request. */
     private static final byte[] RECEIPT_REQUEST = "*1\r\n$12\r\nBALSA.DIRECT\r\n".getBytes(UTF_8);
+    /** The number of unanswered TCP keep-alive probes after which the kernel breaks the connection. */
     private static final int PROBES = 2;
     private static final ThreadFactory PLATFORM = Thread.ofPlatform().daemon().name("resp-send").factory();
 
@@ -60,7 +61,10 @@ public final class RespConnection implements AutoCloseable {
         }
     }
 
-    /** Connects without TLS, as the default user; a {@link Connector} has the other ways. */
+    /**
+     * Connects without TLS as the default user, and switches to direct mode. Use a {@code Connector} for TLS or a
+     * login.
+     */
     public static RespConnection open(HostPort address, long deadlineNs) throws IOException {
         return Connector.PLAIN.open(address, deadlineNs);
     }
@@ -84,7 +88,10 @@ public final class RespConnection implements AutoCloseable {
         return provedKey || client.isAnonymous();
     }
 
-    /** Makes {@code client} the caller of later commands. Returns true if that queued a request, which gets a reply. */
+    /**
+     * Makes {@code client} the caller of later commands. If that changes the caller, it queues {@code BALSA.AS} and
+     * returns true; one more reply must then be received. It does not check {@code canActFor}.
+     */
     public boolean actFor(Caller client) {
         if (caller.equals(client)) {
             return false;
@@ -101,7 +108,7 @@ public final class RespConnection implements AutoCloseable {
         return receive(deadlineNs);
     }
 
-    /** Adds a command to what {@link #flush} sends. */
+    /** Buffers a command. Nothing reaches the socket before {@code flush}. */
     public void send(List<byte[]> words) {
         try {
             writer.strings(words);
@@ -110,7 +117,10 @@ public final class RespConnection implements AutoCloseable {
         }
     }
 
-    /** Tells whether a narrow link may take long to carry what {@link #flush} will send. */
+    /**
+     * Tells whether more than {@code SENT_AT_ONCE_BYTES} await {@code flush}, which may take long on a slow link. Bytes
+     * that are still in the buffer of {@code writer} are not counted.
+     */
     public boolean hasMuchToSend() {
         return unsent.size() > SENT_AT_ONCE_BYTES;
     }
@@ -127,7 +137,8 @@ public final class RespConnection implements AutoCloseable {
     }
 
     /**
-     * Consumes the receipt if one is outstanding, waiting until {@code receiptByNs} at most. Throws unless it is OK.
+     * Consumes the receipt if one is outstanding, and throws unless it is OK. The wait times out at the earlier of
+     * {@code deadlineNs} and {@code receiptByNs}.
      */
     private void awaitReceipt(long deadlineNs) throws IOException {
         if (awaitsReceipt) {
@@ -163,18 +174,23 @@ public final class RespConnection implements AutoCloseable {
         }
     }
 
+    /** Turns the TCP keep-alive probes off. */
     public void stopProbes() throws IOException {
         socket.setKeepAlive(false);
     }
 
-    /** Sends the commands. A platform thread writes long ones: the caller may hold the last carrier while it waits. */
+    /**
+     * Sends the buffered commands as {@code flush(ThreadFactory)} does, with a platform thread for a long write. A
+     * virtual thread might never run, since the caller may pin the last carrier thread while it waits.
+     */
     public void flush() throws IOException {
         flush(PLATFORM);
     }
 
     /**
-     * Sends the commands; a thread from {@code senders} writes long ones. In that case the call returns at once, and a
-     * failed write closes the connection, which {@code receive} then reports.
+     * Sends the buffered commands. If together they exceed {@code SENT_AT_ONCE_BYTES}, a new thread from
+     * {@code senders} writes them. In that case the call returns at once, and a failed write closes the connection,
+     * which {@code receive} then reports.
      */
     public void flush(ThreadFactory senders) throws IOException {
         writer.flush();
@@ -192,8 +208,8 @@ public final class RespConnection implements AutoCloseable {
     }
 
     /**
-     * Waits for the next reply. The time left until the deadline bounds each read of the socket, so a reply that keeps
-     * arriving may take longer.
+     * Waits for the next reply, after consuming an outstanding receipt. The time left until the deadline bounds each
+     * read of the socket, so a reply that keeps arriving may take longer.
      *
      * @throws java.net.SocketTimeoutException when the deadline passed; waiting may go on later
      */
@@ -202,11 +218,13 @@ public final class RespConnection implements AutoCloseable {
         return next(deadlineNs);
     }
 
+    /** Reads one reply, which may be a receipt, with the time until {@code deadlineNs} as the socket's timeout. */
     private KvReply next(long deadlineNs) throws IOException {
         socket.setSoTimeout(millisUntil(deadlineNs));
         return replies.next();
     }
 
+    /** Writes {@code bytes} to the socket. A failure closes the connection instead of throwing. */
     private void sendOrClose(byte[] bytes) {
         try {
             out.write(bytes);
@@ -215,6 +233,7 @@ public final class RespConnection implements AutoCloseable {
         }
     }
 
+    /** Closes the socket without sending the buffered commands, and ignores a failure. */
     @Override
     public void close() {
         try {

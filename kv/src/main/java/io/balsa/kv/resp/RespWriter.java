@@ -33,6 +33,7 @@ public final class RespWriter {
         resp3 = version == 3;
     }
 
+    /** Writes {@code reply} in the current RESP version, without flushing. */
     public void reply(KvReply reply) throws IOException {
         switch (reply) {
             case KvReply.Ok ok -> put(OK);
@@ -81,7 +82,7 @@ public final class RespWriter {
         header(resp3 ? '>' : '*', length);
     }
 
-    /** Writes an array of bulk strings, such as several values or a command. */
+    /** Writes an array of bulk strings, such as several values or a command. A null becomes RESP's null. */
     public void strings(List<byte[]> strings) throws IOException {
         array(strings.size());
         for (final byte[] string : strings) {
@@ -146,6 +147,10 @@ public final class RespWriter {
         buffer[used++] = '\n';
     }
 
+    /**
+     * Appends raw {@code bytes} to the buffer, which is drained first if they do not fit. An array longer than the
+     * buffer goes straight to the stream, in pieces of at most {@code PIECE_BYTES}.
+     */
     private void put(byte[] bytes) throws IOException {
         if (used + bytes.length > BUFFER_BYTES) {
             drain();

@@ -52,26 +52,30 @@ public final class StoreWords {
         return spec != null && spec.takes(words.size());
     }
 
+    /** Parses WATCH, and throws if a key is too long. */
     static Request watch(List<byte[]> words) {
         return new Request.OfTransaction.Watch(checkedArguments(words, 1));
     }
 
     /**
      * Parses the request that follows the {@code BALSA.PACKED} prefix. Returns null if {@code operation} does not know
-     * that request.
+     * that request. Throws unless {@code isPacked} accepts the words.
      */
     static Request unpacked(List<byte[]> words) {
         requireArity(isPacked(words), "BALSA.PACKED");
         return operation(words.subList(1, words.size()));
     }
 
+    /** Parses as {@code operation(String, List)} does, with the first word in upper case as the name. */
     static Request operation(List<byte[]> words) {
         return operation(CommandTable.name(words.getFirst()), words);
     }
 
     /**
      * Parses BALSA.DO, BALSA.REVISION or a request that {@code command} knows. Returns null for any other, including
-     * BALSA.RANGE and WATCH. Throws a {@link CommandException} if the request is malformed or too large.
+     * BALSA.RANGE and WATCH. Throws a {@link CommandException} if the request is malformed or too large. Outside
+     * BALSA.DO, a read that can bypass the log becomes a {@code Call.Point}, and any other command a
+     * {@code Call.Update}.
      */
     static Request operation(String name, List<byte[]> words) {
         if (name.equals("BALSA.DO")) {
@@ -97,7 +101,11 @@ public final class StoreWords {
         return command;
     }
 
-    /** Returns an operation on the store, or null if the name is not that of one. */
+    /**
+     * Parses a command for the store, or returns null if {@code name}, in upper case, is unknown. It knows the
+     * operations of level 1, {@code Transaction.NAME}, and what {@code Needs.isKnown} accepts, such as scripts and the
+     * commands of the {@code CommandTable}. Throws if the command is malformed.
+     */
     private static Command command(String name, List<byte[]> words) {
         return switch (name) {
             case "GET", "STRLEN" -> ofOneKey(name, words, 2);
@@ -145,7 +153,10 @@ public final class StoreWords {
         return new Command(OpCode.INCRBY, List.of(words.get(1)), subtracts ? -amount : amount);
     }
 
-    /** Parses {@code BALSA.DO client sequence acknowledged command...}. */
+    /**
+     * Parses {@code BALSA.DO client sequence acknowledged command...}. Throws if the request is malformed or too large,
+     * the sequence number is below 1, or {@code command} does not know the inner command.
+     */
     private static Request inSession(List<byte[]> words) {
         if (words.size() < 5) {
             throw new CommandException("BALSA.DO takes a client id, a sequence number, the highest sequence number "
@@ -177,7 +188,10 @@ public final class StoreWords {
             typed));
     }
 
-    /** Parses SCAN. A COUNT above {@code Limits.RANGE_KEYS} is lowered to that. */
+    /**
+     * Parses {@code SCAN cursor} with the options MATCH, COUNT and TYPE; by default every key matches. A COUNT above
+     * {@code Limits.RANGE_KEYS} is lowered to that, and one below 1 throws like any syntax error.
+     */
     static Request scan(List<byte[]> words) {
         if (!Decimal.isNumber(words.get(1))) {
             throw new CommandException("invalid cursor");
@@ -199,6 +213,7 @@ public final class StoreWords {
         return new Request.Scan(Decimal.parse(words.get(1)), pattern, (int) Math.min(count, Limits.RANGE_KEYS), type);
     }
 
+    /** Parses a signed integer, or throws a {@code CommandException} with {@code NO_INTEGER}. */
     private static long integer(byte[] text) {
         if (!Decimal.isNumber(text)) {
             throw new CommandException(NO_INTEGER);
@@ -214,6 +229,7 @@ public final class StoreWords {
         return Decimal.parse(text);
     }
 
+    /** Throws the error for a wrong number of arguments to command {@code name}, unless {@code hasRightCount}. */
     private static void requireArity(boolean hasRightCount, String name) {
         if (!hasRightCount) {
             throw Needs.arity(name);

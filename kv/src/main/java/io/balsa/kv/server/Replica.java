@@ -37,8 +37,8 @@ public interface Replica {
     int offerRead(ReadCompletion completion);
 
     /**
-     * Requests permission for a read of the given consistency. By default only the leader grants it, which satisfies
-     * every {@link Reading}.
+     * Requests permission for a read of the given consistency, and returns a code as {@code offer} does. By default it
+     * ignores {@code reading} and requests a read index as the leader, which satisfies every {@code Reading}.
      */
     default int offerRead(Reading reading, ReadCompletion completion) {
         return offerRead(completion);
@@ -60,7 +60,7 @@ public interface Replica {
         return Optional.empty();
     }
 
-    /** Tells, without waiting, whether the node has stopped by itself. */
+    /** Tells, without waiting, whether a failure has stopped the node. By default it is false. */
     default boolean hasFailed() {
         return false;
     }
@@ -82,8 +82,8 @@ public interface Replica {
     SnapshotStore snapshots();
 
     /**
-     * Returns the standing that the node's directory held when it was opened. {@link RaftStatus#voter} tells whether
-     * the node votes now.
+     * Returns the standing that the node's directory held when it was opened. A standing says whether the directory
+     * still has all its votes and acknowledged entries. {@link RaftStatus#voter} tells whether the node votes now.
      */
     Storage.Standing standing();
 
@@ -103,7 +103,10 @@ public interface Replica {
         throw new UnsupportedOperationException("no other node can lead this replica's group");
     }
 
-    /** Tells which cluster key the node's transport uses, and what it has dropped. */
+    /**
+     * Tells which cluster key the node's transport uses, and what it has dropped. By default it returns
+     * {@code SealStatus.NONE}.
+     */
     default SealStatus sealStatus() {
         return SealStatus.NONE;
     }

@@ -72,7 +72,9 @@ public final class RespServer implements AutoCloseable {
     private static final long CURSOR_BYTES = 8 << 20;
     private static final long LOGIN_CHECK_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long FOLLOWERS_POLL_NS = TimeUnit.SECONDS.toNanos(5);
+    /** The pause between polls of the leader's client port, and of the followers until all have answered. */
     private static final long FAST_POLL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** The pause between polls while readiness waits for the first probe of the leader's client port. */
     private static final long FIRST_PROBE_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long USERS_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long CATCH_UP_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
@@ -155,6 +157,7 @@ public final class RespServer implements AutoCloseable {
         this.followersPoller = Thread.ofVirtual().name("resp-followers").unstarted(this::pollFollowers);
     }
 
+    /** Creates a memory budget of {@code bytes}, whose timeout for waiting connections is the request deadline. */
     private ClientBudget budget(long bytes, LongSupplier clockNs) {
         return new ClientBudget(bytes, settings.requestDeadline.toNanos(), clockNs);
     }
@@ -203,6 +206,7 @@ public final class RespServer implements AutoCloseable {
         return start(bound, replica, machine, settings, Protection.NONE);
     }
 
+    /** Starts a server with {@code protection} that advertises the local address and port of {@code bound}. */
     public static RespServer start(ServerSocket bound, Replica replica, KvStateMachine machine, Settings settings,
                                    Protection protection) {
         return start(bound, replica, machine, settings, protection,
@@ -244,7 +248,8 @@ public final class RespServer implements AutoCloseable {
     /**
      * Blocks until this node has caught up with the replicated users, and completes {@link #confirmedUsers}. This
      * happens at the start, so that the node can still check access if it loses its leader later. If the server closes
-     * first, the future never completes.
+     * first, the future never completes. The node has caught up once it has applied {@code Protection.usersIndex}, or
+     * once a leader has confirmed its users; the router records that.
      */
     private void confirmUsers() {
         long pauseNs = USERS_POLL_NS;
@@ -280,7 +285,10 @@ public final class RespServer implements AutoCloseable {
             gate.isFull(), open.size());
     }
 
-    /** Starts a thread that keeps probing the leader's client port, for {@link #unreadiness} and the status. */
+    /**
+     * Starts a thread that keeps probing the leader's client port, for {@link #unreadiness} and the status. The thread
+     * ends after the server closes.
+     */
     public void watchWayToLeader(Duration electionTimeout) {
         final LeaderPath path = shared.node().paths().leader();
         path.begin(electionTimeout);
@@ -321,8 +329,8 @@ public final class RespServer implements AutoCloseable {
     }
 
     /**
-     * Periodically asks the followers for their heap limits, until the server is closed. Each time it also has the
-     * growth gate log whether the store has become full or has room again.
+     * Periodically asks the followers for their heap limits if this node leads, until the server is closed. Each time,
+     * on any node, it also has the growth gate log whether the store has become full or has room again.
      */
     private void pollFollowers() {
         boolean known = false;
@@ -359,7 +367,10 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
-    /** Records a new connection as open, and has {@code loop} start it. It does not wait for the client. */
+    /**
+     * Records a new connection as open, and has {@code loop} start it. It does not wait for the client. If the server
+     * has closed meanwhile, it closes the socket.
+     */
     private void serve(SocketChannel channel, Origin origin, Loop loop) throws IOException {
         final ClientSocket socket =
             new ClientSocket(channel, loop.sockets, shared.pipelines(), shared.requestDeadlineNs());
@@ -381,7 +392,10 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
-    /** Stops accepting and closes every connection. Clients do not learn the outcome of requests in flight. */
+    /**
+     * Stops accepting, stops the loops, and closes every connection, including those for forwarding. It waits until the
+     * port is free, and leaves the replica running. Clients do not learn the outcome of requests in flight.
+     */
     @Override
     public void close() {
         closed = true;

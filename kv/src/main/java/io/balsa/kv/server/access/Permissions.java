@@ -29,7 +29,7 @@ public final class Permissions {
 
     private final Origin origin;
     private volatile Caller caller = Caller.ANONYMOUS;
-    /** Whether the client has proved to hold the cluster key; it may act for another caller since. */
+    /** Whether the client has proved that it holds the cluster key. It stays true while it acts for other callers. */
     private volatile boolean provedKey;
     private boolean direct;
     /** The words of the request taken last, which name it in a refusal. */
@@ -56,7 +56,10 @@ public final class Permissions {
         provedKey = authenticated.holdsKey();
     }
 
-    /** Sets the {@code client} on whose behalf another node forwards the next requests. */
+    /**
+     * Sets the {@code client} on whose behalf another node forwards the next requests. It checks nothing, and leaves
+     * {@code provedKey} unchanged.
+     */
     public void actAs(Caller client) {
         caller = client;
     }
@@ -69,7 +72,10 @@ public final class Permissions {
         direct = true;
     }
 
-    /** Tells whether the client still has to authenticate. For any thread. */
+    /**
+     * Tells whether the client still has to authenticate: {@code users} does not know the caller, and the connection
+     * has not proved the cluster key. For any thread.
+     */
     public boolean isStranger(Users users) {
         return !provedKey && !users.knows(caller);
     }
@@ -96,7 +102,10 @@ public final class Permissions {
 
     /**
      * Returns why {@code request} is refused, or null. It must be the request last given to {@code admit}, whose words
-     * name it. Logins, RESET, QUIT, DIRECT, SHARED and error replies pass even without authentication.
+     * name it. Logins, RESET, QUIT, DIRECT, SHARED and error replies pass even without authentication. Access to keys
+     * or channels needs the matching right, and {@code BALSA.AS} needs the cluster key. Managing the users, the group,
+     * snapshots or other clients needs an admin, except that snapshots and CLIENT LIST are exempt until the users are
+     * first changed. The rest, including Sentinel's events, needs only authentication.
      */
     public KvReply.Failure refusal(Users users, Request request) {
         return switch (request) {
@@ -134,7 +143,8 @@ public final class Permissions {
 
     /**
      * Returns why the caller may not make this call to the store, or null. Only a holder of the cluster key may change
-     * the users this way. On a direct connection anyone may read their version.
+     * the users this way. On a direct connection anyone may read their version. Opening or closing a session needs
+     * either the right to read or the right to write.
      */
     private KvReply.Failure refusal(Users users, Call call) {
         return switch (call) {
@@ -153,7 +163,8 @@ public final class Permissions {
 
     /**
      * Returns a refusal if the caller lacks {@code right}, or else null. A connection that has proved the cluster key
-     * always passes: a forwarding node may know newer users than this node, so the check at execution decides.
+     * always passes: a forwarding node may know newer users than this node, so the check at execution decides. The
+     * refusal is NOAUTH for a caller without a valid user, and otherwise NOPERM.
      */
     private KvReply.Failure unless(Users users, Right right) {
         return provedKey || users.allows(caller, right) ? null : users.refusal(caller, right, command());

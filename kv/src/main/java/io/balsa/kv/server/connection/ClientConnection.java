@@ -63,6 +63,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     private final Subscriber subscriber;
     private final AtomicBoolean deliveryIsQueued = new AtomicBoolean();
     private final long acceptedNs = System.nanoTime();
+    /** When the loop last collected a batch, even an empty one, or took the connection back. */
     private volatile long activeNs = acceptedNs;
     /** How many batches timed out while this node's commit index stayed at {@code timeoutsAtIndex}. */
     private int timeouts;
@@ -175,7 +176,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         loop.execute(this::abandon);
     }
 
-    /** Registers the socket with the loop, which then reports the client's input. For the loop's thread. */
+    /**
+     * Registers the socket with the loop, which then reports the client's input. For the loop's thread. A failure ends
+     * the connection.
+     */
     public void start() {
         try {
             socket.onStall(room::stalled);
@@ -225,7 +229,12 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
-    /** Begins or continues a batch on the loop's thread, as far as that is possible without blocking. */
+    /**
+     * Begins or continues a batch on the loop's thread, as far as that is possible without blocking. Once the batch is
+     * answered, it writes waiting pub/sub messages, flushes, and ends the batch. Work that would block moves to a
+     * virtual thread. Any failure ends the connection, and only an {@code Error} is rethrown. It does nothing if a
+     * virtual thread owns the connection, or after {@code end}.
+     */
     private void proceed() {
         if (isOffLoop || ended) {
             return; // a spurious wake-up
@@ -297,8 +306,9 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
     }
 
     /**
-     * Clears the answered batch, and then resumes reading or ends the connection. A switch to direct mode takes effect
-     * here, and the stall timer starts.
+     * Clears the answered batch, and ends the connection after QUIT or the end of input. Otherwise it resumes reading,
+     * and schedules any buffered input or pub/sub messages. A switch to direct mode takes effect here, the writer gets
+     * the connection's RESP version, and the timer for a stalled client starts.
      */
     private void endBatch() {
         if (batch.becomesDirect()) {
@@ -321,7 +331,10 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
-    /** Hands the rest of this batch to a new virtual thread, which may block. */
+    /**
+     * Hands the rest of this batch to a new virtual thread, which may block. For an authenticated client, it also lets
+     * a blocked write read further requests ahead.
+     */
     private void leaveLoop() {
         pending = false;
         isOffLoop = true;
@@ -345,7 +358,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
 
     /**
      * Runs the TLS handshake on a virtual thread within the login time. The loop then takes the connection back, or
-     * ends it after a failure.
+     * ends it after a failure. A TLS error is logged, and followed by {@code lingerBeforeClose}.
      */
     private void handshake() {
         final Protection protection = shared.access().protection();
@@ -367,7 +380,12 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
-    /** Finishes the batch on a virtual thread, and then has the loop resume or end the connection. */
+    /**
+     * Finishes the batch on a virtual thread, and then has the loop resume or end the connection. It awaits the
+     * pipeline's answers, serves the batch's final blocking request if there is one, and writes the replies and the
+     * pub/sub messages. The connection ends after a protocol error, which is reported, after any exception, or if
+     * {@code endsAfterReply} is set.
+     */
     private void serveOffLoop() {
         boolean goesOn = false;
         try {
@@ -480,7 +498,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         }
     }
 
-    /** Closes the socket and releases all that the connection holds. Later calls do nothing. */
+    /** Closes the socket, releases all that the connection holds, and calls {@code onEnd}. Later calls do nothing. */
     private void end() {
         if (ended) {
             return;
