@@ -71,7 +71,7 @@ public final class Footprint {
             final String name = word.length == "KEYS".length() ? CommandTable.name(word) : "";
             bytes += name.equals("KEYS") || name.equals("SCAN") ? view.heapBytes() : 0;
         }
-        return bytes > SMALL_BYTES || draws(command);
+        return bytes > SMALL_BYTES || mayDrawRandomly(command);
     }
 
     /** Returns the reply of a dry run of {@code command}, which asks {@code memory} for the bytes that it takes. */
@@ -105,7 +105,7 @@ public final class Footprint {
     public static boolean mayExceed(KvView view, Command command, long allowance) {
         final boolean mayCopy = command.op() == OpCode.TRANSACTION || command.op() == OpCode.DEL
             || command.op() == OpCode.MSET || (command.op() == OpCode.CALL && !command.needs(Needs.MEMORY));
-        return mayCopy && (draws(command)
+        return mayCopy && (mayDrawRandomly(command)
             || namedBytes(view, command) + (long) ELEMENT_BYTES * command.arguments().size() > allowance);
     }
 
@@ -134,7 +134,7 @@ public final class Footprint {
      * Tells whether {@code command} may draw random elements. They can repeat, so the value does not bound the reply.
      * Any argument that spells a name in {@code DRAWS} counts, even a key.
      */
-    private static boolean draws(Command command) {
+    private static boolean mayDrawRandomly(Command command) {
         return command.arguments().stream().anyMatch(word -> DRAWS.contains(CommandTable.name(word)));
     }
 
@@ -170,7 +170,7 @@ public final class Footprint {
                 }
                 yield sum;
             }
-            case CALL, TRANSACTION, EFFECTS -> command.needs(Needs.MEMORY) && !renewsLease(view, command)
+            case CALL, TRANSACTION, EFFECTS -> command.needs(Needs.MEMORY) && !onlyRenewsExpiry(view, command)
                 ? arguments.stream().mapToLong(Footprint::growthBy).sum() : 0;
         });
     }
@@ -179,7 +179,7 @@ public final class Footprint {
      * Returns what packed tables grow by, beside {@link #growth}, if this command makes them too large for that layout.
      */
     public static long unpacking(KvView view, Command command) {
-        if (!command.needs(Needs.MEMORY) || renewsLease(view, command)) {
+        if (!command.needs(Needs.MEMORY) || onlyRenewsExpiry(view, command)) {
             return 0;
         }
         final List<byte[]> words = command.arguments();
@@ -216,7 +216,7 @@ public final class Footprint {
      * Tells whether {@code command} only changes an existing expiry. That takes no memory, so a full store allows it.
      * It looks behind one BALSA.IF prefix at most.
      */
-    private static boolean renewsLease(KvView view, Command command) {
+    private static boolean onlyRenewsExpiry(KvView view, Command command) {
         final int at = command.name().equals(Needs.IF) ? Needs.IF_WORDS : 0;
         final CommandSpec spec = CommandTable.find(command.arguments().get(at));
         final boolean setsExpiry = spec != null && spec.has(CommandSpec.Trait.SETS_EXPIRY);

@@ -14,7 +14,7 @@ public record HeapShare(long growth, long capacity) {
     /** A generous estimate of the heap that an empty node takes. */
     private static final long EMPTY_NODE_BYTES = 16 << 20;
     /** The smallest allowance is enough to rewrite the longest string. */
-    private static final long LEAST_ALLOWANCE = 3 << 20;
+    private static final long MIN_ALLOWANCE = 3 << 20;
 
     public static final HeapShare UNLIMITED = new HeapShare(Long.MAX_VALUE, Long.MAX_VALUE);
 
@@ -45,7 +45,7 @@ public record HeapShare(long growth, long capacity) {
      * @param room by how many bytes the state may still grow
      */
     public static long allowance(long stateBytes, long room) {
-        return Math.max(LEAST_ALLOWANCE, stateBytes / 10 + room / 10 + room / 3);
+        return Math.max(MIN_ALLOWANCE, stateBytes / 10 + room / 10 + room / 3);
     }
 
     /**

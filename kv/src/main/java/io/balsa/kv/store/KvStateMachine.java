@@ -120,7 +120,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         check.requireWhole(index, command, offset, length);
         entryBytes = length;
         final KvReply reply = execute(index, command, offset, Caller.ANONYMOUS);
-        count();
+        accountForHeap();
         return reply;
     }
 
@@ -162,7 +162,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         final Draft draft = new Draft(view.at(new Moment(millis, toldDate)), index, index);
         draft.removeExpired(EXPIRIES_AT_ONCE);
         publish(index, draft.view(), draft.events());
-        count();
+        accountForHeap();
     }
 
     @Override
@@ -203,7 +203,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
      * keys and values alone exceed the capacity: the node must stop, since refusing the command would make it diverge.
      * The sessions' replies have their own bound and are left out of that check, or reads could stop all nodes.
      */
-    private void count() {
+    private void accountForHeap() {
         final long pairs = view.heapBytes();
         share.require(pairs);
         final SnapshotUnderWay written = snapshot.get();
@@ -223,9 +223,11 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return switch (header.templateId()) {
             case ExecuteDecoder.TEMPLATE_ID -> applyExecute(index, command, offset, caller);
             case OpenSessionDecoder.TEMPLATE_ID -> users.allowsSessions(caller)
-                ? counted(sessions.open(index, caller.owner())) : users.refusal(caller, Right.WRITE, "BALSA.OPEN");
+                ? updateSessionCount(sessions.open(index, caller.owner()))
+                : users.refusal(caller, Right.WRITE, "BALSA.OPEN");
             case CloseSessionDecoder.TEMPLATE_ID -> users.allowsSessions(caller)
-                ? counted(sessions.close(close.wrapAndApplyHeader(command, offset, header).client(), caller.owner()))
+                ? updateSessionCount(
+                    sessions.close(close.wrapAndApplyHeader(command, offset, header).client(), caller.owner()))
                 : users.refusal(caller, Right.WRITE, "BALSA.CLOSE");
             case AsUserDecoder.TEMPLATE_ID -> {
                 asUser.wrapAndApplyHeader(command, offset, header);
@@ -293,7 +295,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         view = restored.view();
         toldDate = view.moment().date();
         sessionCount = sessions.size();
-        count();
+        accountForHeap();
         listeners.forEach(StoreListener::restored);
     }
 
@@ -316,7 +318,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     }
 
     /** Updates {@code sessionCount}, and returns {@code reply} unchanged. */
-    private KvReply counted(KvReply reply) {
+    private KvReply updateSessionCount(KvReply reply) {
         sessionCount = sessions.size();
         return reply;
     }
@@ -327,7 +329,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
      */
     private KvReply applyExecute(long index, DirectBuffer buffer, int offset, Caller caller) {
         execute.wrapAndApplyHeader(buffer, offset, header);
-        final Command command = decoded();
+        final Command command = decodeCommand();
         final KvReply refusal = users.refusal(caller, command);
         if (refusal != null) {
             return refusal;
@@ -344,7 +346,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return reply;
     }
 
-    private Command decoded() {
+    private Command decodeCommand() {
         final OpCode op = execute.op();
         final long number = execute.number();
         final ExecuteDecoder.ArgumentsDecoder group = execute.arguments();

@@ -26,10 +26,10 @@ public final class Lifetimes {
         try {
             return switch (command.op()) {
                 case GET, EXISTS, STRLEN, MGET, SET, APPEND, DEL, CAS, CASABSENT, INCRBY, MSET, NULL_VAL -> false;
-                case CALL -> startsOne(command.arguments());
+                case CALL -> startsTtl(command.arguments());
                 case TRANSACTION ->
-                    Transaction.of(command.arguments()).commands().stream().anyMatch(Lifetimes::startsOne);
-                case EFFECTS -> Effects.of(command.arguments()).writes().stream().anyMatch(Lifetimes::startsOne);
+                    Transaction.of(command.arguments()).commands().stream().anyMatch(Lifetimes::startsTtl);
+                case EFFECTS -> Effects.of(command.arguments()).writes().stream().anyMatch(Lifetimes::startsTtl);
             };
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -37,7 +37,7 @@ public final class Lifetimes {
     }
 
     /** Tells whether a command, which may have {@code BALSA.IF} prefixes, may start a TTL. */
-    private static boolean startsOne(List<byte[]> guarded) {
+    private static boolean startsTtl(List<byte[]> guarded) {
         final List<byte[]> words = guarded.subList(Needs.afterConditions(guarded), guarded.size());
         return switch (CommandTable.name(words.getFirst())) {
             case "SETEX", "PSETEX", "EXPIRE", "PEXPIRE" -> true;

@@ -34,8 +34,8 @@ public final class Needs {
     static final String IF = "BALSA.IF";
     static final int IF_WORDS = 3;
     /** A pop of more elements than this gets {@link #EFFORT}, and so ends its batch. */
-    private static final int FEW = 64;
-    private static final Set<String> OF_SCRIPTS = Set.of("EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO", "SCRIPT");
+    private static final int MAX_CHEAP_POP = 64;
+    private static final Set<String> SCRIPT_COMMANDS = Set.of("EVAL", "EVALSHA", "EVAL_RO", "EVALSHA_RO", "SCRIPT");
 
     private Needs() {
     }
@@ -46,7 +46,7 @@ public final class Needs {
     }
 
     static boolean isOfScripts(String name) {
-        return OF_SCRIPTS.contains(name);
+        return SCRIPT_COMMANDS.contains(name);
     }
 
     /**
@@ -102,13 +102,15 @@ public final class Needs {
         spec.keys(words.subList(1, words.size())).forEach(Needs::checkKey);
         return (spec.has(Trait.WRITES) ? WRITE_RIGHT : READ_RIGHT) | (spec.has(Trait.GROWS) ? MEMORY : 0)
             | (spec.has(Trait.SHOWS_TIME) ? TIME : 0) | (spec.has(Trait.AMPLIFIES) ? LEADER_RUN : 0)
-            | (spec.effort() != Effort.LOOKS_UP || takesMany(spec, words) ? EFFORT : 0);
+            | (spec.effort() != Effort.LOOKS_UP || popsMany(spec, words) ? EFFORT : 0);
     }
 
-    /** Tells whether the command is a pop whose last word, taken as its count, is a number above {@link #FEW}. */
-    private static boolean takesMany(CommandSpec spec, List<byte[]> words) {
+    /**
+     * Tells whether the command is a pop whose last word, taken as its count, is a number above {@link #MAX_CHEAP_POP}.
+     */
+    private static boolean popsMany(CommandSpec spec, List<byte[]> words) {
         return spec.name().contains("POP") && words.size() > 2 && Decimal.isNumber(words.getLast())
-            && Decimal.parse(words.getLast()) > FEW;
+            && Decimal.parse(words.getLast()) > MAX_CHEAP_POP;
     }
 
     /** Throws a {@link CommandException} with TOOLARGE if {@code key} is too long. */

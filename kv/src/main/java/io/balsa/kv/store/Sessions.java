@@ -154,10 +154,10 @@ public final class Sessions {
             return new KvReply.Failure(KvReply.Code.SEQUENCE, "session " + client + " expects "
                 + (session.lastSequence() + 1) + ", not " + sequence + "; not executed");
         }
-        count(session, -1);
+        adjustTotals(session, -1);
         // An acknowledgement counts only up to the last executed sequence number.
         session.acknowledge(acknowledged);
-        count(session, 1);
+        adjustTotals(session, 1);
         if (sequence == session.lastSequence() + 1) {
             executing = session;
             return null;
@@ -196,9 +196,9 @@ public final class Sessions {
     void executed(KvReply reply, long allowance) {
         final long maxBytes =
             Math.min(allowance == 0 ? Long.MAX_VALUE : allowance / 2 + reply.keptBytes(), bounds.totalReplyBytes);
-        count(executing, -1);
+        adjustTotals(executing, -1);
         executing.executed(reply, bounds.replies, bounds.replyBytes);
-        count(executing, 1);
+        adjustTotals(executing, 1);
         if (oldestKeeping == ends) {
             oldestKeeping = executing;
         }
@@ -234,15 +234,15 @@ public final class Sessions {
     }
 
     private void dropReplies(Session session) {
-        count(session, -1);
+        adjustTotals(session, -1);
         session.acknowledge(session.lastSequence());
-        count(session, 1);
+        adjustTotals(session, 1);
     }
 
     private void add(Session session) {
         byClient.put(session.client, session);
         all = all.plus(session.client, session);
-        count(session, 1);
+        adjustTotals(session, 1);
         linkNewest(session);
     }
 
@@ -274,14 +274,14 @@ public final class Sessions {
         unlink(session);
         byClient.remove(session.client);
         all = all.minus(session.client);
-        count(session, -1);
+        adjustTotals(session, -1);
     }
 
     /**
      * Subtracts {@code session} from the totals before it changes ({@code sign} -1), or adds it afterwards
      * ({@code sign} 1).
      */
-    private void count(Session session, int sign) {
+    private void adjustTotals(Session session, int sign) {
         totalReplyBytes += sign * session.keptBytes();
         keepingLong += session.keptBytes() > LONG_BYTES ? sign : 0;
         digest += sign * session.digest();
