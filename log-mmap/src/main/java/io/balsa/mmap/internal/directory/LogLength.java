@@ -51,13 +51,13 @@ public final class LogLength implements AutoCloseable {
     public static final long NOTHING_DUE = Long.MAX_VALUE;
 
     private static final System.Logger LOGGER = GuardedLogger.of(LogLength.class);
-    private static final int FORCED = FIRST_PAGE + 1;
-    private static final int MAPPED = FORCED * VoteFile.SLOT_DISTANCE;
+    private static final int FIRST_FORCED_PAGE = FIRST_PAGE + 1;
+    private static final int MAPPED_BYTES = FIRST_FORCED_PAGE * VoteFile.SLOT_DISTANCE;
     /** The distance in bytes between the two notes of the first page. */
     private static final int DISTANCE = 64;
     private static final long MARK_PLACE = place(FIRST_PAGE) + 2 * DISTANCE;
     private static final long MARK = 0x44454C49_41464C42L;
-    private static final int LENGTH = 32;
+    private static final int NOTE_BYTES = 32;
     private static final int VERSION = 1;
     private static final long MAGIC = 0x4854474E_454C4F4CL;
     private static final long FORCE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -86,10 +86,10 @@ public final class LogLength implements AutoCloseable {
     // Only the log thread uses these fields.
     private final ByteBuffer note = newBuffer();
     private final CRC32C crc = new CRC32C();
-    private final UnsafeBuffer hot = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer mappedBuffer = new UnsafeBuffer(0, 0);
     private @Nullable MappedByteBuffer mapped;
     private int turn;
-    private boolean refused;
+    private boolean writeFailureLogged;
     // The log thread sets these fields. The preparer reads them, and clears grown.
     private volatile long records;
     private volatile boolean grown;
@@ -129,8 +129,8 @@ public final class LogLength implements AutoCloseable {
             mark(channel, 0, disk);
             disk.force(channel, true);
             if (disk.writesInPlace(dir)) {
-                length.mapped = disk.map(channel, MAPPED);
-                length.hot.wrap(length.mapped);
+                length.mapped = disk.map(channel, MAPPED_BYTES);
+                length.mappedBuffer.wrap(length.mapped);
             }
             return length;
         } catch (IOException | RuntimeException | Error e) {
@@ -207,14 +207,14 @@ public final class LogLength implements AutoCloseable {
     public void reached(long durableRecords) {
         records = durableRecords;
         try {
-            writeHot(durableRecords);
+            writeUnforced(durableRecords);
         } catch (IOException e) {
-            if (!refused) { // a full disk that copies on write
+            if (!writeFailureLogged) { // a full disk that copies on write
                 LOGGER.log(System.Logger.Level.WARNING, file + ": the length of the log cannot be noted: "
                     + Causes.of(e)
                     + "; if the log lost its end now, the next start would not notice; check the disk's space");
             }
-            refused = true;
+            writeFailureLogged = true;
         }
         if (!grown) {
             grown = true;
@@ -253,7 +253,7 @@ public final class LogLength implements AutoCloseable {
      * fails the log.
      */
     private void force() {
-        final long place = place(FORCED + (forces++ & 1));
+        final long place = place(FIRST_FORCED_PAGE + (forces++ & 1));
         try {
             write(place, forcedNote, forcedCrc, records);
         } catch (IOException noSpace) {
@@ -268,13 +268,13 @@ public final class LogLength implements AutoCloseable {
     }
 
     /** Overwrites the older of the two unforced notes, through the mapping if there is one. */
-    private void writeHot(long durableRecords) throws IOException {
+    private void writeUnforced(long durableRecords) throws IOException {
         final int offset = (turn++ & 1) * DISTANCE;
         if (mapped == null) {
             write(place(FIRST_PAGE) + offset, note, crc, durableRecords);
         } else {
             fill(note, crc, durableRecords);
-            hot.putBytes(FIRST_PAGE * VoteFile.SLOT_DISTANCE + offset, note, 0, LENGTH);
+            mappedBuffer.putBytes(FIRST_PAGE * VoteFile.SLOT_DISTANCE + offset, note, 0, NOTE_BYTES);
         }
     }
 
@@ -294,13 +294,13 @@ public final class LogLength implements AutoCloseable {
     /** Returns the checksum of a note without its first four bytes, and moves the buffer's position to its end. */
     private static int crc(CRC32C sum, ByteBuffer bytes) {
         sum.reset();
-        bytes.limit(LENGTH).position(Integer.BYTES);
+        bytes.limit(NOTE_BYTES).position(Integer.BYTES);
         sum.update(bytes);
         return (int) sum.getValue();
     }
 
     private static ByteBuffer newBuffer() {
-        return ByteBuffer.allocateDirect(LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+        return ByteBuffer.allocateDirect(NOTE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /** Unmaps and closes the file. The log thread must have ended. */

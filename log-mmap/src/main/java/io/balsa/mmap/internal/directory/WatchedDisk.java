@@ -29,7 +29,7 @@ public final class WatchedDisk extends ForwardingDisk {
         try {
             super.force(channel, metaData);
         } catch (IOException | RuntimeException | Error e) {
-            failed();
+            flagFailedForce();
             throw e;
         }
     }
@@ -39,7 +39,7 @@ public final class WatchedDisk extends ForwardingDisk {
         try {
             super.forcePart(channel, mapped, from, to);
         } catch (IOException | RuntimeException | Error e) {
-            failed();
+            flagFailedForce();
             throw e;
         }
     }
@@ -49,7 +49,7 @@ public final class WatchedDisk extends ForwardingDisk {
         try {
             return super.writeForced(channel, source, position);
         } catch (IOException | RuntimeException | Error e) {
-            failed();
+            flagFailedForce();
             throw e;
         }
     }
@@ -59,13 +59,13 @@ public final class WatchedDisk extends ForwardingDisk {
         try {
             super.forceDirectory(directory);
         } catch (IOException | RuntimeException | Error e) {
-            failed();
+            flagFailedForce();
             throw e;
         }
     }
 
     /** Sets the flag of a failed force; see {@link LogLength#distrust}. */
-    private void failed() {
+    private void flagFailedForce() {
         Threads.uninterrupted(() -> LogLength.distrust(dir, disk));
     }
 }

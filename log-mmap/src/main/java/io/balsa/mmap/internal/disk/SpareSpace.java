@@ -23,12 +23,12 @@ public final class SpareSpace extends ForwardingDisk {
     private static final System.Logger LOGGER = GuardedLogger.of(SpareSpace.class);
     /** The name of the spare file, in the directory of a run. */
     public static final String NAME = "spare";
-    private static final int BYTES = 8 << 20;
-    private static final int STEP = 256 << 10;
+    private static final int MAX_FILE_BYTES = 8 << 20;
+    private static final int WRITE_BYTES = 256 << 10;
     /** More than Chronicle Queue writes through its mappings when it begins, changes or leaves a segment. */
     private static final long ROOM = 1 << 20;
     /** The bytes that must be free beyond a new segment, or before the spare file is created again. */
-    private static final long MARGIN = 4L * BYTES;
+    private static final long MARGIN = 4L * MAX_FILE_BYTES;
 
     private final long fileBytes;
     private volatile boolean needed;
@@ -37,13 +37,13 @@ public final class SpareSpace extends ForwardingDisk {
     private Path file;
 
     public SpareSpace(Disk disk) {
-        this(disk, BYTES);
+        this(disk, MAX_FILE_BYTES);
     }
 
     /** Limits the reserve to what a log with at most {@code tailBytes} of unwritten records needs. */
     public SpareSpace(Disk disk, int tailBytes) {
         super(disk);
-        fileBytes = Math.min(BYTES, tailBytes + ROOM);
+        fileBytes = Math.min(MAX_FILE_BYTES, tailBytes + ROOM);
     }
 
     /** Sets the callback that wakes the thread which calls {@link #renew}, once the reserve is spent. */
@@ -55,7 +55,7 @@ public final class SpareSpace extends ForwardingDisk {
     public synchronized void keep(Path runDirectory) throws IOException {
         file = runDirectory.resolve(NAME);
         if (!writesInPlace(runDirectory)) {
-            make();
+            createSpareFile();
             needed = true;
         }
     }
@@ -68,12 +68,12 @@ public final class SpareSpace extends ForwardingDisk {
     }
 
     /** Fills the spare file with random bytes, which a file system cannot compress. */
-    private void make() throws IOException {
-        final byte[] bytes = new byte[STEP];
+    private void createSpareFile() throws IOException {
+        final byte[] bytes = new byte[WRITE_BYTES];
         new SplittableRandom(file.hashCode()).nextBytes(bytes);
         try (FileChannel channel = open(file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-            for (int at = 0; at < fileBytes; at += STEP) {
+            for (int at = 0; at < fileBytes; at += WRITE_BYTES) {
                 bytes[0]++; // makes the steps differ, against deduplication
                 final ByteBuffer source = ByteBuffer.wrap(bytes);
                 while (source.hasRemaining()) {
@@ -132,7 +132,7 @@ public final class SpareSpace extends ForwardingDisk {
     public synchronized boolean renew() {
         try {
             if (spent && usableBytes(file) >= MARGIN) {
-                make();
+                createSpareFile();
                 spent = false;
                 LOGGER.log(System.Logger.Level.INFO, "there is space for the log again in " + file.getParent());
             }
@@ -151,7 +151,7 @@ public final class SpareSpace extends ForwardingDisk {
             spend();
             return;
         }
-        make();
+        createSpareFile();
         LOGGER.log(System.Logger.Level.WARNING, file + " was removed or cut short; the log has taken its space "
             + "again, so free space elsewhere");
     }

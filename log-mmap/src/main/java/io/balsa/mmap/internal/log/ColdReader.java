@@ -100,7 +100,7 @@ public final class ColdReader implements AutoCloseable {
             }
             step();
         }
-        remember(cursor, index, IndexMap.location(view.segment(), payload));
+        saveCursor(cursor, index, IndexMap.location(view.segment(), payload));
         return consumed;
     }
 
@@ -161,7 +161,7 @@ public final class ColdReader implements AutoCloseable {
         index++;
         if (anchor + 1 < indexMap.size() && indexMap.anchorIndex(anchor + 1) == index) {
             anchor++;
-            go(indexMap.anchorLocation(anchor));
+            advanceTo(indexMap.anchorLocation(anchor));
         } else if (!entries.next()) {
             enterNext();
         }
@@ -179,7 +179,7 @@ public final class ColdReader implements AutoCloseable {
      * Moves to the entry {@code index} in the record at {@code location}. It takes another window only if the segment
      * changes.
      */
-    private void go(long location) {
+    private void advanceTo(long location) {
         if (location == IndexMap.location(view.segment(), payload) && entries.next()) {
             return;
         }
@@ -268,7 +268,7 @@ public final class ColdReader implements AutoCloseable {
     }
 
     /** Stores where a read ended in the slot {@code cursor} or, if that is negative, in the next slot in turn. */
-    private void remember(int cursor, long atIndex, long location) {
+    private void saveCursor(int cursor, long atIndex, long location) {
         final int slot = cursor >= 0 ? cursor : Math.floorMod(nextCursor++, CURSORS);
         cursorIndex[slot] = atIndex;
         cursorLocation[slot] = location;
