@@ -25,12 +25,13 @@ import io.balsa.kv.wire.OpCode;
 public final class Footprint {
     /** What an argument may take beside its bytes as a key or as an element of a collection, generously. */
     private static final int ELEMENT_BYTES = 256;
+    /** The bytes that are reserved for the decimal text of a sum of floats. */
     private static final int FLOAT_BYTES = 5 << 10;
     /** Commands under way may add to a table too. Once they add an eighth, their own estimates cover its unpacking. */
     private static final int UNSEEN_SHARE = 8;
-    /** Up to this size a value stands for the reply about it; the reply about a larger one is measured. */
+    /** The size of the named values above which the reply is measured by a dry run. */
     private static final int SMALL_BYTES = 16 << 10;
-    /** What a packed element takes more in a reply. */
+    /** The overhead of each part of a value, such as an element, once it is copied into a reply. */
     private static final long PART_BYTES = 40;
     private static final Set<String> DRAWS = Set.of("SRANDMEMBER", "HRANDFIELD", "ZRANDMEMBER");
 
@@ -57,8 +58,10 @@ public final class Footprint {
     }
 
     /**
-     * Tells whether the reply to a logged command may be long, and only {@link #tryOut} can find how long. It is false
-     * for a command that runs at the leader.
+     * Tells whether the reply to a logged command may be so long that {@code tryOut} has to measure it. The command
+     * must have {@code Needs.EFFORT}, be a read or satisfy {@code showsValues}, and need no run at the leader. The
+     * answer is then true if it may draw random elements, or the values that it names exceed {@code SMALL_BYTES}. KEYS
+     * and SCAN count as naming the whole state.
      */
     public static boolean mayAnswerMuch(KvView view, Command command) {
         if (!command.needs(Needs.EFFORT) || command.runsAtLeader() || !(command.isRead() || showsValues(command))) {
@@ -74,7 +77,11 @@ public final class Footprint {
         return bytes > SMALL_BYTES || mayDrawRandomly(command);
     }
 
-    /** Returns the reply of a dry run of {@code command}, which asks {@code memory} for the bytes that it takes. */
+    /**
+     * Returns the reply of a dry run of {@code command}, which asks {@code memory} for the bytes that it takes. The
+     * reply is an error if {@code memory} refuses, or if the run exceeds {@code allowance} bytes or another limit of
+     * {@code Work.ofTryOut}. A command that carries its own allowance is bounded by that instead.
+     */
     public static KvReply tryOut(KvView view, Command command, long allowance, LongPredicate memory) {
         final Execution execution = new Execution(Draft.aside(view, 0));
         execution.bound(Work.ofTryOut(allowance, memory), true);
@@ -110,7 +117,7 @@ public final class Footprint {
     }
 
     /**
-     * Estimates the unpacked size of the values that {@code command} names. A repeated key counts again, but the stored
+     * Sums {@code unpackedBytes} over all arguments that are existing keys. A repeated key counts again, but the stored
      * bytes count only up to the size of the state.
      */
     private static long namedBytes(KvView view, Command command) {
@@ -126,6 +133,9 @@ public final class Footprint {
         return Math.min(stored, view.heapBytes()) + unpacking;
     }
 
+    /**
+     * Returns the heap bytes of the item's value plus {@code PART_BYTES} for each part, whether it is packed or not.
+     */
     private static long unpackedBytes(Item item) {
         return item.value().heapBytes() + PART_BYTES * item.value().partCount();
     }
@@ -176,7 +186,9 @@ public final class Footprint {
     }
 
     /**
-     * Returns what packed tables grow by, beside {@link #growth}, if this command makes them too large for that layout.
+     * Estimates the bytes, beyond {@code growth}, that the command adds by unpacking the tables that it names. A table
+     * counts if it may get too many elements, any argument is too long for packing, or the command adds floats. The
+     * result is 0 for a command without {@code Needs.MEMORY}, and for one that only renews an expiry.
      */
     public static long unpacking(KvView view, Command command) {
         if (!command.needs(Needs.MEMORY) || onlyRenewsExpiry(view, command)) {
@@ -225,8 +237,9 @@ public final class Footprint {
     }
 
     /**
-     * Returns an upper bound on the bytes that one argument adds. It counts twice, as a key that expires does, and the
-     * sum of two short floats may have thousands of digits.
+     * Returns an upper bound on the bytes that one argument adds. Up to the maximum key length its bytes count twice,
+     * as those of a key that expires do. A word that satisfies {@code addsFloats} gets {@code FLOAT_BYTES} more, since
+     * the sum of two short floats may have thousands of digits.
      */
     private static long growthBy(byte[] word) {
         return ELEMENT_BYTES + HeapCost.HERE.array(word.length) + Math.min(word.length, Limits.KEY_BYTES)

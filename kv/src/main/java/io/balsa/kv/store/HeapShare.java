@@ -28,7 +28,8 @@ public record HeapShare(long growth, long capacity) {
     }
 
     /**
-     * Returns the share of a heap.
+     * Returns the share of a heap: 10/16 of it as {@code growth}, and 13/16 as {@code capacity}. Both are lowered to
+     * leave room for the node itself in the old generation, but never below a quarter of the heap.
      *
      * @param heap the most that the JVM may take
      * @param old  the maximum size of the old generation, which is two thirds of {@code heap} with some collectors
@@ -40,7 +41,8 @@ public record HeapShare(long growth, long capacity) {
 
     /**
      * Returns the memory that one request may take beside the state. An entry and a read may each take as much at the
-     * same time, and the replies that sessions keep half as much.
+     * same time, and the replies that sessions keep half as much. The result grows with both parameters, and is at
+     * least {@code MIN_ALLOWANCE}.
      *
      * @param room by how many bytes the state may still grow
      */

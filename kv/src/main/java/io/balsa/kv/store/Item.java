@@ -22,6 +22,7 @@ public sealed interface Item {
     /** Returns the expiry as {@code Moment} encodes it, which may be negative, or {@code Keyspace.NEVER}. */
     long expiresAt();
 
+    /** Creates a {@code Plain} item for a string that never expires, and otherwise a {@code Full} one. */
     static Item of(Value value, long revision, long expiresAt) {
         return value instanceof StringValue string && expiresAt == Keyspace.NEVER
             ? new Plain(string.bytes(), revision) : new Full(value, revision, expiresAt);

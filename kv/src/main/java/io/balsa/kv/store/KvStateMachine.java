@@ -63,10 +63,12 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     /** The snapshot in progress. The reference is weak, since the engine holds the snapshot while it needs it. */
     private volatile WeakReference<SnapshotUnderWay> snapshot = new WeakReference<>(null);
 
+    /** Creates an empty state machine with the default session bounds and no heap limit. */
     public KvStateMachine() {
         this(Sessions.Bounds.DEFAULT);
     }
 
+    /** Creates an empty state machine with no heap limit. */
     public KvStateMachine(Sessions.Bounds bounds) {
         this(bounds, HeapShare.UNLIMITED);
     }
@@ -136,16 +138,19 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         toldDate = moment.isDated(first) && moment.isDue(first) ? Math.max(moment.date(), millis) : millis;
     }
 
+    /** Returns the current view's date in milliseconds since 1970, or the cluster time while there is no date. */
     @Override
     public long date() {
         return view.moment().shownDate();
     }
 
+    /** Always returns true, which asks for a cluster time that does not leap while a TTL runs. */
     @Override
     public boolean countsLifetimes() {
         return true;
     }
 
+    /** Records the answer that {@code timeLags} gives from now on. */
     @Override
     public void onLag(boolean lags) {
         timeLags = lags;
@@ -171,8 +176,8 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     }
 
     /**
-     * Returns the cluster time of the next expiry, or {@code NEVER}. A state without a time asks for one at once, since
-     * commands with {@link Needs} wait for it.
+     * Returns the cluster time of the next expiry, but at least {@code now() + 1}, or {@code NEVER} if no key expires.
+     * A state without a time returns 1 to get one at once, since commands with {@link Needs} wait for it.
      */
     @Override
     public long wakeAt() {
@@ -194,6 +199,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         listeners.add(listener);
     }
 
+    /** Returns the heap bytes that a snapshot in progress keeps alive, or 0 if {@code written} is null. */
     private static long keptBytes(SnapshotUnderWay written) {
         return written == null ? 0 : written.keptBytes();
     }
@@ -215,8 +221,9 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     }
 
     /**
-     * Applies the message at {@code offset} by its kind. An AsUser prefix sets the caller of the message behind it. A
-     * change of users is applied without a check of rights.
+     * Applies the message at {@code offset}: executes a command, opens or closes a session, or changes the users. Only
+     * the change of users is applied without a check of rights. An AsUser prefix sets the caller of the message behind
+     * it. An unknown kind of message throws.
      */
     private KvReply execute(long index, DirectBuffer command, int offset, Caller caller) {
         header.wrap(command, offset);
@@ -324,8 +331,9 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     }
 
     /**
-     * Checks the caller's rights and the session, and executes the command unless it is a duplicate. A refusal for lack
-     * of rights and outdated effects leave the sequence number unused.
+     * Checks the caller's rights and the session, executes the command, and stores the reply in the session. A
+     * duplicate gets the stored reply instead. The sequence number stays unused if a check fails, or if the reply is
+     * {@code Effects.OUTDATED}.
      */
     private KvReply applyExecute(long index, DirectBuffer buffer, int offset, Caller caller) {
         execute.wrapAndApplyHeader(buffer, offset, header);
@@ -346,6 +354,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return reply;
     }
 
+    /** Copies the command out of the {@code execute} decoder, which the caller has wrapped around the message. */
     private Command decodeCommand() {
         final OpCode op = execute.op();
         final long number = execute.number();

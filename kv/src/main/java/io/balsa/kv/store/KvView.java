@@ -36,6 +36,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         0, 0, Moment.NONE, Item.FIRST_REVISION, Item.FIRST_REVISION);
     /** Stands in for a state that was dropped to make room for a snapshot being loaded. It must not be read. */
     static final KvView REPLACED = EMPTY.at(Moment.NONE);
+    /** Sorts after all expiries with a date, and at or before the first one with a lifetime. */
     private static final Expiry BEFORE_LIFETIMES = new Expiry(0, new byte[0]);
 
     /** Says when a key expires. {@code Moment} describes how {@code at} is encoded. */
@@ -74,13 +75,13 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         return item == null || moment.isDue(item.expiresAt()) ? null : item;
     }
 
-    /** Returns the string of a key; null when it holds none. */
+    /** Returns the string of a key; null when the key is absent, has expired, or holds another type. */
     public byte[] string(byte[] key) {
         final Item item = item(key);
         return item != null && item.value() instanceof StringValue string ? string.bytes() : null;
     }
 
-    /** Returns the revision of a key; 0 when it is absent. */
+    /** Returns the revision of a key; 0 when it is absent or has expired. */
     public long revision(byte[] key) {
         final Item item = item(key);
         return item == null ? 0 : item.revision();
@@ -177,6 +178,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         return replace(key, map.get(key), null, revision);
     }
 
+    /** Returns a view without keys at the same moment. Both of its revisions are {@code newRevision}. */
     KvView cleared(long newRevision) {
         return new KvView(EMPTY.map, EMPTY.expiries, 0, 0, moment, newRevision, newRevision);
     }
@@ -203,6 +205,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         return true;
     }
 
+    /** Tells whether two items have the same type, contents, revision and expiry. */
     private static boolean areEqual(Item one, Item other) {
         final Iterator<byte[]> theirs = other.value().parts().iterator();
         for (final byte[] part : one.value().parts()) {

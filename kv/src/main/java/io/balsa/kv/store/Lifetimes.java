@@ -21,7 +21,10 @@ public final class Lifetimes {
     private Lifetimes() {
     }
 
-    /** Tells whether a command may give a key an expiry that counts from now. */
+    /**
+     * Tells whether a command may give a key an expiry that counts from now. The commands within a transaction and the
+     * writes in a script's effects count. A script that has yet to run gives false.
+     */
     public static boolean areStartedBy(Command command) {
         try {
             return switch (command.op()) {
@@ -36,7 +39,11 @@ public final class Lifetimes {
         }
     }
 
-    /** Tells whether a command, which may have {@code BALSA.IF} prefixes, may start a TTL. */
+    /**
+     * Tells whether a command, which may have {@code BALSA.IF} prefixes, may start a relative TTL. That holds for
+     * SETEX, PSETEX, EXPIRE and PEXPIRE, for SET and GETEX with EX or PX, and for RESTORE and RESTORE-ASKING with a TTL
+     * other than 0 and without ABSTTL.
+     */
     private static boolean startsTtl(List<byte[]> guarded) {
         final List<byte[]> words = guarded.subList(Needs.afterConditions(guarded), guarded.size());
         return switch (CommandTable.name(words.getFirst())) {

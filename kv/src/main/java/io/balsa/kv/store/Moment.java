@@ -20,12 +20,12 @@ public record Moment(long now, long date) {
         return date != 0;
     }
 
-    /** Returns the date that TIME shows, in milliseconds since 1970. */
+    /** Returns the date that TIME shows, in milliseconds since 1970. Without a date, that is {@code now}. */
     long shownDate() {
         return hasDate() ? date : now;
     }
 
-    /** Returns by how much the date is ahead of {@code now}. */
+    /** Returns {@code date - now}, which may be negative, or 0 while there is no date. */
     long dateAhead() {
         return shownDate() - now;
     }
@@ -39,7 +39,10 @@ public record Moment(long now, long date) {
         return hasDate() ? Math.max(0, expiry) : expiry;
     }
 
-    /** Returns the expiry that is due at {@code wantedDate}, in milliseconds since 1970. */
+    /**
+     * Returns the expiry that is due at {@code wantedDate}, in milliseconds since 1970. A date before 1970 counts as 0.
+     * While this moment has no date, the result is {@code wantedDate} unchanged.
+     */
     long expiryOn(long wantedDate) {
         return hasDate() ? DATED | Math.max(0, wantedDate) : wantedDate;
     }
@@ -49,6 +52,7 @@ public record Moment(long now, long date) {
         return expiry < 0 && hasDate();
     }
 
+    /** Tells whether the clock against which {@code expiry} is measured has reached it. */
     boolean isDue(long expiry) {
         return isDated(expiry) ? (expiry & ~DATED) <= date : expiry <= now;
     }
@@ -63,7 +67,10 @@ public record Moment(long now, long date) {
         return isDated(expiry) ? expiry & ~DATED : shifted(expiry, dateAhead());
     }
 
-    /** Returns {@code time + millis}, capped below {@link Keyspace#NEVER}. That value itself stays unchanged. */
+    /**
+     * Returns {@code time + millis}, capped below {@link Keyspace#NEVER}. If {@code time} is {@code NEVER}, so is the
+     * result.
+     */
     static long shifted(long time, long millis) {
         if (time == Keyspace.NEVER) {
             return time;

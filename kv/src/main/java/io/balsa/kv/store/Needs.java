@@ -40,7 +40,7 @@ public final class Needs {
     private Needs() {
     }
 
-    /** Tells whether a name in upper case is that of a command for the store. */
+    /** Tells whether an upper-case name is in the {@code CommandTable}, is a script command, or is {@code IF}. */
     public static boolean isKnown(String name) {
         return CommandTable.find(name) != null || isOfScripts(name) || name.equals(IF);
     }
@@ -59,7 +59,10 @@ public final class Needs {
         return (first == 0 ? 0 : READ_RIGHT) | ofOne(words.subList(first, words.size()));
     }
 
-    /** Returns the first level at which the log may hold a command as words, which {@link #of} has accepted. */
+    /**
+     * Returns the lowest level at which the log may hold this command, which is at least {@code Levels.STORE_TYPES}.
+     * The words must have passed {@code of}.
+     */
     static int level(List<byte[]> words) {
         final CommandSpec spec = CommandTable.find(words.get(afterConditions(words)));
         return spec == null ? Levels.STORE_TYPES : Math.max(Levels.STORE_TYPES, spec.level());

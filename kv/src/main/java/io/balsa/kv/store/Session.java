@@ -105,7 +105,10 @@ final class Session {
         }
     }
 
-    /** Drops the replies up to and including {@code acknowledged}, which the client has received. */
+    /**
+     * Drops the replies up to and including {@code acknowledged}, which the client has received. A ring buffer that is
+     * then empty shrinks if it has more than {@code KEPT_SLOTS} slots.
+     */
     void acknowledge(long acknowledged) {
         while (firstKept <= lastSequence && firstKept <= acknowledged) {
             dropOldest();

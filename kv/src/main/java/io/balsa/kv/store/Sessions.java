@@ -50,6 +50,7 @@ public final class Sessions {
      */
     private TreePMap<Long, Session> all = TreePMap.empty();
     private long freezes;
+    /** The last value that was given to a {@code Session.lastUse}. */
     private long uses;
     /** The sentinel of a circular list of all sessions in the order of last use; {@code ends.newer} is the oldest. */
     final Session ends = new Session(0, 0, 0, 0);
@@ -60,6 +61,7 @@ public final class Sessions {
     private int keepingLong;
     /** The sum of the sessions' digests, and of those of each two neighbours in the ring, which give the order. */
     private long digest;
+    /** The session whose command {@code admit} accepted last, in which {@code executed} stores the reply. */
     private Session executing;
     /** Interns the strings of kept replies. It is null while entries have an allowance, which bounds the copies. */
     private KeptStrings strings;
@@ -167,7 +169,10 @@ public final class Sessions {
             + sequence + " before, its reply is no longer kept; the last is " + session.lastSequence());
     }
 
-    /** Returns an equal reply that shares its short strings with the kept ones, for an entry without an allowance. */
+    /**
+     * Returns an equal reply whose short strings are interned in {@code strings}, and creates that table if it is null.
+     * It serves entries without an allowance.
+     */
     KvReply sharing(KvReply reply) {
         if (strings == null) {
             strings = new KeptStrings();
@@ -218,8 +223,8 @@ public final class Sessions {
     }
 
     /**
-     * Drops the replies of other sessions above {@link #LONG_BYTES}, oldest first, until the total fits
-     * {@code maxBytes}.
+     * Drops all replies of sessions that keep more than {@code LONG_BYTES}, the least recently used first. It spares
+     * {@code executing}, and stops once {@code totalReplyBytes} fits {@code maxBytes} or no such session is left.
      */
     private void dropLongReplies(long maxBytes) {
         final int own = executing.keptBytes() > LONG_BYTES ? 1 : 0;
@@ -233,12 +238,14 @@ public final class Sessions {
         }
     }
 
+    /** Drops all replies of a session, and updates the totals. The session must come from {@code changeable}. */
     private void dropReplies(Session session) {
         adjustTotals(session, -1);
         session.acknowledge(session.lastSequence());
         adjustTotals(session, 1);
     }
 
+    /** Adds a session to both maps and the totals, as the most recently used one. */
     private void add(Session session) {
         byClient.put(session.client, session);
         all = all.plus(session.client, session);

@@ -56,7 +56,7 @@ public final class Users {
         return Optional.ofNullable(byName.get(name));
     }
 
-    /** Returns a user as the next change would add it before any rule: switched off, without rights. */
+    /** Returns a disabled user without rights or passwords, whose id is {@code version + 1}. It adds no user. */
     public User blank(String name) {
         return new User(version + 1, name, false, false, false, Set.of(), Passwords.NONE);
     }
@@ -74,11 +74,18 @@ public final class Users {
             ? user : null;
     }
 
-    /** Tells whether a caller counts as authenticated. */
+    /**
+     * Tells whether a caller counts as authenticated, which means that {@code of} finds its user. An anonymous caller
+     * always does while the users were never changed.
+     */
     public boolean knows(Caller caller) {
         return (isInitial() && caller.isAnonymous()) || of(caller) != null;
     }
 
+    /**
+     * Tells whether the caller is authenticated and may use {@code right}. An anonymous caller has all rights while the
+     * users were never changed.
+     */
     public boolean allows(Caller caller, Right right) {
         if (isInitial() && caller.isAnonymous()) {
             return true;
@@ -101,7 +108,10 @@ public final class Users {
         return (command.isRead() || command.needs(Needs.READ_RIGHT)) && !allows(caller, Right.READ) ? Right.READ : null;
     }
 
-    /** Tells whether a caller may open and close sessions. Reads go through the log at times, and need one too. */
+    /**
+     * Tells whether a caller may open and close sessions, which takes the right to write or to read. Reads go through
+     * the log at times, and then need a session too.
+     */
     public boolean allowsSessions(Caller caller) {
         return allows(caller, Right.WRITE) || allows(caller, Right.READ);
     }
@@ -135,7 +145,10 @@ public final class Users {
         return canBeRestored ? new Users(version + 1, next.values()) : this;
     }
 
-    /** Tells whether these users are as a change wants them. */
+    /**
+     * Tells whether every user that {@code change} deletes is absent, and every user that it sets is present and equal.
+     * The versions are not compared.
+     */
     public boolean reflects(UsersChange change) {
         return change.deleted().stream().noneMatch(byName::containsKey)
             && change.set().stream().allMatch(user -> user.equals(byName.get(user.name())));
