@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * with every commit, and wait for the file system's journal now and then. Where a file system copies on write, a page
  * of a mapping may find no space, which would end the log; there it is a call.
  *
- * <p>The disk surely has as many records, unless a force has failed: a disk that failed one may have lost others that
- * it called done, as long as the page cache still has them.
+ * <p>The disk surely has the noted number of records, unless a force has failed. It may then have lost writes that it
+ * had reported as durable, and the page cache can hide that loss.
  */
 public final class LogLength implements AutoCloseable {
     /** The pages of the vote file that hold notes. */
@@ -88,6 +88,7 @@ public final class LogLength implements AutoCloseable {
     private final CRC32C crc = new CRC32C();
     private final UnsafeBuffer mappedBuffer = new UnsafeBuffer(0, 0);
     private @Nullable MappedByteBuffer mapped;
+    /** Counts the unforced notes; its lowest bit selects the one to overwrite. */
     private int turn;
     private boolean writeFailureLogged;
     // The log thread sets these fields. The preparer reads them, and clears grown.
@@ -97,6 +98,7 @@ public final class LogLength implements AutoCloseable {
     private volatile Runnable wakePreparer = () -> {};
     private final ByteBuffer forcedNote = newBuffer();
     private final CRC32C forcedCrc = new CRC32C();
+    /** Whether the delay before the next forced note is running, counted from {@code grownSinceNanos}. */
     private boolean waiting;
     private long grownSinceNanos;
     private int forces;
@@ -113,8 +115,9 @@ public final class LogLength implements AutoCloseable {
     }
 
     /**
-     * Writes and forces the current run's first notes, with {@code durableRecords}, and clears the flag of a failed
-     * force.
+     * Opens the vote file for the current run's notes, and writes and forces the first ones with
+     * {@code durableRecords}. It clears the flag of a failed force, and maps the file unless its file system copies on
+     * write.
      */
     public static LogLength begin(Path dir, VoteFile votes, long durableRecords, Disk disk, Progress progress,
                                   LongSupplier clock)
@@ -227,7 +230,7 @@ public final class LogLength implements AutoCloseable {
      * time {@code FORCE_NANOS} after the first call that saw the growth. Nothing is due once the vote file has failed,
      * and a failed force fails the log.
      *
-     * @return the nanoseconds until it is time, or {@link #NOTHING_DUE}
+     * @return the nanoseconds until it is time, or {@link #NOTHING_DUE}, also after this call has forced a note
      */
     public long forceWhenDue() {
         if (!grown || votes.hasFailed()) {
@@ -278,6 +281,10 @@ public final class LogLength implements AutoCloseable {
         }
     }
 
+    /**
+     * Encodes a note in the scratch buffer {@code bytes}, and writes it at the file offset {@code place} without a
+     * force.
+     */
     private void write(long place, ByteBuffer bytes, CRC32C sum, long durableRecords) throws IOException {
         fill(bytes, sum, durableRecords);
         VoteFile.write(channel, bytes, place, disk);

@@ -17,7 +17,10 @@ public final class LogLevel {
         isReached = votes.slot().allowsBatches();
     }
 
-    /** Takes the committed level from the loop thread, and returns whether the log thread has to {@link #reach} it. */
+    /**
+     * Records whether the committed {@code level} is at least {@code Levels.BATCHES}, and returns {@code isDue()}. A
+     * lower level changes nothing. The loop thread calls it.
+     */
     public boolean commit(int level) {
         if (level >= Levels.BATCHES) {
             isCommitted = true;

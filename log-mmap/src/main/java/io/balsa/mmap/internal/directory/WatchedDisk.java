@@ -44,6 +44,7 @@ public final class WatchedDisk extends ForwardingDisk {
         }
     }
 
+    /** Forwards the call. Any failure sets the flag, since the write and its force cannot be told apart. */
     @Override
     public int writeForced(FileChannel channel, ByteBuffer source, long position) throws IOException {
         try {

@@ -119,7 +119,7 @@ public final class ChronicleLibrary {
             && PosixAPI.posix().madvise(mapping + start, to - start, advice) == 0;
     }
 
-    /** Unmaps the segments that Chronicle has left now, without leaving that to its background thread. */
+    /** Runs Chronicle's pending releases on the calling thread, which unmaps the segments that it no longer uses. */
     static void releaseSegments() {
         ChronicleStart.start();
         BackgroundResourceReleaser.releasePendingResources();

@@ -30,7 +30,7 @@ public interface Disk {
 
     void force(FileChannel channel, boolean metaData) throws IOException;
 
-    /** Maps the first {@code bytes} bytes of a file, to force parts of them. */
+    /** Maps the first {@code bytes} bytes of a file for reading and writing. */
     default MappedByteBuffer map(FileChannel channel, long bytes) throws IOException {
         return channel.map(FileChannel.MapMode.READ_WRITE, 0, bytes);
     }
@@ -64,7 +64,10 @@ public interface Disk {
         return false;
     }
 
-    /** Returns whether the page cache holds a place of a mapped file; false where {@link #dropPages} does nothing. */
+    /**
+     * Returns whether the page cache holds the offset {@code at} of a mapped file. It is false where {@code dropPages}
+     * does nothing, as by default.
+     */
     default boolean isCached(MappedByteBuffer mapped, int at) {
         return false;
     }
@@ -140,8 +143,9 @@ public interface Disk {
     }
 
     /**
-     * Writes to a place in a file, may write a part only, and makes that durable as surely as {@link #force} without
-     * metadata does. What a failed call was to write may be lost, or durable, or look as if it were.
+     * Writes at {@code position} as durably as {@link #force} without metadata would make it, and returns the number of
+     * bytes written, which may be only a part. The default is a plain write that relies on the channel's mode. After a
+     * failure the bytes may be lost or durable, even if they can be read back.
      *
      * @param channel opened with {@link StandardOpenOption#DSYNC}
      */
@@ -195,7 +199,10 @@ public interface Disk {
         return Files.deleteIfExists(file);
     }
 
-    /** Deletes a file, a link, or a directory with all that is in it. Follows no link. */
+    /**
+     * Deletes a file, a link, or a directory with all that is in it. Follows no link. A missing {@code tree} is no
+     * error.
+     */
     default void deleteTree(Path tree) throws IOException {
         Trees.delete(tree);
     }
@@ -208,7 +215,7 @@ public interface Disk {
         OwnerOnly.createDirectory(directory);
     }
 
-    /** Makes a directory, with those it lies in, where there is none. */
+    /** Creates a directory and its parents where they are missing, for their owner only. Nothing is forced. */
     default void createDirectories(Path directory) throws IOException {
         OwnerOnly.createDirectories(directory);
     }
@@ -229,7 +236,7 @@ public interface Disk {
         return found;
     }
 
-    /** Makes created, renamed and deleted names durable: a forced file whose name is lost is lost. */
+    /** Forces a directory, which makes the creation, renaming and deletion of its entries durable. */
     default void forceDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);

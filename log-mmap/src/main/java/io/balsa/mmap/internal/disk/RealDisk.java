@@ -24,12 +24,16 @@ public class RealDisk implements Disk {
         channel.force(metaData);
     }
 
+    /** Forces a range of the mapping. On systems other than Linux, it then forces the whole file too. */
     @Override
     public void forcePart(FileChannel channel, MappedByteBuffer mapped, int from, int to) throws IOException {
         Disk.super.forcePart(channel, mapped, from, to);
         emptyDriveCache(channel);
     }
 
+    /**
+     * Writes to a channel opened with {@code DSYNC}. On systems other than Linux, it then forces the whole file too.
+     */
     @Override
     public int writeForced(FileChannel channel, ByteBuffer source, long position) throws IOException {
         final int written = Disk.super.writeForced(channel, source, position);
@@ -47,7 +51,10 @@ public class RealDisk implements Disk {
         }
     }
 
-    /** Replaces {@code file} with a new file of {@code bytes} bytes. Without native allocation, the file is sparse. */
+    /**
+     * Replaces {@code file} with a new file of {@code bytes} bytes. Without native allocation, which needs Linux, the
+     * file is sparse, and the call throws unless twice as many bytes are free.
+     */
     @Override
     public void preallocate(Path file, long bytes) throws IOException {
         Files.deleteIfExists(file);
@@ -77,11 +84,13 @@ public class RealDisk implements Disk {
         return linux && ChronicleLibrary.isCached(mapped, at);
     }
 
+    /** Drops the clean pages of a range from the mapping and the page cache, as a best effort and only on Linux. */
     @Override
     public void dropPages(Path file, long mapping, int from, int to) {
         ChronicleLibrary.dropPages(file, mapping, from, to);
     }
 
+    /** Asks the kernel to read a range into the page cache, as a best effort and only on Linux. */
     @Override
     public void loadPages(long mapping, int from, int to) {
         ChronicleLibrary.loadPages(mapping, from, to);
@@ -93,11 +102,19 @@ public class RealDisk implements Disk {
         return linux && FileSpace.canAllocate() && FileSpace.isUnshared(file);
     }
 
+    /**
+     * Allocates the first {@code bytes} bytes of an existing file, keeps their contents, and drops their clean pages
+     * from the page cache. On XFS it also unshares the blocks that a reflink copy holds.
+     */
     @Override
     public void reallocate(Path file, long bytes) throws IOException {
         FileSpace.reallocate(file, bytes, "xfs".equals(fileSystem(file.getParent())));
     }
 
+    /**
+     * Punches a hole over the whole pages of a range, as a best effort. It does nothing without Linux's native
+     * allocation, or if the file has another hard link.
+     */
     @Override
     public void giveBack(Path file, long from, long to) throws IOException {
         if (linux && FileSpace.canAllocate()) {

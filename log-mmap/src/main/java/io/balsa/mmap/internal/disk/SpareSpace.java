@@ -31,6 +31,7 @@ public final class SpareSpace extends ForwardingDisk {
     private static final long MARGIN = 4L * MAX_FILE_BYTES;
 
     private final long fileBytes;
+    /** Whether {@code keep} has found a copy-on-write file system, and has created the spare file there. */
     private volatile boolean needed;
     private volatile boolean spent;
     private volatile Runnable wakeRenewer = () -> {};
@@ -67,7 +68,10 @@ public final class SpareSpace extends ForwardingDisk {
         return spent;
     }
 
-    /** Fills the spare file with random bytes, which a file system cannot compress. */
+    /**
+     * Creates or overwrites the spare file with random bytes, which a file system cannot compress. The file is not
+     * forced. After an I/O error it deletes the file and rethrows.
+     */
     private void createSpareFile() throws IOException {
         final byte[] bytes = new byte[WRITE_BYTES];
         new SplittableRandom(file.hashCode()).nextBytes(bytes);
@@ -87,7 +91,8 @@ public final class SpareSpace extends ForwardingDisk {
     }
 
     /**
-     * Writes as {@link Disk#write} does. If that fails on a nearly full disk, it spends the reserve and retries once.
+     * Writes as {@link Disk#write} does. If that fails while a reserve is {@code needed} and fewer than {@code MARGIN}
+     * bytes are free, it calls {@code spend} and retries once.
      */
     @Override
     public int write(FileChannel channel, ByteBuffer source, long position) throws IOException {
@@ -102,7 +107,10 @@ public final class SpareSpace extends ForwardingDisk {
         }
     }
 
-    /** Deletes the spare file to free its space, and logs a warning, unless it is spent already. */
+    /**
+     * Marks the reserve as spent, deletes the spare file, runs {@code wakeRenewer}, and logs a warning. It does nothing
+     * if the reserve is spent already.
+     */
     private synchronized void spend() throws IOException {
         if (!spent) {
             spent = true;
@@ -128,7 +136,10 @@ public final class SpareSpace extends ForwardingDisk {
         spend();
     }
 
-    /** Creates a spent spare file again if there is enough space. Returns false while the reserve is still spent. */
+    /**
+     * Creates a spent spare file again if {@code MARGIN} bytes are free, and returns false while the reserve is still
+     * spent. It swallows every failure, so that the caller can try again later.
+     */
     public synchronized boolean renew() {
         try {
             if (spent && usableBytes(file) >= MARGIN) {
@@ -142,7 +153,11 @@ public final class SpareSpace extends ForwardingDisk {
         return !spent;
     }
 
-    /** Makes the file anew if somebody has removed it or cut it short. Without room for that, the space is spent. */
+    /**
+     * Creates the spare file again, with a warning, if it was removed or truncated from outside. With fewer than
+     * {@code MARGIN} bytes free, it calls {@code spend} instead. It does nothing unless the reserve is needed and
+     * unspent.
+     */
     public synchronized void replaceIfLost() throws IOException {
         if (!needed || spent || !FileSpace.isLost(file, fileBytes)) {
             return;

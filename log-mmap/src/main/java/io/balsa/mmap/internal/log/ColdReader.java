@@ -39,7 +39,9 @@ public final class ColdReader implements AutoCloseable {
     private final Disk disk;
     private final SegmentView[] views = new SegmentView[VIEWS];
     private final long[] lastUse = new long[VIEWS];
+    /** Counts the calls of {@code viewOf}; {@code lastUse} holds its value at each window's last use. */
     private long uses;
+    /** The value of {@code uses} that {@code dropUnused} saw last, and has seen since {@code seenNanos}. */
     private long usesSeen;
     private long seenNanos;
     private long usesAtShrink;
@@ -49,8 +51,10 @@ public final class ColdReader implements AutoCloseable {
 
     // These fields hold the current entry of a read; payload and nextWord are offsets in its segment's file.
     private long index;
+    /** The number, in the index map, of the last anchor that the read has reached. */
     private int anchor;
     private int payload;
+    /** The offset behind the current record, where the next frame's length word lies. */
     private int nextWord;
     private final RecordEntries entries = new RecordEntries();
     private SegmentView view;
@@ -124,7 +128,10 @@ public final class ColdReader implements AutoCloseable {
         }
     }
 
-    /** Closes all windows and their files after a second without a read. */
+    /**
+     * Closes all windows and forgets all cursors after a second without a read. The caller must poll it: the second
+     * begins at the first call after the last read.
+     */
     void dropUnused(long nowNanos) {
         if (uses != usesSeen) {
             usesSeen = uses;
@@ -143,7 +150,9 @@ public final class ColdReader implements AutoCloseable {
         return bytes;
     }
 
-    /** Closes all windows if one has been enlarged and there was no read since the last call. */
+    /**
+     * Closes all windows and forgets all cursors, if a window is enlarged and there was no read since the last call.
+     */
     void shrink() {
         if (uses == usesAtShrink && grownBytes() > 0) {
             dropAll();
@@ -151,12 +160,16 @@ public final class ColdReader implements AutoCloseable {
         usesAtShrink = uses;
     }
 
+    /** Closes all windows, and forgets all cursors. */
     private void dropAll() {
         view = null;
         dropBefore(Integer.MAX_VALUE);
     }
 
-    /** Advances to the next entry. */
+    /**
+     * Increments {@code index}, and moves to that entry. If the entry is an anchor, the index map locates it. Otherwise
+     * it is the next entry of the current record, or lies in the following record.
+     */
     private void step() {
         index++;
         if (anchor + 1 < indexMap.size() && indexMap.anchorIndex(anchor + 1) == index) {
@@ -177,7 +190,7 @@ public final class ColdReader implements AutoCloseable {
 
     /**
      * Moves to the entry {@code index} in the record at {@code location}. It takes another window only if the segment
-     * changes.
+     * changes. If that record is the current one, it just takes its next entry.
      */
     private void advanceTo(long location) {
         if (location == IndexMap.location(view.segment(), payload) && entries.next()) {
@@ -203,7 +216,10 @@ public final class ColdReader implements AutoCloseable {
         }
     }
 
-    /** Moves to the entry {@code index} in the record that follows the current one. */
+    /**
+     * Moves to the entry {@code index} in the record that follows the current one. On a failure it rereads the window,
+     * and throws {@code LogCorruptException} if the entry is still missing or damaged.
+     */
     private void enterNext() {
         payload = view.payloadFrom(nextWord);
         if (payload == SegmentView.NONE || !findEntry()) {
@@ -218,8 +234,8 @@ public final class ColdReader implements AutoCloseable {
     }
 
     /**
-     * Verifies the record at {@code payload} and moves to the entry {@code index}. Returns false if the record is bad
-     * or lacks it.
+     * Verifies the record at {@code payload}, positions {@code entries} at the entry {@code index}, and sets
+     * {@code nextWord}. Returns false if the record is invalid or lacks that entry.
      */
     private boolean findEntry() {
         if (!view.isRecord(payload) || !isHeaderOfEntries()
@@ -306,6 +322,7 @@ public final class ColdReader implements AutoCloseable {
         return opened;
     }
 
+    /** Returns an exception that names the current entry, its file and offset, and the problem {@code what}. */
     private LogCorruptException damaged(String what) {
         return new LogCorruptException("entry " + index + " in " + view.file() + " at " + payload + ": " + what
             + "; stop this node and start it with BalsaNode.rebuild(true)");
