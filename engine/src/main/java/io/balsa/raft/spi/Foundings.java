@@ -10,8 +10,8 @@ public final class Foundings {
     /** These bits of an id follow from the cluster id, and the other 48 are random. */
     private static final long CLUSTER_BITS = 0xFFFFL << 48;
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
-    private static final long INDEXES_APART = 1_000_000_000_000L;
-    private static final int PLACES = 1_000;
+    private static final long SHIFT_STEP = 1_000_000_000_000L;
+    private static final int MAX_SHIFT_STEPS = 1_000;
 
     private Foundings() {
     }
@@ -42,6 +42,6 @@ public final class Foundings {
      * @param clusterId of the restored group
      */
     public static long indexShift(long clusterId) {
-        return INDEXES_APART * (1 + Math.floorMod(clusterId, PLACES));
+        return SHIFT_STEP * (1 + Math.floorMod(clusterId, MAX_SHIFT_STEPS));
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 public final class GuardedLogger implements System.Logger {
-    private static final LogQueue QUEUE = new LogQueue(GuardedLogger::writeGap);
+    private static final LogQueue QUEUE = new LogQueue(GuardedLogger::warnOfDroppedLines);
 
     private final System.Logger logger;
 
@@ -76,7 +76,7 @@ public final class GuardedLogger implements System.Logger {
     }
 
     /** Warns that so many {@code lines} were dropped. The warning bypasses the queue. */
-    private static void writeGap(long lines) {
+    private static void warnOfDroppedLines(long lines) {
         try {
             final String message = lines + " log lines were dropped while a log handler blocked; check what reads "
                 + "this process's log";

@@ -54,8 +54,8 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     private static final int LAST_LEVEL_OF_FIRST_VERSION = 2;
     private static final int PLAIN_VERSION = 2;
     private static final int VERSION = 3;
-    private static final int HEADER = 4;
-    private static final int FIXED_MEMBER = 13;
+    private static final int HEADER_BYTES = 4;
+    private static final int FIXED_MEMBER_BYTES = 13;
     private static final int VOTES = 1;
     private static final int VOTED = 2;
     private static final int WILL_VOTE = 4;
@@ -209,23 +209,23 @@ public record Membership(int level, List<Member> members, Duration lease, long f
     public byte[] encode() {
         final int version =
             hasPolicy(members, lease) ? VERSION : level <= LAST_LEVEL_OF_FIRST_VERSION ? FIRST_VERSION : PLAIN_VERSION;
-        int length = HEADER + (version == VERSION ? Integer.BYTES + members.size() : 0) + foundingBytes(level);
+        int length = HEADER_BYTES + (version == VERSION ? Integer.BYTES + members.size() : 0) + foundingBytes(level);
         for (final Member member : members) {
-            length += FIXED_MEMBER + member.address.getBytes(StandardCharsets.UTF_8).length;
+            length += FIXED_MEMBER_BYTES + member.address.getBytes(StandardCharsets.UTF_8).length;
         }
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[length]);
         bytes.putByte(0, (byte) version);
         bytes.putByte(1, (byte) level);
         bytes.putShort(2, (short) members.size(), ORDER);
-        int at = HEADER;
+        int at = HEADER_BYTES;
         for (final Member member : members) {
             final byte[] address = member.address.getBytes(StandardCharsets.UTF_8);
             bytes.putShort(at, (short) member.id, ORDER);
             bytes.putByte(at + 2, (byte) member.roles());
             bytes.putLong(at + 3, member.store, ORDER);
             bytes.putShort(at + 11, (short) address.length, ORDER);
-            bytes.putBytes(at + FIXED_MEMBER, address);
-            at += FIXED_MEMBER + address.length;
+            bytes.putBytes(at + FIXED_MEMBER_BYTES, address);
+            at += FIXED_MEMBER_BYTES + address.length;
         }
         if (version == VERSION) {
             bytes.putInt(at, (int) lease.toMillis(), ORDER);
@@ -245,7 +245,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
      * @throws RaftException when a newer program wrote it, or it is damaged
      */
     public static Membership decode(DirectBuffer bytes, int offset, int length) {
-        final int version = length < HEADER ? 0 : bytes.getByte(offset);
+        final int version = length < HEADER_BYTES ? 0 : bytes.getByte(offset);
         if (version < FIRST_VERSION || version > VERSION) {
             throw new RaftException("the members of this group are written in version " + version
                 + ", this program reads up to version " + VERSION + ": start the program that the other members run");
@@ -268,18 +268,18 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         require(count <= MOST_MEMBERS, "members: at most " + MOST_MEMBERS + ", not " + count);
         final List<Member> members = new ArrayList<>();
         final int end = offset + length - foundingBytes(level);
-        int at = offset + HEADER;
+        int at = offset + HEADER_BYTES;
         requireWhole(at <= end);
         final long founding = level >= Levels.FOUNDING ? bytes.getLong(end, ORDER) : NO_FOUNDING;
         for (int i = 0; i < count; i++) {
-            requireWhole(end - at >= FIXED_MEMBER);
+            requireWhole(end - at >= FIXED_MEMBER_BYTES);
             final int addressLength = bytes.getShort(at + 11, ORDER) & 0xFFFF;
-            requireWhole(addressLength <= Math.min(MAX_ADDRESS_LENGTH, end - at - FIXED_MEMBER));
+            requireWhole(addressLength <= Math.min(MAX_ADDRESS_LENGTH, end - at - FIXED_MEMBER_BYTES));
             final int roles = bytes.getByte(at + 2);
             members.add(new Member(bytes.getShort(at, ORDER) & 0xFFFF, (roles & VOTES) != 0, (roles & VOTED) != 0,
                 (roles & WILL_VOTE) != 0, bytes.getLong(at + 3, ORDER),
-                bytes.getStringWithoutLengthUtf8(at + FIXED_MEMBER, addressLength)));
-            at += FIXED_MEMBER + addressLength;
+                bytes.getStringWithoutLengthUtf8(at + FIXED_MEMBER_BYTES, addressLength)));
+            at += FIXED_MEMBER_BYTES + addressLength;
         }
         if (bytes.getByte(offset) < VERSION) {
             requireWhole(at == end);

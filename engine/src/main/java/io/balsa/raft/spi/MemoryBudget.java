@@ -86,7 +86,7 @@ public final class MemoryBudget {
     private void serveWaiters() {
         while (!waiting.isEmpty() && usedBytes < 2 * softBytes + overdraftBytes) {
             final Share first = waiting.remove();
-            first.count(first.heldBytes + first.awaitedBytes);
+            first.setHeldBytes(first.heldBytes + first.awaitedBytes);
             first.grantedBytes = first.awaitedBytes;
             first.awaitedBytes = 0;
             servedNs = clock.getAsLong();
@@ -139,7 +139,7 @@ public final class MemoryBudget {
         public void hold(long bytes) {
             if (isOpen && bytes != heldBytes) {
                 synchronized (MemoryBudget.this) {
-                    count(bytes);
+                    setHeldBytes(bytes);
                     serveWaiters();
                 }
             }
@@ -159,7 +159,7 @@ public final class MemoryBudget {
          * caller holds the budget's monitor.
          */
         @SuppressWarnings("NonAtomicVolatileUpdate") // all writers hold the budget's monitor
-        private void count(long bytes) {
+        private void setHeldBytes(long bytes) {
             if (isOpen) {
                 holders += Long.signum(bytes) - Long.signum(heldBytes);
                 usedBytes += bytes - heldBytes;
@@ -207,7 +207,7 @@ public final class MemoryBudget {
             }
             synchronized (MemoryBudget.this) {
                 if (grantedBytes == 0) {
-                    await(bytes);
+                    enqueue(bytes);
                 }
                 final long granted = grantedBytes;
                 grantedBytes = 0;
@@ -221,7 +221,7 @@ public final class MemoryBudget {
          * keeps its place, with the new size. If the queue has stood still for {@code STALL_NS}, its first request may
          * exceed the budget.
          */
-        private void await(long bytes) {
+        private void enqueue(long bytes) {
             if (waiting.isEmpty()) {
                 servedNs = clock.getAsLong();
             } else if (clock.getAsLong() - servedNs >= STALL_NS) {
@@ -250,7 +250,7 @@ public final class MemoryBudget {
                     awaitedBytes = 0;
                     grantedBytes = 0;
                 }
-                count(grantedBytes);
+                setHeldBytes(grantedBytes);
                 serveWaiters();
             }
         }

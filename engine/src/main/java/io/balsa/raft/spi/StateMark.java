@@ -68,11 +68,11 @@ public record StateMark(long clusterId, int nodeId, long storeId, long index, lo
                 + " version " + VERSION + "; run the program that wrote it");
         }
         return new StateMark(in.getLong(), in.getInt(), in.getLong(), in.getLong(), in.getLong(), in.getLong(),
-            in.getLong(), in.getLong(), members(in), new UnsafeBuffer(bytes, in.position(), end - in.position()));
+            in.getLong(), in.getLong(), readMembers(in), new UnsafeBuffer(bytes, in.position(), end - in.position()));
     }
 
     /** Consumes the index, length and bytes of the membership. Returns empty if that length is 0. */
-    private static Optional<Membership.Entry> members(ByteBuffer in) {
+    private static Optional<Membership.Entry> readMembers(ByteBuffer in) {
         final long index = in.getLong();
         final int length = in.getInt();
         if (length < 0 || length > in.remaining() - Integer.BYTES) {

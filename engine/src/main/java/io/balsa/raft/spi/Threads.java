@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * @hidden
  */
 public final class Threads {
-    private static final long START_NS = Duration.ofSeconds(10).toNanos();
+    private static final long START_TIMEOUT_NS = Duration.ofSeconds(10).toNanos();
 
     private Threads() {
     }
@@ -22,7 +22,7 @@ public final class Threads {
      * @throws RaftException when the factory or its thread fails; the task then never runs
      */
     public static Thread start(ThreadFactory factory, String name, Runnable task) {
-        return uninterrupted(() -> new FactoryThread(name, task).start(factory, START_NS));
+        return uninterrupted(() -> new FactoryThread(name, task).start(factory, START_TIMEOUT_NS));
     }
 
     /**

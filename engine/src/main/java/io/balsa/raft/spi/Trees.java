@@ -55,7 +55,7 @@ public final class Trees {
         try {
             final BasicFileAttributes seen = Files.readAttributes(tree, BasicFileAttributes.class, NOFOLLOW_LINKS);
             if (seen.isDirectory()) {
-                empty(tree, seen, any -> true);
+                deleteEntries(tree, seen, any -> true);
             }
             Files.delete(tree);
         } catch (NoSuchFileException gone) {
@@ -74,7 +74,7 @@ public final class Trees {
         if (!seen.isDirectory()) {
             throw new FileSystemException(folder.toString(), null, "it is a link or a file, and no folder");
         }
-        empty(folder, seen, entry -> entry.getFileName().toString().equals(name));
+        deleteEntries(folder, seen, entry -> entry.getFileName().toString().equals(name));
     }
 
     /** Deletes what it can of a tree, for a clean-up whose failure must not hide the result of the work before it. */
@@ -119,11 +119,11 @@ public final class Trees {
      * Deletes the entries of {@code folder} that {@code which} accepts, with all that is in them, and keeps the folder.
      * {@code seen} holds the folder's attributes from before it is opened.
      */
-    private static void empty(Path folder, BasicFileAttributes seen, DirectoryStream.Filter<Path> which)
+    private static void deleteEntries(Path folder, BasicFileAttributes seen, DirectoryStream.Filter<Path> which)
         throws IOException {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder.resolve(ITSELF), which)) {
             if (entries instanceof SecureDirectoryStream<Path> open) {
-                empty(open, folder, seen, 0);
+                deleteEntries(open, folder, seen, 0);
             } else {
                 deleteEach(entries, entry -> delete(folder.resolve(entry.getFileName())));
             }
@@ -134,8 +134,8 @@ public final class Trees {
      * Deletes the entries of {@code open}, whose path is {@code folder}. It throws first if {@code open} is another
      * folder than the one that {@code seen} describes, or if {@code depth} exceeds {@code MAX_DEPTH}.
      */
-    private static void empty(SecureDirectoryStream<Path> open, Path folder, BasicFileAttributes seen, int depth)
-        throws IOException {
+    private static void deleteEntries(SecureDirectoryStream<Path> open, Path folder, BasicFileAttributes seen,
+                                      int depth) throws IOException {
         if (!Objects.equals(seen.fileKey(),
             open.getFileAttributeView(BasicFileAttributeView.class).readAttributes().fileKey())) {
             throw new FileSystemException(folder.toString(), null, "it was replaced while it was being deleted");
@@ -165,7 +165,7 @@ public final class Trees {
             open.getFileAttributeView(name, BasicFileAttributeView.class, NOFOLLOW_LINKS).readAttributes();
         if (found.isDirectory()) {
             try (SecureDirectoryStream<Path> inner = open.newDirectoryStream(name.resolve(ITSELF))) {
-                empty(inner, entry, found, depth + 1);
+                deleteEntries(inner, entry, found, depth + 1);
             }
             open.deleteDirectory(name);
         } else {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * {@link IllegalArgumentException}, and a failing stream {@link UncheckedIOException}.
  */
 final class CborInput {
-    private static final int KIND = 0xE0;
+    private static final int MAJOR_TYPE_MASK = 0xE0;
     private static final byte[] NOTHING = {};
 
     private final @Nullable InputStream stream;
@@ -111,7 +111,8 @@ final class CborInput {
 
     /** Reads a signed integer. */
     long readLong() {
-        return (peek() & KIND) == Cbor.NEGATIVE ? ~head(Cbor.NEGATIVE, "a number") : head(Cbor.UNSIGNED, "a number");
+        return (peek() & MAJOR_TYPE_MASK) == Cbor.NEGATIVE ? ~readHead(Cbor.NEGATIVE, "a number")
+            : readHead(Cbor.UNSIGNED, "a number");
     }
 
     /** Reads a signed integer, and throws unless it lies between {@code lowest} and {@code highest}, inclusive. */
@@ -126,27 +127,27 @@ final class CborInput {
     /** Reads a floating-point item with the initial byte {@code first}, and returns its {@code count} raw bytes. */
     long bits(int first, int count) {
         expect(skip(first), "a floating-point number");
-        return bits(count);
+        return readBigEndian(count);
     }
 
     /** Reads a UTF-8 text, or a byte string as UTF-16, which is how a text with an unpaired surrogate is written. */
     String text() {
-        if ((peek() & KIND) == Cbor.BYTES) {
+        if ((peek() & MAJOR_TYPE_MASK) == Cbor.BYTES) {
             return ByteBuffer.wrap(bytes()).asCharBuffer().toString();
         }
-        final int length = string(Cbor.TEXT, "a text");
+        final int length = consumeString(Cbor.TEXT, "a text");
         return new String(bytes, at - length, length, UTF_8);
     }
 
     /** Reads a byte string into a new array. */
     byte[] bytes() {
-        final int length = string(Cbor.BYTES, "bytes");
+        final int length = consumeString(Cbor.BYTES, "bytes");
         return Arrays.copyOfRange(bytes, at - length, at);
     }
 
     /** Reads a name without allocating a string, and returns its index in {@code names}, or -1 if it is unknown. */
     int name(byte[][] names) {
-        nameLength = string(Cbor.TEXT, "a name");
+        nameLength = consumeString(Cbor.TEXT, "a name");
         for (int i = 0; i < names.length; i++) {
             if (names[i].length == nameLength && Arrays.equals(names[i], 0, nameLength, bytes, at - nameLength, at)) {
                 return i;
@@ -162,7 +163,7 @@ final class CborInput {
 
     /** Throws if any byte is left in the whole input. On a stream it may block to find that out. */
     void requireEnd() {
-        if (has(1)) {
+        if (tryFill(1)) {
             throw new IllegalArgumentException("bytes follow its end");
         }
     }
@@ -171,8 +172,8 @@ final class CborInput {
      * Consumes a string of the major type {@code kind}, and returns its length in bytes. Its content then ends at
      * {@link #at} in the buffer.
      */
-    private int string(int kind, String what) {
-        final int length = (int) Math.min(head(kind, what), Integer.MAX_VALUE);
+    private int consumeString(int kind, String what) {
+        final int length = (int) Math.min(readHead(kind, what), Integer.MAX_VALUE);
         require(length);
         at += length;
         return length;
@@ -182,17 +183,17 @@ final class CborInput {
      * Reads the head of an item of the major type {@code kind}, and returns its argument: a number or a length.
      * {@code what} names the expected item in an error message.
      */
-    private long head(int kind, String what) {
+    private long readHead(int kind, String what) {
         final int small = peek() - kind;
         expect(small >= 0 && small < Cbor.ONE_BYTE + 4, what);
         at++;
-        final long argument = small < Cbor.ONE_BYTE ? small : bits(1 << (small - Cbor.ONE_BYTE));
+        final long argument = small < Cbor.ONE_BYTE ? small : readBigEndian(1 << (small - Cbor.ONE_BYTE));
         expect(argument >= 0, "a number of 63 bits");
         return argument;
     }
 
     /** Reads {@code count} bytes as a big-endian number. */
-    private long bits(int count) {
+    private long readBigEndian(int count) {
         require(count);
         long bits = 0;
         for (int i = 0; i < count; i++) {
@@ -215,7 +216,7 @@ final class CborInput {
 
     /** Buffers {@code count} unread bytes, and throws if the input ends first. */
     private void require(int count) {
-        if (!has(count)) {
+        if (!tryFill(count)) {
             throw new IllegalArgumentException("the bytes end within a value");
         }
     }
@@ -225,7 +226,7 @@ final class CborInput {
      * bytes arrive, so a corrupt length costs no memory. Reading from the stream moves the unread bytes to the front,
      * which changes {@code at}.
      */
-    private boolean has(int count) {
+    private boolean tryFill(int count) {
         if (limit - at >= count || stream == null) {
             return limit - at >= count;
         }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the items of one value, to an array or to a stream. A failing stream throws {@link UncheckedIOException}. */
 final class CborOutput {
-    private static final int FIRST_BYTES = 64;
-    private static final int KEPT_BYTES = 4 << 10;
+    private static final int INITIAL_BYTES = 64;
+    private static final int MAX_KEPT_BYTES = 4 << 10;
 
     private final @Nullable OutputStream stream;
     private byte[] bytes;
@@ -24,7 +24,7 @@ final class CborOutput {
     /** Writes to an array that grows. */
     CborOutput() {
         stream = null;
-        bytes = new byte[FIRST_BYTES];
+        bytes = new byte[INITIAL_BYTES];
     }
 
     /**
@@ -36,14 +36,14 @@ final class CborOutput {
     }
 
     /**
-     * Empties the buffer for the next value, and replaces it if it has grown beyond {@code KEPT_BYTES}. The effect of
-     * {@code trustConstructors} stays.
+     * Empties the buffer for the next value, and replaces it if it has grown beyond {@code MAX_KEPT_BYTES}. The effect
+     * of {@code trustConstructors} stays.
      */
     void reset() {
         length = 0;
         depth = 0;
-        if (bytes.length > KEPT_BYTES) {
-            bytes = new byte[FIRST_BYTES];
+        if (bytes.length > MAX_KEPT_BYTES) {
+            bytes = new byte[INITIAL_BYTES];
         }
     }
 
@@ -77,7 +77,7 @@ final class CborOutput {
     }
 
     void writeLong(long value) {
-        head(value < 0 ? Cbor.NEGATIVE : Cbor.UNSIGNED, value < 0 ? ~value : value);
+        writeHead(value < 0 ? Cbor.NEGATIVE : Cbor.UNSIGNED, value < 0 ? ~value : value);
     }
 
     /** Writes the initial byte {@code first}, and then the lowest {@code count} bytes of {@code bits}, big-endian. */
@@ -95,7 +95,7 @@ final class CborOutput {
             ascii++;
         }
         if (ascii == text.length()) {
-            head(Cbor.TEXT, ascii);
+            writeHead(Cbor.TEXT, ascii);
             putAscii(text);
         } else if (isWellFormed(text, ascii)) {
             string(Cbor.TEXT, text.getBytes(UTF_8));
@@ -110,7 +110,7 @@ final class CborOutput {
     private void putAscii(String text) {
         int done = 0;
         while (done < text.length()) {
-            final int count = roomFor(text.length() - done);
+            final int count = ensureRoom(text.length() - done);
             text.getBytes(done, done + count, bytes, length);
             length += count;
             done += count;
@@ -120,7 +120,7 @@ final class CborOutput {
     /**
      * Grows or flushes the buffer if it is full, and returns how many of the {@code wanted} bytes fit, at least one.
      */
-    private int roomFor(int wanted) {
+    private int ensureRoom(int wanted) {
         if (length == bytes.length) {
             makeRoom(wanted);
         }
@@ -142,7 +142,7 @@ final class CborOutput {
 
     /** Writes {@code content} with its head. {@code kind} is {@code Cbor.TEXT} or {@code Cbor.BYTES}. */
     void string(int kind, byte[] content) {
-        head(kind, content.length);
+        writeHead(kind, content.length);
         putAll(content);
     }
 
@@ -155,7 +155,7 @@ final class CborOutput {
         }
         int done = 0;
         while (done < content.length) {
-            final int count = roomFor(content.length - done);
+            final int count = ensureRoom(content.length - done);
             System.arraycopy(content, done, bytes, length, count);
             length += count;
             done += count;
@@ -166,7 +166,7 @@ final class CborOutput {
      * Writes the shortest head for {@code argument}, a non-negative number or a length. {@code kind} is the major type,
      * already shifted into the top three bits of a byte.
      */
-    private void head(int kind, long argument) {
+    private void writeHead(int kind, long argument) {
         if (argument < Cbor.ONE_BYTE) {
             put(kind | (int) argument);
         } else {
