@@ -70,7 +70,10 @@ public final class Causes {
             : cause instanceof OutOfMemoryError ? "out of memory: " + message : message;
     }
 
-    /** Returns whether the type of {@code cause} points to a bug in a program rather than to its surroundings. */
+    /**
+     * Returns whether the type of {@code cause} points to a bug in a program rather than to its surroundings.
+     * {@code IllegalArgumentException} and {@code IllegalStateException} do not count as bugs.
+     */
     private static boolean isDefect(Throwable cause) {
         return cause instanceof NullPointerException || cause instanceof IndexOutOfBoundsException
             || cause instanceof ClassCastException || cause instanceof ArithmeticException
@@ -78,7 +81,10 @@ public final class Causes {
             || cause instanceof ReflectiveOperationException;
     }
 
-    /** Returns a few words for the type of {@code cause}, and ignores its message. */
+    /**
+     * Returns a few words for the type of {@code cause}, and ignores its message. A type without a phrase of its own
+     * gets its class name in words.
+     */
     private static String kind(Throwable cause) {
         return switch (cause) {
             case NoSuchFileException missing -> "no such file or directory";
@@ -100,7 +106,11 @@ public final class Causes {
         };
     }
 
-    /** Makes "read only file system" of ReadOnlyFileSystemException. */
+    /**
+     * Turns a simple class name into lower-case words without its suffix, such as "read only file system" for
+     * {@code ReadOnlyFileSystemException}. A bare {@code Exception}, {@code IOException} or {@code Error} gives "no
+     * reason was given".
+     */
     private static String inWords(String type) {
         final String words = type.replaceFirst("(IO)?(Exception|Error)$", "").replaceAll("(?<=[a-z])(?=[A-Z])", " ");
         return words.isEmpty() ? "no reason was given" : words.toLowerCase(Locale.ROOT);

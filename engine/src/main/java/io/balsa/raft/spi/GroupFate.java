@@ -18,7 +18,10 @@ public interface GroupFate {
         return false;
     }
 
-    /** Describes the mismatch while another host follows a leader under this name and another cluster id. */
+    /**
+     * Returns a description of the conflict while another host follows a leader of a group with this name and a
+     * different cluster id. Otherwise the result is empty.
+     */
     default Optional<String> rival() {
         return Optional.empty();
     }

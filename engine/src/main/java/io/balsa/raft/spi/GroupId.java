@@ -35,7 +35,7 @@ public record GroupId(String name, long generation, long clusterId) {
         }
     }
 
-    /** Returns the call that deletes this generation, for messages. */
+    /** Returns the Java call that deletes this generation, such as {@code BalsaHost.delete("a", 0)}, for messages. */
     public String deleteCall() {
         return "BalsaHost.delete(\"" + name + "\", " + generation + ")";
     }

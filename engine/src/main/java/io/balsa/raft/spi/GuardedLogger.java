@@ -49,6 +49,7 @@ public final class GuardedLogger implements System.Logger {
         return logger.getName();
     }
 
+    /** Asks the backend on the calling thread, without the queue or the guard. */
     @Override
     public boolean isLoggable(Level level) {
         return logger.isLoggable(level);
@@ -75,7 +76,10 @@ public final class GuardedLogger implements System.Logger {
         QUEUE.add(() -> guard(message, trace, logging));
     }
 
-    /** Warns that so many {@code lines} were dropped. The warning bypasses the queue. */
+    /**
+     * Logs a warning with the number of dropped {@code lines}. The warning bypasses the queue, and is omitted if memory
+     * is exhausted.
+     */
     private static void warnOfDroppedLines(long lines) {
         try {
             final String message = lines + " log lines were dropped while a log handler blocked; check what reads "
@@ -102,6 +106,10 @@ public final class GuardedLogger implements System.Logger {
         }
     }
 
+    /**
+     * Prints {@code message} to standard error together with {@code thrown}, the failure of the log handler. The stack
+     * trace of the logged exception {@code trace} follows, if there is one. It never throws.
+     */
     private static void printInstead(@Nullable String message, @Nullable Throwable trace, Throwable thrown) {
         try {
             System.err.println(message + " (printed here, since a log handler threw " + thrown + ")");

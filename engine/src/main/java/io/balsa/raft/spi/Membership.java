@@ -52,9 +52,12 @@ public record Membership(int level, List<Member> members, Duration lease, long f
 
     private static final int FIRST_VERSION = 1;
     private static final int LAST_LEVEL_OF_FIRST_VERSION = 2;
+    /** The format above level 2 for a group without a lease or priorities. */
     private static final int PLAIN_VERSION = 2;
+    /** The newest format, which is written only for a group with a lease or a priority. */
     private static final int VERSION = 3;
     private static final int HEADER_BYTES = 4;
+    /** The encoded length of a member, without the bytes of its address and priority. */
     private static final int FIXED_MEMBER_BYTES = 13;
     private static final int VOTES = 1;
     private static final int VOTED = 2;
@@ -141,6 +144,7 @@ public record Membership(int level, List<Member> members, Duration lease, long f
             return new Member(id, votes, voted, willVote, store, address, newPriority);
         }
 
+        /** Returns the encoded roles: a bit set of {@code VOTES}, {@code VOTED} and {@code WILL_VOTE}. */
         private int roles() {
             return (votes ? VOTES : 0) | (voted ? VOTED : 0) | (willVote ? WILL_VOTE : 0);
         }
@@ -186,16 +190,17 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         return new Membership(level, newMembers, lease, founding);
     }
 
-    /** Returns the same members with another lease. */
+    /** Returns a copy with another lease. A lease above zero needs {@code Levels.LEADER_POLICY}. */
     public Membership withLease(Duration newLease) {
         return new Membership(level, members, newLease, founding);
     }
 
-    /** Returns the same members with another id of their founding. */
+    /** Returns a copy with another id of the founding. Any id but {@code NO_FOUNDING} needs {@code Levels.FOUNDING}. */
     public Membership withFounding(long newFounding) {
         return new Membership(level, members, lease, newFounding);
     }
 
+    /** Returns the encoded length of the founding's id: 8 from {@code Levels.FOUNDING} on, and 0 below it. */
     private static int foundingBytes(int level) {
         return level >= Levels.FOUNDING ? Long.BYTES : 0;
     }
@@ -292,12 +297,14 @@ public record Membership(int level, List<Member> members, Duration lease, long f
         return new Membership(level, members, Duration.ofMillis(bytes.getInt(at, ORDER)), founding);
     }
 
+    /** Throws a {@code RaftException} for a damaged membership unless {@code whole}, a check of lengths, is true. */
     private static void requireWhole(boolean whole) {
         if (!whole) {
             throw new RaftException("the members of this group are damaged: they do not end where they should");
         }
     }
 
+    /** Throws {@code IllegalArgumentException} with {@code message} unless {@code holds} is true. */
     private static void require(boolean holds, String message) {
         if (!holds) {
             throw new IllegalArgumentException(message);

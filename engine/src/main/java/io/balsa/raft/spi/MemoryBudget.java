@@ -14,8 +14,8 @@ import org.jspecify.annotations.NullMarked;
  * its own thread. Any thread may call it.
  *
  * <p>Up to {@code softBytes} in all, whoever comes first may have the memory. Beyond that, members with more than an
- * equal part are asked to release theirs. A reserve of the same size serves the others until the memory has come back,
- * and the needs that a member cannot do without.
+ * equal part are asked to release theirs. A reserve of another {@code softBytes} serves the others until the memory has
+ * come back, and the needs that a member cannot do without.
  *
  * <p>A <i>host</i> runs members of many groups in one process. A <i>need</i> is a request by {@code borrowInTurn}.
  *
@@ -24,14 +24,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 @SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on a type
 public final class MemoryBudget {
-    /** The share of a member without a host. It allows everything, and takes no lock. */
+    /** The share of a member without a host. It allows everything, and takes no lock to borrow. */
     public static final Share UNBOUNDED = new MemoryBudget(0, () -> 0).new Share(false);
 
     /**
      * If no waiter was served for this long, the holders are assumed to hang, and one request may exceed the budget.
      */
     private static final long STALL_NS = TimeUnit.SECONDS.toNanos(1);
-    /** {@link #level} is recomputed once {@code softBytes / LEVEL_STEPS} bytes have been borrowed or repaid. */
+    /** {@code level} is stale once {@code softBytes / LEVEL_STEPS} bytes have been borrowed or repaid. */
     private static final int LEVEL_STEPS = 32;
 
     private final long softBytes;
@@ -39,12 +39,16 @@ public final class MemoryBudget {
     private final Set<Share> shares = new HashSet<>();
     private final Queue<Share> waiting = new ArrayDeque<>();
     private volatile long usedBytes;
+    /** The number of shares whose {@code heldBytes} is above 0. */
     private volatile int holders;
     private volatile boolean hasWaiters;
+    /** How far the limit for grants lies above {@code 2 * softBytes} after a stall, or 0. */
     private long overdraftBytes;
+    /** When a waiter was last served, or a request entered the empty queue. A stall is measured from here. */
     private long servedNs;
     /** The max-min fair share: if each holding were capped at it, all would add up to {@link #softBytes}. */
     private long level;
+    /** The bytes borrowed plus the bytes repaid since {@code level} was computed. */
     private long movedBytes;
 
     /** Is implemented by a log whose buffers grow within a {@link Share}. Only the loop thread calls it. */
@@ -74,6 +78,7 @@ public final class MemoryBudget {
         return share;
     }
 
+    /** Returns the sum of the bytes that all shares hold, which may exceed {@code softBytes}. */
     public long usedBytes() {
         return usedBytes;
     }
@@ -97,7 +102,7 @@ public final class MemoryBudget {
         }
     }
 
-    /** Raises the level from an equal part, by handing what small holders leave to the large ones. */
+    /** Recomputes {@code level} from the current holdings of all shares, and resets {@code movedBytes}. */
     private void computeLevel() {
         movedBytes = 0;
         level = 0;
@@ -128,6 +133,7 @@ public final class MemoryBudget {
             this.isOpen = isOpen;
         }
 
+        /** Returns the bytes counted for this share, including a grant that {@code borrowInTurn} has yet to fetch. */
         public long heldBytes() {
             return heldBytes;
         }
@@ -177,8 +183,9 @@ public final class MemoryBudget {
         }
 
         /**
-         * Returns whether the member may take {@code bytes} more, without reserving them. Beyond {@code softBytes} in
-         * all, it must stay within its equal part, and half of the reserve is left for needs.
+         * Returns whether the member may take {@code bytes} more, without reserving them. It may if the total stays
+         * within {@code softBytes}, or if this share stays within its equal part and the total within 1.5 times
+         * {@code softBytes}. That leaves half of the reserve for needs.
          */
         public boolean allows(long bytes) {
             final long after = usedBytes + bytes;
@@ -199,7 +206,8 @@ public final class MemoryBudget {
 
         /**
          * Reserves {@code bytes} of memory that the member cannot do without, and returns whether it did. After false
-         * the request keeps its place in the queue, and the caller must ask again.
+         * the request keeps its place in the queue, and the caller must ask again. A call that finds the request
+         * granted reserves its own {@code bytes}, even if the grant had another size. {@code bytes} must be positive.
          */
         public boolean borrowInTurn(long bytes) {
             if (!isOpen) {
@@ -264,8 +272,10 @@ public final class MemoryBudget {
         }
 
         /**
-         * Returns how many bytes the member may keep, for memory that it can free piece by piece. When the budget is
-         * exceeded, the largest holders get less first.
+         * Returns how many bytes the member may keep, for memory that it can free piece by piece. That is the largest
+         * of the max-min fair share, the equal part, and what the other shares leave of {@code softBytes}. It is capped
+         * at what they leave of {@code 2 * softBytes}, and is never negative. A closed share gets
+         * {@code Long.MAX_VALUE}. While the budget is exceeded, this call first recomputes a stale {@code level}.
          */
         public long allowance() {
             if (!isOpen) {

@@ -61,7 +61,7 @@ public interface RaftLog extends AutoCloseable {
 
     /**
      * Passes {@code consumer} the entries of kind {@link #CONFIGURATION} that were recovered when the log was opened,
-     * in index order. By default this reads the whole log.
+     * in index order. By default this reads the whole log as it is now, until {@code consumer} returns false.
      */
     default void recoveredConfigurations(EntryConsumer consumer) {
         if (lastIndex() >= firstIndex()) {
@@ -190,7 +190,7 @@ public interface RaftLog extends AutoCloseable {
 
     /**
      * Returns whether the open batch suits {@link #forceBatch}: it is short, the log's thread sleeps, and recent forces
-     * were quick.
+     * were quick. The default is false.
      */
     default boolean isBatchQuick() {
         return false;

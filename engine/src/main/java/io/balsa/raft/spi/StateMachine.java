@@ -58,7 +58,7 @@ public interface StateMachine<R extends @Nullable Object> {
     /**
      * Returns the version of {@link #stateHash()}, a constant from 0 to 65,535. Raise it whenever the digest of a state
      * changes: members and snapshots are compared only within one version. Adding or removing the digest needs no new
-     * version. Versions above 0 are compared from {@link Levels#HASH_VERSIONS} on, and by 32 bits.
+     * version. Versions above 0 are compared from {@link Levels#HASH_VERSIONS} on, and by 32 bits. The default is 0.
      */
     default int stateHashVersion() {
         return 0;
@@ -138,7 +138,7 @@ public interface StateMachine<R extends @Nullable Object> {
         /**
          * Returns whether the node may delay {@link #writeTo}, so that the members write their snapshots in turns. A
          * view that keeps too much memory alive answers false, and is written at once. The node's loop asks often, so
-         * this must neither block nor throw.
+         * this must neither block nor throw. The default is true.
          */
         default boolean canWait() {
             return true;

@@ -119,7 +119,7 @@ public interface Storage extends AutoCloseable {
 
     /**
      * Returns the highest of the {@link Levels} whose entries and snapshots this storage keeps. The group rises no
-     * higher than that, and at level 1 its membership cannot change.
+     * higher than that, and at level 1 its membership cannot change. The default is {@code Levels.FIRST}.
      */
     default int newestLevel() {
         return Levels.FIRST;
@@ -129,7 +129,7 @@ public interface Storage extends AutoCloseable {
      * Returns whether this directory was made to found a group by a version that knows level 3. A group with a majority
      * of such founders leaves level 1 by itself, however late its last founder starts. Any other group does so only in
      * its first term, or while it has taken no command. A directory that was {@linkplain VoteStore#demote demoted} is
-     * no founder's any more, since it may succeed another one.
+     * no founder's any more, since it may succeed another one. The default is false.
      */
     default boolean upgradesByItself() {
         return false;

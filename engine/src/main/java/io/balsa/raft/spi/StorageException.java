@@ -22,13 +22,19 @@ public final class StorageException extends RaftException {
         super(lacksDescriptors(cause) ? withAdviceOnDescriptors(message) : message, cause);
     }
 
-    /** Returns whether the process ran out of file descriptors, which the JDK reveals only in the message. */
+    /**
+     * Returns whether {@code cause} or any of its causes reports that the process ran out of file descriptors, which
+     * the JDK reveals only in the message. Null gives false.
+     */
     private static boolean lacksDescriptors(@Nullable Throwable cause) {
         return cause != null && (String.valueOf(cause.getMessage()).contains("Too many open files")
             || lacksDescriptors(cause.getCause()));
     }
 
-    /** Replaces the advice that ends a message, which would blame the disk. */
+    /**
+     * Returns {@code message} with the advice to raise the limit of file descriptors. That advice replaces the part
+     * after the last semicolon, which would blame the disk, or is appended if there is no semicolon.
+     */
     private static String withAdviceOnDescriptors(String message) {
         return message.replaceFirst("; [^;]*$", "")
             + "; the process is out of file descriptors: raise its limit (ulimit -n) and start it again";

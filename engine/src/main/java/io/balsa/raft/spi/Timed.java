@@ -52,7 +52,7 @@ public interface Timed {
      * {@link Levels#MONOTONIC_TIME} on. A timer at {@code now() + n} then fires no sooner than n ms after its command
      * was proposed, within a millisecond and the drift of that clock, whatever the wall clocks show. Restarts and
      * elections delay it, and the time then stays behind the date: for deadlines of the calendar, keep the
-     * {@link #date}.
+     * {@link #date}. The default is false.
      *
      * <p>The time leaps forward to the date only while no timer runs. So {@link #wakeAt} must name every lease, and
      * must follow from the state alone, at all members, before the first of them returns true here.
@@ -95,6 +95,7 @@ public interface Timed {
 
     /**
      * Returns what this member's own clock shows, in milliseconds since 1970. The node's loop may call it at any time.
+     * The default is {@code System.currentTimeMillis()}.
      */
     default long ownClock() {
         return System.currentTimeMillis();

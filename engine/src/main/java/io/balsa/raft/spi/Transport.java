@@ -106,7 +106,8 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Adds {@code peer} at {@code address}, or updates the address of a known peer. The call may be repeated.
+     * Adds {@code peer} at {@code address}, or updates the address of a known peer. The call may be repeated. By
+     * default it does nothing, and returns false.
      *
      * @param address as {@link #addressOf} of that member says it
      * @return false if this transport's peers and addresses are fixed
@@ -117,8 +118,8 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns whether frames may be offered to this member. A node asks at its start, to refuse members that do not
-     * fit.
+     * Returns whether frames may be offered to {@code member}. A node asks at its start, to refuse members that the
+     * transport does not know. The default is true for every id.
      */
     default boolean hasPeer(int member) {
         return true;

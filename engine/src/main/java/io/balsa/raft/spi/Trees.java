@@ -89,7 +89,7 @@ public final class Trees {
     /**
      * Returns whether an entry exists and belongs to this account, which may have no name in a container. Unless the
      * entry has the owner of {@code /proc/self}, this creates and deletes a probe file beside it. An I/O failure gives
-     * false.
+     * false. For a symbolic link, the owner of the link itself counts.
      */
     public static boolean isOwn(Path entry) {
         try {
@@ -103,8 +103,8 @@ public final class Trees {
     }
 
     /**
-     * Returns the owner of a probe file that it creates in {@code folder}. This serves systems without {@code /proc},
-     * and file systems that map accounts. It needs room for an empty file.
+     * Returns the owner of a probe file that it creates in {@code folder} and deletes again. This serves systems
+     * without {@code /proc}, and file systems that map accounts. It needs room for an empty file.
      */
     private static UserPrincipal ownerOfNewFilesIn(Path folder) throws IOException {
         final Path probe = Files.createTempFile(folder, ".balsa-owner-", "");
@@ -117,7 +117,8 @@ public final class Trees {
 
     /**
      * Deletes the entries of {@code folder} that {@code which} accepts, with all that is in them, and keeps the folder.
-     * {@code seen} holds the folder's attributes from before it is opened.
+     * It throws if the folder was replaced since its attributes {@code seen} were read. Where the JDK has no
+     * {@code SecureDirectoryStream}, it deletes by path, and checks neither {@code seen} nor {@code MAX_DEPTH}.
      */
     private static void deleteEntries(Path folder, BasicFileAttributes seen, DirectoryStream.Filter<Path> which)
         throws IOException {
@@ -189,8 +190,8 @@ public final class Trees {
     }
 
     /**
-     * Runs {@code deletion} for every entry, and only then throws the first failure. An entry that is gone is no
-     * failure.
+     * Lists {@code folder}, runs {@code deletion} for every entry, and only then throws the first failure. An entry
+     * that is gone is no failure. If the listing fails, it throws before any deletion.
      */
     private static void deleteEach(DirectoryStream<Path> folder, Deletion deletion) throws IOException {
         final List<Path> entries = new ArrayList<>();

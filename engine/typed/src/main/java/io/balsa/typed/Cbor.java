@@ -15,11 +15,14 @@ final class Cbor {
      */
     static final int MAX_DEPTH = 1_000;
 
+    /** This and the next three are major types, shifted into the top three bits of an item's first byte. */
     static final int UNSIGNED = 0x00;
     static final int NEGATIVE = 0x20;
     static final int BYTES = 0x40;
     static final int TEXT = 0x60;
+    /** Begins an array of indefinite length, which {@code END} closes. */
     static final int OPEN_ARRAY = 0x9F;
+    /** Begins a map of indefinite length, which {@code END} closes. */
     static final int OPEN_MAP = 0xBF;
     static final int FALSE = 0xF4;
     static final int TRUE = 0xF5;

@@ -20,9 +20,11 @@ final class CborInput {
 
     private final @Nullable InputStream stream;
     private byte[] bytes;
+    /** The offset of the next unread byte in {@code bytes}. The unread bytes end before {@code limit}. */
     private int at;
     private int limit;
     private int depth;
+    /** The length in bytes of the text that {@code name} has read last. */
     private int nameLength;
 
     /** Reads from the arrays that {@link #wrap} names. */
@@ -31,6 +33,7 @@ final class CborInput {
         bytes = NOTHING;
     }
 
+    /** Reads ahead from {@code stream} into a buffer of {@code bufferBytes}, which grows for a longer item. */
     CborInput(InputStream stream, int bufferBytes) {
         this.stream = stream;
         bytes = new byte[bufferBytes];
@@ -75,12 +78,18 @@ final class CborInput {
         return depth;
     }
 
-    /** Consumes the start or end of an array that does not count against {@link Cbor#MAX_DEPTH}. */
+    /**
+     * Consumes the byte {@code value}, the start or end of an array, and throws if another byte comes. The depth stays
+     * the same, so this array does not count against {@code Cbor.MAX_DEPTH}.
+     */
     void bracket(int value) {
         expect(skip(value), value == Cbor.END ? "the end of a value" : "a sequence");
     }
 
-    /** Consumes {@code kind}, the opening byte of an array or map, and checks the nesting depth. */
+    /**
+     * Consumes {@code kind}, the opening byte of an array or map, and increments the depth. It throws if another byte
+     * comes, or if the depth exceeds {@code Cbor.MAX_DEPTH}.
+     */
     void begin(int kind) {
         expect(skip(kind), kind == Cbor.OPEN_MAP ? "a record or map" : "a sequence");
         if (++depth > Cbor.MAX_DEPTH) {
@@ -88,7 +97,10 @@ final class CborInput {
         }
     }
 
-    /** Returns true if the open array or map has another item. Otherwise it consumes the end byte and returns false. */
+    /**
+     * Returns true if the open array or map has another item. Otherwise it consumes the end byte, decrements the depth
+     * and returns false, so the caller must not call {@code end} as well.
+     */
     boolean hasNext() {
         if (skip(Cbor.END)) {
             depth--;
@@ -145,7 +157,10 @@ final class CborInput {
         return Arrays.copyOfRange(bytes, at - length, at);
     }
 
-    /** Reads a name without allocating a string, and returns its index in {@code names}, or -1 if it is unknown. */
+    /**
+     * Reads a text without allocating a string, and returns the index of its UTF-8 bytes in {@code names}, or -1 if
+     * they are absent. The text is consumed in both cases.
+     */
     int name(byte[][] names) {
         nameLength = consumeString(Cbor.TEXT, "a name");
         for (int i = 0; i < names.length; i++) {
@@ -181,7 +196,8 @@ final class CborInput {
 
     /**
      * Reads the head of an item of the major type {@code kind}, and returns its argument: a number or a length.
-     * {@code what} names the expected item in an error message.
+     * {@code what} names the expected item in an error message. Another major type, an indefinite length, or an
+     * argument above {@code Long.MAX_VALUE} throws.
      */
     private long readHead(int kind, String what) {
         final int small = peek() - kind;
@@ -208,6 +224,7 @@ final class CborInput {
         return Byte.toUnsignedInt(bytes[at]);
     }
 
+    /** Throws {@code IllegalArgumentException} unless {@code found}. {@code what} names the expected item. */
     private static void expect(boolean found, String what) {
         if (!found) {
             throw new IllegalArgumentException("the bytes hold something else in place of " + what);

@@ -66,16 +66,21 @@ final class CborOutput {
         put(kind);
     }
 
+    /**
+     * Closes the innermost array or map that {@code begin} has opened: writes {@code Cbor.END} and decrements the
+     * depth.
+     */
     void end() {
         depth--;
         put(Cbor.END);
     }
 
-    /** Returns how many arrays and maps are open. */
+    /** Returns how many arrays and maps {@code begin} has opened and {@code end} has yet to close. */
     int depth() {
         return depth;
     }
 
+    /** Writes a signed integer in its shortest CBOR form. */
     void writeLong(long value) {
         writeHead(value < 0 ? Cbor.NEGATIVE : Cbor.UNSIGNED, value < 0 ? ~value : value);
     }
@@ -106,6 +111,7 @@ final class CborOutput {
         }
     }
 
+    /** Writes one byte for each character of {@code text}, which must be ASCII, without a CBOR head. */
     @SuppressWarnings("deprecation") // it copies the low byte of each character, and allocates nothing
     private void putAscii(String text) {
         int done = 0;
@@ -206,6 +212,7 @@ final class CborOutput {
         checksConstructors = false;
     }
 
+    /** Returns whether the writer of a record must check its constructor: true until {@code trustConstructors}. */
     boolean checksConstructors() {
         return checksConstructors;
     }
