@@ -65,7 +65,7 @@ public final class ClockWatch {
         wrongRows = rows;
         dateIsWrong = isWrong;
         if (isNews) {
-            warningToLog = describe();
+            warningToLog = buildWarning();
         } else if (rows == 0 && !isWrong) {
             warningToLog = null;
         }
@@ -79,21 +79,21 @@ public final class ClockWatch {
         return aheadMs == Clocks.UNKNOWN ? wasWrong : Math.abs(aheadMs) > (wasWrong ? RIGHT_MS : WRONG_MS);
     }
 
-    private String describe() {
+    private String buildWarning() {
         final StringJoiner facts = new StringJoiner(", ", "clocks disagree: compared with this node's clock, ", "");
         offsets().forEach((id, aheadMs) -> {
             if (Math.abs(aheadMs) > RIGHT_MS) {
-                facts.add("that of node " + id + " is " + words(aheadMs));
+                facts.add("that of node " + id + " is " + formatOffset(aheadMs));
             }
         });
         if (dateIsWrong && dateAheadMs != Clocks.UNKNOWN) {
-            facts.add("cluster time is " + words(dateAheadMs));
+            facts.add("cluster time is " + formatOffset(dateAheadMs));
         }
         return facts + ". Dates follow the majority. Synchronise the clocks of all hosts; if cluster time stays ahead"
             + " then, " + cureOfTimeAhead;
     }
 
-    private static String words(long aheadMs) {
+    private static String formatOffset(long aheadMs) {
         return Math.abs(aheadMs) + (aheadMs > 0 ? " ms ahead" : " ms behind");
     }
 

@@ -40,15 +40,15 @@ public final class Clocks implements Rows.Table {
     private final long[] shownMs = new long[Rows.MAX];
     /**
      * The greatest lead of each peer's clock over this node's monotonic clock in the present election timeout;
-     * {@code wasAheadMs} is that of the one before. The maximum filters out late readings, which make a clock look
+     * {@code previousMaxAheadMs} is that of the one before. The maximum filters out late readings, which make a clock look
      * slow.
      */
-    private final long[] mostAheadMs = new long[Rows.MAX];
-    private final long[] wasAheadMs = new long[Rows.MAX];
-    private final long[] windowNs = new long[Rows.MAX];
+    private final long[] maxAheadMs = new long[Rows.MAX];
+    private final long[] previousMaxAheadMs = new long[Rows.MAX];
+    private final long[] windowStartNs = new long[Rows.MAX];
     /** Holds negated times, so that {@link RaftCore#reached} yields the least time that a majority has not passed. */
     private final long[] negatedMs = new long[Rows.MAX];
-    private final boolean[] isSettled = new boolean[Rows.MAX];
+    private final boolean[] hasEstimate = new boolean[Rows.MAX];
     private long sentNs;
     private long sentTerm;
 
@@ -109,12 +109,12 @@ public final class Clocks implements Rows.Table {
     /** Records that the wall clock of the follower in {@code row} shows {@code millis}. */
     void onClock(int row, long millis) {
         final long aheadMs = millis - nowNs() / NS_PER_MS;
-        if (!isFresh(row) || nowNs() - windowNs[row] >= timeoutNs) {
-            wasAheadMs[row] = isFresh(row) ? mostAheadMs[row] : UNKNOWN;
-            mostAheadMs[row] = aheadMs;
-            windowNs[row] = nowNs();
+        if (!isFresh(row) || nowNs() - windowStartNs[row] >= timeoutNs) {
+            previousMaxAheadMs[row] = isFresh(row) ? maxAheadMs[row] : UNKNOWN;
+            maxAheadMs[row] = aheadMs;
+            windowStartNs[row] = nowNs();
         }
-        mostAheadMs[row] = Math.max(mostAheadMs[row], aheadMs);
+        maxAheadMs[row] = Math.max(maxAheadMs[row], aheadMs);
         toldMs[row] = millis;
         heardNs[row] = nowNs();
         isKnown[row] = true;
@@ -143,28 +143,28 @@ public final class Clocks implements Rows.Table {
      * Returns the highest estimate of what the peer's clock shows now. Returns {@code UNKNOWN} until the peer has been
      * heard for an election timeout, and once its last reading has expired.
      */
-    private long mostMs(int row) {
-        return !isFresh(row) || wasAheadMs[row] == UNKNOWN ? UNKNOWN
-            : Math.max(wasAheadMs[row], mostAheadMs[row]) + nowNs() / NS_PER_MS;
+    private long maxEstimateMs(int row) {
+        return !isFresh(row) || previousMaxAheadMs[row] == UNKNOWN ? UNKNOWN
+            : Math.max(previousMaxAheadMs[row], maxAheadMs[row]) + nowNs() / NS_PER_MS;
     }
 
     /** Returns how far a peer's clock is ahead of this node's, or {@link #UNKNOWN}. */
     long aheadMs(int row) {
-        final long mostMs = mostMs(row);
-        return mostMs == UNKNOWN ? UNKNOWN : mostMs - ownMs();
+        final long maxEstimateMs = maxEstimateMs(row);
+        return maxEstimateMs == UNKNOWN ? UNKNOWN : maxEstimateMs - ownMs();
     }
 
     /**
      * Returns the least time that the clocks of a majority have not passed, or {@link #UNBOUNDED}. The time includes a
-     * margin of {@code ROUNDING_MS}, and a peer counts only while {@code mostMs} knows it.
+     * margin of {@code ROUNDING_MS}, and a peer counts only while {@code maxEstimateMs} knows it.
      */
     long latestMs() {
         for (int row = 0; row < links.rows().count(); row++) {
-            final long mostMs = mostMs(row);
-            isSettled[row] = mostMs != UNKNOWN;
-            negatedMs[row] = -mostMs;
+            final long maxEstimateMs = maxEstimateMs(row);
+            hasEstimate[row] = maxEstimateMs != UNKNOWN;
+            negatedMs[row] = -maxEstimateMs;
         }
-        final long negated = core.reached(negatedMs, isSettled, -ownMs());
+        final long negated = core.reached(negatedMs, hasEstimate, -ownMs());
         return negated == UNKNOWN ? UNBOUNDED : ROUNDING_MS - negated;
     }
 

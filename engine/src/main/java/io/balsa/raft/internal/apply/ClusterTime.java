@@ -61,14 +61,14 @@ public final class ClusterTime {
     /** The last value seen of {@link TimedCall#changes}, which was first seen at {@code seenNs}. */
     private long seenChanges = -1;
     private long seenNs;
-    private long reviewNs;
+    private long nextReviewNs;
     /** Whether the last {@link #review} could not read the state machine's date, since a call was away. */
     private boolean isReviewOwed;
     /** Whether a running timer needs an entry early: none was written for long, or the date has leapt. */
     private boolean isOverdue;
     /** The term in which commands began to wait for other members, and when; 0 while the time is known. */
     private long waitTerm;
-    private long waitNs;
+    private long waitStartNs;
 
     public ClusterTime(RaftCore core, Configurations configurations, Upgrades upgrades, RaftLog log,
                        Applier<?> applier, TimedCall<?> call, Clocks clocks, LongSupplier monotonicNs,
@@ -84,7 +84,7 @@ public final class ClusterTime {
         watch = new ClockWatch(clocks, call.countsLifetimes);
         electionTimeoutNs = config.electionTimeout().toNanos();
         heartbeatNs = config.heartbeatInterval().toNanos();
-        reviewNs = clocks.nowNs();
+        nextReviewNs = clocks.nowNs();
     }
 
     /** Records that the wall clock of the follower in {@code row} shows {@code millis}. */
@@ -105,21 +105,21 @@ public final class ClusterTime {
      * @return how many entries were written
      */
     int poll() {
-        seeChanges();
-        final boolean tellsTime = core.role() == Role.LEADER && !lacksLevel() && knowsLastTime();
+        pollChanges();
+        final boolean tellsTime = core.role() == Role.LEADER && !lacksLevel() && tryAdoptLastTime();
         call.tellLag(!isMonotonic() && (!tellsTime || clocks.lags(writtenMs)));
         if (core.role() != Role.LEADER) {
             clocks.tellLeader();
             return 0;
         }
-        if (clocks.nowNs() - reviewNs >= 0 || (isReviewOwed && !applier.isAway())) {
+        if (clocks.nowNs() - nextReviewNs >= 0 || (isReviewOwed && !applier.isAway())) {
             review(tellsTime);
         }
         if (!tellsTime || !hasTimer() || !core.takesCommands()) {
             return 0;
         }
         final long agreedMs = clocks.agreedMs();
-        if (!counts()) {
+        if (!countsElapsed()) {
             return (isOverdue || call.wakeAt <= agreedMs) && agreedMs > writtenMs && write(agreedMs) ? 1 : 0;
         }
         return (isOverdue || call.wakeAt - call.now <= elapsedMs()) && elapsedMs() > 0 && write(agreedMs) ? 1 : 0;
@@ -131,7 +131,7 @@ public final class ClusterTime {
      * write time entries yet.
      */
     private void review(boolean tellsTime) {
-        reviewNs = clocks.nowNs() + heartbeatNs;
+        nextReviewNs = clocks.nowNs() + heartbeatNs;
         final long agreedMs = clocks.agreedMs();
         isOverdue = tellsTime
             && (monotonicNs.getAsLong() - countedNs >= TIMEOUTS_UNWRITTEN * electionTimeoutNs
@@ -139,7 +139,7 @@ public final class ClusterTime {
         isReviewOwed = applier.isAway();
         if (!tellsTime || agreedMs == Clocks.UNKNOWN) {
             watch.poll(Clocks.UNKNOWN);
-        } else if (!counts()) {
+        } else if (!countsElapsed()) {
             watch.poll(Math.max(writtenMs, agreedMs) - clocks.ownMs());
         } else if (isReviewOwed) {
             watch.pollClocks();
@@ -163,7 +163,7 @@ public final class ClusterTime {
         if (lacksLevel()) {
             return hasWaitedEnough() || !upgrades.isJustFounded();
         }
-        if (!knowsLastTime()) {
+        if (!tryAdoptLastTime()) {
             return core.lastTerm() != core.currentTerm(); // without no-ops, a command has to open the term
         }
         final long agreedMs = clocks.agreedMs();
@@ -172,7 +172,7 @@ public final class ClusterTime {
         } else if (!hasWaitedEnough()) {
             return false;
         }
-        if (!counts()) {
+        if (!countsElapsed()) {
             countedNs = monotonicNs.getAsLong(); // an upgrade counts from the last command
             return agreedMs <= writtenMs || write(agreedMs);
         }
@@ -191,7 +191,7 @@ public final class ClusterTime {
         if (!call.countsLifetimes || lacksLevel() || isMonotonic() || upgrades.target() < Levels.MONOTONIC_TIME) {
             return true;
         }
-        if (!core.takesCommands() || !knowsLastTime() || (waitedNs < electionTimeoutNs && clocks.lags(writtenMs))) {
+        if (!core.takesCommands() || !tryAdoptLastTime() || (waitedNs < electionTimeoutNs && clocks.lags(writtenMs))) {
             return false;
         }
         final long agreedMs = clocks.agreedMs();
@@ -203,7 +203,7 @@ public final class ClusterTime {
      * millisecond, and only while the monotonic clock advances the time.
      */
     boolean hasMoved() {
-        return writtenTerm == core.currentTerm() && counts() && elapsedMs() > 0;
+        return writtenTerm == core.currentTerm() && countsElapsed() && elapsedMs() > 0;
     }
 
     /** Returns the whole milliseconds since {@code countedNs}, which the log has yet to account for. */
@@ -213,10 +213,10 @@ public final class ClusterTime {
 
     /**
      * Tells whether the agreed time has gained over an election timeout on the monotonic clock since the last entry, or
-     * is known while {@code writtenAheadMs} is unknown, as in a new term. It is false unless {@code counts} holds.
+     * is known while {@code writtenAheadMs} is unknown, as in a new term. It is false unless {@code countsElapsed} holds.
      */
     private boolean dateHasLeapt(long agreedMs) {
-        return counts() && agreedMs != Clocks.UNKNOWN
+        return countsElapsed() && agreedMs != Clocks.UNKNOWN
             && (writtenAheadMs == Clocks.UNKNOWN || aheadMs(agreedMs) - writtenAheadMs > electionTimeoutNs / NS_PER_MS);
     }
 
@@ -232,9 +232,9 @@ public final class ClusterTime {
     private boolean hasWaitedEnough() {
         if (waitTerm != core.currentTerm()) {
             waitTerm = core.currentTerm();
-            waitNs = clocks.nowNs();
+            waitStartNs = clocks.nowNs();
         }
-        return clocks.nowNs() - waitNs >= electionTimeoutNs;
+        return clocks.nowNs() - waitStartNs >= electionTimeoutNs;
     }
 
     /** Returns whether the group's level is too low for time entries. */
@@ -251,14 +251,14 @@ public final class ClusterTime {
     }
 
     /** Returns whether the monotonic clock advances the time. A group's very first time comes from the wall clocks. */
-    private boolean counts() {
+    private boolean countsElapsed() {
         return writtenMs > 0 && isMonotonic();
     }
 
     /**
      * Sets {@code seenNs} to the present if the state machine has applied or restored anything since the last check.
      */
-    private void seeChanges() {
+    private void pollChanges() {
         if (!applier.isAway() && seenChanges != call.changes) {
             seenChanges = call.changes;
             seenNs = monotonicNs.getAsLong();
@@ -269,12 +269,12 @@ public final class ClusterTime {
      * Returns whether this leader has applied all time entries of its predecessors. The first such call in a term takes
      * over the state machine's time as {@code writtenMs}.
      */
-    private boolean knowsLastTime() {
+    private boolean tryAdoptLastTime() {
         if (writtenTerm != core.currentTerm()) {
             if (applier.isAway() || applier.appliedTerm() != core.currentTerm()) {
                 return false;
             }
-            seeChanges();
+            pollChanges();
             writtenTerm = core.currentTerm();
             writtenMs = call.now;
             writtenIndex = 0;
@@ -292,8 +292,8 @@ public final class ClusterTime {
         if (log.roomFor(entry.capacity()) != RaftLog.Room.YES) {
             return false;
         }
-        final long elapsedMs = counts() ? elapsedMs() : 0;
-        countedNs = counts() ? countedNs + elapsedMs * NS_PER_MS : monotonicNs.getAsLong();
+        final long elapsedMs = countsElapsed() ? elapsedMs() : 0;
+        countedNs = countsElapsed() ? countedNs + elapsedMs * NS_PER_MS : monotonicNs.getAsLong();
         final int length = isMonotonic() ? TimeEntry.putElapsed(entry, elapsedMs, agreedMs, clocks.latestMs())
             : TimeEntry.putAbsolute(entry, agreedMs);
         writtenMs = Math.max(writtenMs, agreedMs);
@@ -321,10 +321,10 @@ public final class ClusterTime {
         if (!hasTimer() || lacksLevel()) {
             return Long.MAX_VALUE;
         }
-        if (writtenTerm != core.currentTerm() || !counts()) {
-            return Math.min(reviewNs, clocks.dueNs(isOverdue ? writtenMs + 1 : call.wakeAt));
+        if (writtenTerm != core.currentTerm() || !countsElapsed()) {
+            return Math.min(nextReviewNs, clocks.dueNs(isOverdue ? writtenMs + 1 : call.wakeAt));
         }
         final long leftMs = isOverdue ? 1 : Math.clamp(call.wakeAt - call.now, 1, Integer.MAX_VALUE);
-        return Math.min(reviewNs, countedNs + leftMs * NS_PER_MS);
+        return Math.min(nextReviewNs, countedNs + leftMs * NS_PER_MS);
     }
 }

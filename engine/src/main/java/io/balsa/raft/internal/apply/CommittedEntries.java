@@ -12,9 +12,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class CommittedEntries {
     private static final int MAX_ENTRIES = 256;
-    private static final int MANY_BYTES = 64 << 10;
+    private static final int INITIAL_BYTES = 64 << 10;
 
-    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[MANY_BYTES]);
+    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[INITIAL_BYTES]);
     private final long[] term = new long[MAX_ENTRIES];
     private final byte[] kind = new byte[MAX_ENTRIES];
     private final int[] offset = new int[MAX_ENTRIES];
@@ -48,7 +48,7 @@ final class CommittedEntries {
             throw new IllegalStateException("the log does not hand over entry " + first + ", which is committed");
         }
         // The log verifies each entry that it reads, so entries that do not fit would be verified twice.
-        wanted = bytes < MANY_BYTES / 2 ? Math.min(2 * wanted, MAX_ENTRIES) : Math.max(1, Math.min(count, wanted));
+        wanted = bytes < INITIAL_BYTES / 2 ? Math.min(2 * wanted, MAX_ENTRIES) : Math.max(1, Math.min(count, wanted));
     }
 
     /**
@@ -77,13 +77,13 @@ final class CommittedEntries {
 
     /** Returns by how many bytes the buffer exceeds its initial size. */
     int grownBytes() {
-        return buffer.capacity() - MANY_BYTES;
+        return buffer.capacity() - INITIAL_BYTES;
     }
 
     /** Forgets the entries, and returns to a buffer of the first size. */
     void shrink() {
         count = 0;
-        buffer.wrap(new byte[MANY_BYTES]);
+        buffer.wrap(new byte[INITIAL_BYTES]);
     }
 
     long term() {

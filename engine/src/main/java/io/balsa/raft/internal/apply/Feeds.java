@@ -181,7 +181,7 @@ public final class Feeds {
             return false;
         }
         if (kind == RaftLog.COMMAND && !applier.call().passedOver.contains(index, term)) {
-            request.entries.add(command(index, term, buffer, offset, length));
+            request.entries.add(copyCommand(index, term, buffer, offset, length));
         } else if (kind == RaftLog.TIME) {
             request.entries.add(TimeEntry.read(index, term, buffer, offset, length));
         } else if (kind == RaftLog.SESSION && sessionEntry.wrap(buffer, offset, length).isWellFormed()
@@ -192,7 +192,7 @@ public final class Feeds {
                 return false;
             }
             if (!horizon.hasSkipped(index)) {
-                request.entries.add(command(index, term, buffer, sessionEntry.commandOffset(),
+                request.entries.add(copyCommand(index, term, buffer, sessionEntry.commandOffset(),
                     sessionEntry.commandLength()));
             }
         }
@@ -203,7 +203,7 @@ public final class Feeds {
         return true;
     }
 
-    private static Feed.Entry<byte[]> command(long index, long term, DirectBuffer buffer, int offset, int length) {
+    private static Feed.Entry<byte[]> copyCommand(long index, long term, DirectBuffer buffer, int offset, int length) {
         final byte[] command = new byte[length];
         buffer.getBytes(offset, command);
         return new Feed.Command<>(index, term, command);

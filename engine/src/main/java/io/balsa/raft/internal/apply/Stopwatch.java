@@ -26,7 +26,7 @@ final class Stopwatch {
     private final LongSupplier clock;
     private final LoopOwner loopOwner;
     private final long budgetNs;
-    private long longestNs;
+    private long maxBatchNs;
     private boolean hasLeftWork;
     private long batchStartNs;
     private long deadlineNs;
@@ -41,12 +41,12 @@ final class Stopwatch {
         this.clock = clock;
         this.loopOwner = loopOwner;
         this.budgetNs = budgetNs;
-        longestNs = budgetNs;
+        maxBatchNs = budgetNs;
     }
 
     /** Allows a batch to last up to {@code limitNs} if the previous one has left work. */
     void stretchUpTo(long limitNs) {
-        longestNs = Math.max(budgetNs, limitNs);
+        maxBatchNs = Math.max(budgetNs, limitNs);
     }
 
     /** Starts the calls of one cycle, and sets their deadline. */
@@ -55,7 +55,7 @@ final class Stopwatch {
         lapCalls = 1;
         beginLap();
         batchStartNs = readNs;
-        deadlineNs = readNs + Math.clamp(hasLeftWork ? STRETCH * (readNs - lastEndNs) : 0, budgetNs, longestNs);
+        deadlineNs = readNs + Math.clamp(hasLeftWork ? STRETCH * (readNs - lastEndNs) : 0, budgetNs, maxBatchNs);
         hasLeftWork = false;
     }
 

@@ -14,7 +14,7 @@ final class Turns {
     /** The time that commands are owed after a look is divided by this to give the length of the one pause. */
     private static final int PAUSES_IN_A_LOOK = 10;
     /** Shorter pauses are skipped, since the loop cannot sleep for less. */
-    private static final long SHORTEST_PAUSE_NS = 1_000_000;
+    private static final long MIN_PAUSE_NS = 1_000_000;
 
     /** The time that commands are owed; negative where looks are owed some. */
     private long owedNs;
@@ -78,7 +78,7 @@ final class Turns {
         owedNs = Math.min(owedNs, 0) + Math.max(1, tookNs);
         commandsNs = 0;
         haveCommandsFollowed = false;
-        mayPause = owedNs / PAUSES_IN_A_LOOK >= SHORTEST_PAUSE_NS;
+        mayPause = owedNs / PAUSES_IN_A_LOOK >= MIN_PAUSE_NS;
         nextPauseNs = mayPause ? owedNs / PAUSES_IN_A_LOOK : 0;
         return delayNs;
     }

@@ -14,7 +14,7 @@ public final class Backlog {
     private static final int PARTS_OF_TIMEOUT = 2;
     private static final int FIRST_WINDOW = 128;
     /** One command runs while the next is committed. */
-    private static final int LEAST_WINDOW = 2;
+    private static final int MIN_WINDOW = 2;
     private static final int MAX_WINDOW = 1 << 30;
     private static final int LAPS_IN_ELECTION_TIMEOUT = 4;
     private static final int GROWTH_FOR_ENTRY = 4;
@@ -25,7 +25,7 @@ public final class Backlog {
     private final long lapNs;
     private long appliedIndex;
     private long caughtUpIndex;
-    private long lapIndex;
+    private long lapStartIndex;
     private long lapStartNs;
     private long lastLapEntryNs;
     private long entryNs;
@@ -69,8 +69,8 @@ public final class Backlog {
         if (applied >= commitIndex) {
             onCaughtUp();
             beginLap(nowNs);
-        } else if (applied > lapIndex && nowNs - lapStartNs >= lapNs) {
-            endLap(Math.ceilDiv(nowNs - lapStartNs, applied - lapIndex));
+        } else if (applied > lapStartIndex && nowNs - lapStartNs >= lapNs) {
+            endLap(Math.ceilDiv(nowNs - lapStartNs, applied - lapStartIndex));
             beginLap(nowNs);
         }
     }
@@ -80,7 +80,7 @@ public final class Backlog {
      * catches up, and the window would stay as it is for two laps. A few quick entries widen it only a little.
      */
     private void widenAtPace(long nowNs, long applied) {
-        final long paceNs = Math.max(1, Math.ceilDiv(nowNs - lapStartNs, applied - lapIndex));
+        final long paceNs = Math.max(1, Math.ceilDiv(nowNs - lapStartNs, applied - lapStartIndex));
         final long share = electionTimeoutNs / Math.max(1, voters.getAsInt()) / paceNs;
         window = Math.clamp(Math.min(share, window + GROWTH_FOR_ENTRY * (applied - appliedIndex)), window, MAX_WINDOW);
     }
@@ -101,7 +101,7 @@ public final class Backlog {
 
     private void beginLap(long nowNs) {
         lapStartNs = nowNs;
-        lapIndex = appliedIndex;
+        lapStartIndex = appliedIndex;
     }
 
     /**
@@ -113,7 +113,7 @@ public final class Backlog {
         lastLapEntryNs = lapEntryNs;
         if (entryNs > 0) {
             members = Math.max(1, voters.getAsInt());
-            window = Math.clamp(electionTimeoutNs / members / entryNs, LEAST_WINDOW, MAX_WINDOW);
+            window = Math.clamp(electionTimeoutNs / members / entryNs, MIN_WINDOW, MAX_WINDOW);
         }
     }
 

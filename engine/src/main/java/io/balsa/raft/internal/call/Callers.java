@@ -84,21 +84,21 @@ public final class Callers {
         NodeThread.enterUserCode();
         try {
             switch (answer) {
-                case COMMITTED -> command(caller).onCommitted(number, detail);
-                case REJECTED -> command(caller).onRejected((Outcome.Reason) detail, (int) number);
-                case INDETERMINATE -> command(caller).onIndeterminate((Outcome.Cause) detail);
+                case COMMITTED -> asCompletion(caller).onCommitted(number, detail);
+                case REJECTED -> asCompletion(caller).onRejected((Outcome.Reason) detail, (int) number);
+                case INDETERMINATE -> asCompletion(caller).onIndeterminate((Outcome.Cause) detail);
                 case READABLE -> ((ReadCompletion) caller).onReadable(number);
                 case NOT_READABLE -> ((ReadCompletion) caller).onNotReadable((Outcome.Reason) detail, (int) number);
             }
         } catch (Throwable e) {
-            keep(e);
+            recordOrRethrow(e);
         } finally {
             NodeThread.leaveUserCode();
         }
     }
 
     @SuppressWarnings("unchecked")
-    private static Completion<Object> command(Object caller) {
+    private static Completion<Object> asCompletion(Object caller) {
         return (Completion<Object>) caller;
     }
 
@@ -106,7 +106,7 @@ public final class Callers {
      * Stores a completion's exception in {@code thrown}. Rethrows it instead before {@code isolate}, or if it is an
      * error of the JVM other than a stack overflow.
      */
-    private void keep(Throwable e) {
+    private void recordOrRethrow(Throwable e) {
         if (!isolated || e instanceof VirtualMachineError && !(e instanceof StackOverflowError)) {
             LangUtil.rethrowUnchecked(e); // without memory the node ends while it still can
         }

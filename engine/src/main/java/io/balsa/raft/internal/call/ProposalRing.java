@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A host runs members of many groups in one process, within one memory budget.
  */
 final class ProposalRing {
-    private static final int FACTOR = 4;
+    private static final int GROWTH_FACTOR = 4;
     /**
      * The distance between the first positions of consecutive rings. It exceeds the bytes that ever pass through one.
      */
@@ -49,7 +49,7 @@ final class ProposalRing {
         }
     }
 
-    private final int mostBytes;
+    private final int maxBytes;
     private final BufferGrowth growth;
     private final IntFunction<ByteBuffer> allocator;
     private volatile Link newest;
@@ -57,12 +57,12 @@ final class ProposalRing {
     /** The initial ring, for {@link #shrink}. It is null unless the member has a host. */
     private @Nullable ManyToOneRingBuffer firstRing;
 
-    ProposalRing(int firstBytes, int mostBytes, BufferGrowth growth, IntFunction<ByteBuffer> allocator) {
-        this.mostBytes = mostBytes;
+    ProposalRing(int firstBytes, int maxBytes, BufferGrowth growth, IntFunction<ByteBuffer> allocator) {
+        this.maxBytes = maxBytes;
         this.growth = growth;
         this.allocator = allocator;
         final Link first =
-            new Link(ringIn(allocator.apply(Math.min(mostBytes, firstBytes) + RingBufferDescriptor.TRAILER_LENGTH)), 0);
+            new Link(ringIn(allocator.apply(Math.min(maxBytes, firstBytes) + RingBufferDescriptor.TRAILER_LENGTH)), 0);
         newest = first;
         oldest = first;
     }
@@ -118,7 +118,7 @@ final class ProposalRing {
      */
     @Nullable
     Link after(Link full) {
-        if (full.ring.capacity() == mostBytes && full.next == null) {
+        if (full.ring.capacity() == maxBytes && full.next == null) {
             return null;
         }
         Link next = grow(full);
@@ -135,7 +135,7 @@ final class ProposalRing {
      */
     private synchronized @Nullable Link grow(Link full) {
         if (full == newest) {
-            final int bytes = (int) Math.min(mostBytes, (long) FACTOR * full.ring.capacity());
+            final int bytes = (int) Math.min(maxBytes, (long) GROWTH_FACTOR * full.ring.capacity());
             final ByteBuffer larger = growth.poll(bytes + RingBufferDescriptor.TRAILER_LENGTH, allocator);
             if (larger == null) {
                 return null;

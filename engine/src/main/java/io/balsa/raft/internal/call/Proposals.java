@@ -69,7 +69,7 @@ public class Proposals<R> {
     private int[] pendingSlot = new int[1];
     private int mask;
     /** The queues of commands and reads have room for all slots below this one. */
-    private int queuedSlots;
+    private int queueCapacity;
     private long head;
     private long tail;
 
@@ -312,7 +312,7 @@ public class Proposals<R> {
      */
     private ControlledMessageHandler.Action onRecord(int type, MutableDirectBuffer buffer, int offset, int length) {
         final int slot = buffer.getInt(offset);
-        if (slot >= queuedSlots && !widenFor(slot)) {
+        if (slot >= queueCapacity && !widenFor(slot)) {
             refuse(type, slot, Outcome.Reason.OVERLOADED);
             return ControlledMessageHandler.Action.CONTINUE;
         }
@@ -324,7 +324,7 @@ public class Proposals<R> {
             return refuse(type, buffer, offset, length);
         }
         if (!core.takesCommands()) {
-            release(type, slot);
+            freeHeapCopy(type, slot);
             callers.rejected(slot, Outcome.Reason.NOT_LEADER, core.leaderHint());
             return ControlledMessageHandler.Action.CONTINUE;
         }
@@ -332,7 +332,7 @@ public class Proposals<R> {
         final int commandLength = type == LONG ? command.capacity() : length - COMMAND_OFFSET;
         final RaftLog.Room room = roomFor(commandLength, slot);
         if (room != RaftLog.Room.BUSY) {
-            release(type, slot);
+            freeHeapCopy(type, slot);
         }
         switch (room) {
             case BUSY -> {
@@ -353,7 +353,7 @@ public class Proposals<R> {
     }
 
     /** Frees the heap copy of a {@code LONG} command. The slot itself stays taken. */
-    private void release(int type, int slot) {
+    private void freeHeapCopy(int type, int slot) {
         if (type == LONG) {
             longCommands.remove(slot);
         }
@@ -374,7 +374,7 @@ public class Proposals<R> {
             return false;
         }
         mask = capacity - 1;
-        queuedSlots = capacity;
+        queueCapacity = capacity;
         return true;
     }
 
@@ -470,7 +470,7 @@ public class Proposals<R> {
 
     /** Refuses the command or read in {@code slot} without a leader hint, and frees the slot and any heap copy. */
     private void refuse(int type, int slot, Outcome.Reason reason) {
-        release(type, slot);
+        freeHeapCopy(type, slot);
         if (type == READ) {
             callers.notReadable(slot, reason, Outcome.Rejected.NO_LEADER);
         } else {
