@@ -19,6 +19,7 @@ import io.balsa.raft.spi.StorageException;
 public final class Checkpoints {
     /** Bounds the open transaction, and what a restart replays. */
     private static final long MAX_BYTES = 16 << 20;
+    /** The age of unsaved changes at which a checkpoint is due, however small they are. */
     private static final long MAX_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final long everyBytes;
@@ -87,6 +88,10 @@ public final class Checkpoints {
         return bytes > 0;
     }
 
+    /**
+     * Returns whether {@code everyBytes} were applied since the last checkpoint, the state was restored, or
+     * {@code poll} found changes {@code MAX_NS} old. A running force makes no difference.
+     */
     boolean isDue() {
         return bytes >= everyBytes || isOverdue;
     }
@@ -165,7 +170,8 @@ public final class Checkpoints {
 
     /**
      * Forces the newest checkpoint on the calling thread, unless the loop has already learned that it is durable.
-     * {@link #stop} must have returned true. It does not tell {@code onForced}.
+     * {@link #stop} must have returned true. It does not tell {@code onForced}. An {@code IOException} is thrown as a
+     * {@code StorageException}.
      */
     void forceLast() {
         if (isForcing || waiting != null) {

@@ -39,11 +39,11 @@ public final class Clocks implements Rows.Table {
     /** Each peer's last reading, extrapolated to the present by {@link #agreedMs}. */
     private final long[] shownMs = new long[Rows.MAX];
     /**
-     * The greatest lead of each peer's clock over this node's monotonic clock in the present election timeout;
-     * {@code previousMaxAheadMs} is that of the one before. The maximum filters out late readings, which make a clock look
-     * slow.
+     * The greatest lead of each peer's clock over this node's monotonic clock in the present window, which lasts about
+     * an election timeout. The maximum filters out late readings, which make a clock look slow.
      */
     private final long[] maxAheadMs = new long[Rows.MAX];
+    /** The {@code maxAheadMs} of the previous window, or {@code UNKNOWN} during a peer's first window. */
     private final long[] previousMaxAheadMs = new long[Rows.MAX];
     private final long[] windowStartNs = new long[Rows.MAX];
     /** Holds negated times, so that {@link RaftCore#reached} yields the least time that a majority has not passed. */
@@ -63,6 +63,7 @@ public final class Clocks implements Rows.Table {
         links.rows().register(this);
     }
 
+    /** Forgets the reading of the peer in {@code row}, whose clock is unknown until the next {@code onClock}. */
     @Override
     public void clear(int row) {
         isKnown[row] = false;
@@ -100,13 +101,20 @@ public final class Clocks implements Rows.Table {
         return leaderRow() < 0 ? Long.MAX_VALUE : sentNs + heartbeatNs;
     }
 
-    /** Returns the leader's row, or -1 once the leader is silent, so that a removed server stops sending. */
+    /**
+     * Returns the leader's row, or -1 unless a leader was heard within an election timeout. A removed server therefore
+     * stops sending.
+     */
     private int leaderRow() {
         final int leader = core.belonging().leaderHeard();
         return leader < 0 ? -1 : links.rowOf(leader);
     }
 
-    /** Records that the wall clock of the follower in {@code row} shows {@code millis}. */
+    /**
+     * Records that the wall clock of the follower in {@code row} shows {@code millis}. It also updates
+     * {@code maxAheadMs}, in a new window if the present one is an election timeout old. After an expired reading the
+     * peer begins with a first window again.
+     */
     void onClock(int row, long millis) {
         final long aheadMs = millis - nowNs() / NS_PER_MS;
         if (!isFresh(row) || nowNs() - windowStartNs[row] >= timeoutNs) {
@@ -121,9 +129,9 @@ public final class Clocks implements Rows.Table {
     }
 
     /**
-     * Returns the greatest time that the clocks of a majority have reached, or {@link #UNKNOWN}. A peer's clock is
-     * taken to go on after its reading, but not for long: the clock that measures this may jump. The call also expires
-     * old readings and refreshes {@code shownMs}.
+     * Returns the greatest time that the clocks of a majority have reached, or {@code UNKNOWN}. A peer's reading is
+     * extrapolated by its age, but by two heartbeat intervals at most, since the clock that measures the age may jump.
+     * The call also expires old readings and refreshes {@code shownMs}.
      */
     long agreedMs() {
         for (int row = 0; row < links.rows().count(); row++) {

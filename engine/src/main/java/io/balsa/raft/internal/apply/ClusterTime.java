@@ -52,7 +52,9 @@ public final class ClusterTime {
     private final UnsafeBuffer entry = new UnsafeBuffer(new byte[FieldRanges.ELAPSED_TIME_BYTES]);
     /** The last time written, or 0. Once entries hold elapsed times, it matters only that this is positive. */
     private long writtenMs;
+    /** The index of the last time entry that this node appended in {@code writtenTerm}, or 0. */
     private long writtenIndex;
+    /** The last term in which {@code tryAdoptLastTime} succeeded, even if no time entry was written in it. */
     private long writtenTerm;
     /** How far the agreed time was ahead of the monotonic clock at the last entry of this term. */
     private long writtenAheadMs = Clocks.UNKNOWN;
@@ -213,7 +215,8 @@ public final class ClusterTime {
 
     /**
      * Tells whether the agreed time has gained over an election timeout on the monotonic clock since the last entry, or
-     * is known while {@code writtenAheadMs} is unknown, as in a new term. It is false unless {@code countsElapsed} holds.
+     * is known while {@code writtenAheadMs} is unknown, as in a new term. It is false unless {@code countsElapsed}
+     * holds.
      */
     private boolean dateHasLeapt(long agreedMs) {
         return countsElapsed() && agreedMs != Clocks.UNKNOWN
@@ -257,6 +260,7 @@ public final class ClusterTime {
 
     /**
      * Sets {@code seenNs} to the present if the state machine has applied or restored anything since the last check.
+     * Does nothing while a call is away.
      */
     private void pollChanges() {
         if (!applier.isAway() && seenChanges != call.changes) {
@@ -266,8 +270,9 @@ public final class ClusterTime {
     }
 
     /**
-     * Returns whether this leader has applied all time entries of its predecessors. The first such call in a term takes
-     * over the state machine's time as {@code writtenMs}.
+     * Adopts the state machine's time as {@code writtenMs}, once in a term, and returns whether that has happened. It
+     * requires that no call is away and that an entry of this term is applied, and with it all time entries of earlier
+     * leaders. Elapsed time then counts from {@code seenNs}.
      */
     private boolean tryAdoptLastTime() {
         if (writtenTerm != core.currentTerm()) {
@@ -285,8 +290,9 @@ public final class ClusterTime {
     }
 
     /**
-     * Appends a time entry. Returns false if the log has no room now. A success advances {@code countedNs} and
-     * {@code writtenMs}, and clears {@code isOverdue}.
+     * Appends a time entry, in the elapsed form if {@code isMonotonic} holds and otherwise with {@code agreedMs} alone.
+     * Returns false if the log has no room now. A success updates {@code countedNs}, {@code writtenMs},
+     * {@code writtenIndex} and {@code writtenAheadMs}, and clears {@code isOverdue}.
      */
     private boolean write(long agreedMs) {
         if (log.roomFor(entry.capacity()) != RaftLog.Room.YES) {
@@ -306,14 +312,18 @@ public final class ClusterTime {
 
     /**
      * Returns whether the state machine is known to wait for a timer. That is false while the last time entry is
-     * unapplied, since that entry may fire the timer.
+     * unapplied, since that entry may fire the timer. It is also false while a call is away.
      */
     private boolean hasTimer() {
         return !applier.isAway() && call.wakeAt != Timed.NEVER
             && (writtenTerm != core.currentTerm() || writtenIndex <= applier.appliedIndex());
     }
 
-    /** Returns when {@link #poll} next has work if no input arrives, or {@code Long.MAX_VALUE} for never. */
+    /**
+     * Returns when {@link #poll} next has work if no input arrives, or {@code Long.MAX_VALUE} for never. A follower is
+     * due for its next clock reading. A leader is due only while {@code hasTimer} holds and the level allows time
+     * entries: for the timer or the next {@code review}, whichever comes first.
+     */
     long dueNs() {
         if (core.role() != Role.LEADER) {
             return clocks.readingDueNs();

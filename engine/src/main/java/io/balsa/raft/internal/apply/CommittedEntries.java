@@ -22,6 +22,7 @@ final class CommittedEntries {
     private final RaftLog.EntryConsumer copy = this::copy;
     private long firstIndex;
     private int count;
+    /** The cursor, as the current entry's distance from {@code firstIndex}. */
     private int at;
     private int bytes;
     /** The most entries that the next {@code read} asks the log for. */
@@ -99,6 +100,7 @@ final class CommittedEntries {
         return kind[at];
     }
 
+    /** Returns the buffer of all copied entries, in which the current one begins at {@code offset}. */
     DirectBuffer buffer() {
         return buffer;
     }

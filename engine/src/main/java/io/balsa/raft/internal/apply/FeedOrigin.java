@@ -57,6 +57,7 @@ public final class FeedOrigin {
         return membershipAt(configurations.committedIndex(core.commitIndex())).founding();
     }
 
+    /** Returns the membership in force at the log index {@code index}, committed or not. */
     private Membership membershipAt(long index) {
         return ((Members) configurations.at(index)).membership();
     }
@@ -69,7 +70,9 @@ public final class FeedOrigin {
     /**
      * Decides whether a position with this {@code id} belongs to this founding. It may start a linearizable read to
      * find out, and the caller asks again while the verdict is {@code UNDECIDED}. The id 0 and the cluster id always
-     * count as {@code OWN}.
+     * count as {@code OWN}. So does the committed founding's id, and once that exists every other id is
+     * {@code FOREIGN}. Before that, an id is {@code FOREIGN} if it cannot stem from this cluster id, or if the group
+     * still has no id after the read.
      */
     Verdict judge(long id) {
         if (id == 0 || id == clusterId || id == founding()) {
@@ -100,7 +103,10 @@ public final class FeedOrigin {
                 + Long.toHexString(clusterId) + ", as after a restore";
     }
 
-    /** Returns the index of the backup that this entry stands for in a restored group; -1 for any other entry. */
+    /**
+     * Returns the index that a backup had in its original group, if the entry at {@code index} is where this group was
+     * restored from that backup; otherwise -1. A restore raises the index by {@code Foundings.indexShift}.
+     */
     long backupIndexOf(long index) {
         final long shift = Foundings.indexShift(clusterId);
         // A restore writes its members at that index. Leaders go on to name their directories.
@@ -109,7 +115,10 @@ public final class FeedOrigin {
         return isRestorePoint ? index - shift : -1;
     }
 
-    /** Returns whether the position is {@code Position.after} the backup that this entry stands for. */
+    /**
+     * Returns whether {@code position} equals {@code Position.after(backupIndexOf(index))}, with cluster id and term 0.
+     * Its consumer has loaded the backup, and can continue after {@code index}.
+     */
     boolean isAfterBackup(Feed.Position position, long index) {
         return position.clusterId() == 0 && position.term() == 0 && position.index() == backupIndexOf(index);
     }

@@ -30,6 +30,10 @@ final class FeedRequest {
     /** The reason why the next entry cannot be delivered, or null. */
     String gone;
 
+    /**
+     * Creates a request for the entries after {@code from}. A negative {@code timeout} counts as 0, and a
+     * {@code maxBytes} below 1 throws an {@code IllegalArgumentException}.
+     */
     FeedRequest(Feed.Position from, int maxBytes, Duration timeout) {
         if (maxBytes < 1) {
             throw new IllegalArgumentException("maxBytes: at least 1, such as 1 << 20, not " + maxBytes);
@@ -47,8 +51,9 @@ final class FeedRequest {
     }
 
     /**
-     * Answers with what is gathered; {@code origin} becomes the {@code clusterId} of the batch's position. A consumer
-     * hears {@code Gone} only once it has all entries before that place.
+     * Completes {@code outcome} with a batch of the gathered entries, which may be empty. {@code origin} becomes the
+     * {@code clusterId} of the batch's position. The answer is {@code Gone} instead if {@code gone} is set and the
+     * request has not moved, so a consumer first gets all entries before the gap.
      */
     void finish(long origin) {
         final Feed<byte[]> answer = gone != null && !hasMoved() ? new Feed.Gone<>(gone)

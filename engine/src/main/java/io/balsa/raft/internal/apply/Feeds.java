@@ -41,7 +41,9 @@ public final class Feeds {
     private final Queue<FeedRequest> waiting = new ArrayDeque<>();
     private final SessionEntry sessionEntry = new SessionEntry();
     private final RaftLog.EntryConsumer copy = this::copy;
+    /** The request that {@code doWork} has taken out of {@code waiting} to serve it, or null. */
     private FeedRequest served;
+    /** How many bytes all requests together may still copy in this cycle. */
     private long bytesLeft;
     /** The last index that all waiting requests have been compared with, or -1. */
     private long seenIndex = -1;
@@ -61,7 +63,8 @@ public final class Feeds {
     /**
      * Requests the entries after the position {@code from}. Any thread may call this. The request waits up to
      * {@code timeout} for entries. {@code maxBytes} bounds the log entries that are read, each with an overhead, but
-     * the first may exceed it.
+     * the first may exceed it. A timeout gives a batch, which may be empty. The future fails if too many requests wait,
+     * if this member has stopped, or if it was removed and has nothing to deliver.
      */
     public CompletableFuture<Feed<byte[]>> ask(Feed.Position from, int maxBytes, Duration timeout) {
         final FeedRequest request = new FeedRequest(from, maxBytes, timeout);
@@ -97,7 +100,10 @@ public final class Feeds {
         return work;
     }
 
-    /** Moves new requests into {@code waiting}, and refuses those beyond its limit. Returns how many it handled. */
+    /**
+     * Moves new requests into {@code waiting} and starts their timeouts, or refuses them while it is full. Returns how
+     * many it handled, which is {@code maxWaiting} at most.
+     */
     private int take(long nowNs) {
         int taken = 0;
         for (FeedRequest request = asked.poll(); request != null; request = taken < maxWaiting ? asked.poll() : null) {
@@ -117,7 +123,8 @@ public final class Feeds {
      * Copies entries for {@code request}, and returns whether it has advanced or was answered. It is answered once it
      * is full, has moved and can go no further now, has timed out, or has a position that this log cannot continue. A
      * removed member refuses it instead of letting it wait. Nothing is copied while the founding's id is awaited, or
-     * while {@code mayRead} is false, as it is during a restore.
+     * while {@code mayRead} is false, as it is during a restore. A position after the backup from which this group was
+     * restored is first moved to the start of the log.
      */
     private boolean serve(FeedRequest request, boolean mayRead, long nowNs) {
         final long before = request.index;
@@ -152,7 +159,10 @@ public final class Feeds {
         return request.index > before || request.outcome.isDone();
     }
 
-    /** Returns why this log cannot go on from where the request is, or null. */
+    /**
+     * Returns why this log cannot continue from the request's position, or null. Either the next entry precedes the
+     * start of the log, or the position's term contradicts the applied entries. A term of 0 is not compared.
+     */
     private String obstacle(FeedRequest request) {
         if (request.index < log.firstIndex() - 1) {
             final long backupIndex = origin.backupIndexOf(log.firstIndex() - 1);

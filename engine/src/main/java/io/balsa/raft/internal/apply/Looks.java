@@ -68,7 +68,10 @@ public final class Looks {
         dropAbandoned();
     }
 
-    /** Queues {@code look}, or refuses it as overloaded if the queue is full or the wait would be too long. */
+    /**
+     * Queues {@code look}, or refuses it as overloaded if the queue is full or the wait would be too long. If no look
+     * waits or runs, it first lets {@code times} forget an outdated estimate.
+     */
     public void add(Look<?> look) {
         dropAbandoned();
         if (running == null && waiting.isEmpty()) {
@@ -106,7 +109,10 @@ public final class Looks {
         return !waiting.isEmpty() && turns.isLooksTurn(commandsWait);
     }
 
-    /** Returns when the pause of the waiting looks ends, or {@code Long.MAX_VALUE} if none is paused. */
+    /**
+     * Returns when the pause that {@code Turns} imposes after a slow look ends, or {@code Long.MAX_VALUE} if there is
+     * no pause or no look waits.
+     */
     public long dueNs() {
         return waiting.isEmpty() ? Long.MAX_VALUE : turns.dueNs();
     }
@@ -127,7 +133,10 @@ public final class Looks {
         return null;
     }
 
-    /** Records that the running look has returned after {@code tookNs}. */
+    /**
+     * Records that the running look has returned after {@code tookNs}. Commands are credited that time, and it enters
+     * the estimate of later waits.
+     */
     void finished(long tookNs) {
         running = null;
         endedNs = Math.max(nowNs, beganNs + tookNs); // the cycle is older than a look that kept the loop

@@ -45,8 +45,8 @@ public final class MarkedState {
     }
 
     /**
-     * Opens the state, and returns the mark of its last checkpoint if it has one. A mark of a term above
-     * {@code currentTerm} is refused too, since the directory is then an older copy.
+     * Opens the state, and returns the mark of its last checkpoint if it has one. It refuses the mark of another
+     * cluster, node or directory, and one of a term above {@code currentTerm}: the directory is then an older copy.
      *
      * @param currentTerm the term that is stored in the node's directory
      * @throws RaftException when the mark does not belong to this directory
@@ -92,8 +92,9 @@ public final class MarkedState {
     }
 
     /**
-     * Restores the sessions from {@code mark}, checks the state against it, and forces a new checkpoint. It first tells
-     * the state machine the mark's level.
+     * Restores the sessions from {@code mark}, and throws if the state's digest, time or date contradicts the mark. It
+     * first tells the state machine the mark's level. At the end it writes and forces a checkpoint on this thread,
+     * since the mark may not be durable yet.
      */
     private void resume(StateMark mark) throws IOException {
         final int level = mark.members().map(entry -> entry.membership().level()).orElse(Levels.FIRST);

@@ -13,6 +13,7 @@ import io.balsa.raft.spi.StateMachine;
  */
 final class StateDigests {
     private final StateMachine<?> machine;
+    /** The version of the state machine's hash function. Only digests of one version are comparable. */
     private final int version;
 
     StateDigests(StateMachine<?> machine) {

@@ -32,6 +32,7 @@ final class Stopwatch {
     private long deadlineNs;
     /** The last reading of the clock. */
     private long readNs;
+    /** How many calls {@code beginLap} allots to a lap. */
     private int lapCalls;
     private int callsLeft;
     /** The watcher's count of polls when the lap began. A different count ends the lap. */
@@ -49,7 +50,11 @@ final class Stopwatch {
         maxBatchNs = Math.max(budgetNs, limitNs);
     }
 
-    /** Starts the calls of one cycle, and sets their deadline. */
+    /**
+     * Starts the calls of one cycle, and sets their deadline. The batch gets {@code budgetNs}. If the previous one has
+     * left work, it gets {@code STRETCH} times the gap since then, clamped between {@code budgetNs} and
+     * {@code maxBatchNs}.
+     */
     void beginBatch() {
         final long lastEndNs = readNs;
         lapCalls = 1;
@@ -81,7 +86,10 @@ final class Stopwatch {
         return readNs;
     }
 
-    /** Counts a call. Returns the present time if that ends the lap, and otherwise the lap's start time. */
+    /**
+     * Counts a call. Returns the present time if that ends the lap, and otherwise the lap's start time. The end of a
+     * quick lap doubles {@code lapCalls} up to {@code MAX_CALLS} if there is a watcher; any other end resets it to 1.
+     */
     long afterCall() {
         if (--callsLeft == 0 || polls != loopOwner.polls()) {
             final long beganNs = readNs;
@@ -114,6 +122,7 @@ final class Stopwatch {
         return lapCalls > 1;
     }
 
+    /** Reads the clock and the watcher's count of polls, and starts a lap of {@code lapCalls} calls. */
     private void beginLap() {
         polls = loopOwner.polls();
         readNs = clock.getAsLong();

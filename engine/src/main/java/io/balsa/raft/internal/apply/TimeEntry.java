@@ -45,8 +45,8 @@ final class TimeEntry {
     }
 
     /**
-     * Tells {@code machine} the entry's time: directly for the absolute form, and otherwise through
-     * {@code ElapsedTime}.
+     * Applies the entry to {@code machine}. The absolute form calls only {@code onTime}. The elapsed form calls
+     * {@code onDate} and then {@code onTime}, with the values that {@code ElapsedTime} computes.
      */
     static void apply(Timed machine, long index, DirectBuffer entry, int offset, int length) {
         if (length == FieldRanges.ABSOLUTE_TIME_BYTES) {

@@ -25,7 +25,10 @@ public final class TimedCall<R> extends ApplyCall<R> {
         cacheTimes();
     }
 
-    /** Tells the state machine when the time begins or ceases to lag. */
+    /**
+     * Calls {@code Timed.onLag} if {@code lagsNow} differs from the last value, which is false at first. The time lags
+     * while a new timer could fire over an election timeout early.
+     */
     void tellLag(boolean lagsNow) {
         if (lags != lagsNow) {
             lags = lagsNow;
@@ -47,6 +50,10 @@ public final class TimedCall<R> extends ApplyCall<R> {
         }
     }
 
+    /**
+     * Reads {@code now}, {@code date} and {@code wakeAt} from the state machine, and increments {@code changes} even if
+     * they are the same as before.
+     */
     @Override
     void cacheTimes() {
         changes++;

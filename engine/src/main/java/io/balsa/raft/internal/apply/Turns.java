@@ -23,6 +23,7 @@ final class Turns {
     /** The pause that begins with the next cycle, or 0. It runs on the cycles' clock, which moves without calls. */
     private long nextPauseNs;
     private long pauseEndNs;
+    /** Whether the last look was slow enough for a pause, and that pause has yet to end. */
     private boolean mayPause;
     private boolean haveCommandsFollowed;
 
@@ -37,8 +38,8 @@ final class Turns {
     }
 
     /**
-     * Returns whether a look that waits may begin now. If {@code commandsWait}, only {@code owedNs} decides; otherwise
-     * only the pause does.
+     * Returns whether a waiting look may begin now. If {@code commandsWait}, it may once commands are owed no time,
+     * even during a pause. Otherwise it may unless {@code isPaused} holds.
      */
     boolean isLooksTurn(boolean commandsWait) {
         return commandsWait ? owedNs <= 0 : !isPaused();

@@ -17,6 +17,7 @@ public final class Backlog {
     private static final int MIN_WINDOW = 2;
     private static final int MAX_WINDOW = 1 << 30;
     private static final int LAPS_IN_ELECTION_TIMEOUT = 4;
+    /** The maximum by which {@code widenAtPace} grows the window for each newly applied entry. */
     private static final int GROWTH_FOR_ENTRY = 4;
 
     private final IntSupplier voters;
@@ -24,6 +25,7 @@ public final class Backlog {
     /** The minimum length of a lap, which is one interval of measuring the time per entry. */
     private final long lapNs;
     private long appliedIndex;
+    /** The applied index at the last {@code poll} that found all commits applied. */
     private long caughtUpIndex;
     private long lapStartIndex;
     private long lapStartNs;
@@ -38,6 +40,7 @@ public final class Backlog {
     private int members = 1;
     /** The maximum number of entries that this member may have in flight. */
     private int window = FIRST_WINDOW;
+    /** Whether {@code hasRoom} has returned false since {@code onCaughtUp} last grew the window. */
     private boolean wasFull;
     /** Whether the window has kept an entry back since the last {@link #poll}. */
     private boolean isHoldingBack;
@@ -76,8 +79,10 @@ public final class Backlog {
     }
 
     /**
-     * Widens a full window towards the member's share at this lap's pace. Under a steady load the state machine seldom
-     * catches up, and the window would stay as it is for two laps. A few quick entries widen it only a little.
+     * Widens a full {@code window} towards this member's share: the entries that this lap's pace applies in an election
+     * timeout, divided by the voters. It adds at most {@code GROWTH_FOR_ENTRY} for each entry applied since the last
+     * {@code poll}, and never shrinks the window. Under a steady load the state machine seldom catches up, and the
+     * window would otherwise stay as it is for two laps.
      */
     private void widenAtPace(long nowNs, long applied) {
         final long paceNs = Math.max(1, Math.ceilDiv(nowNs - lapStartNs, applied - lapStartIndex));
@@ -105,8 +110,9 @@ public final class Backlog {
     }
 
     /**
-     * Sets {@code entryNs} to the lower time per entry of the last two laps, and sizes {@code window} by it. One long
-     * call, or a pause of the process, says nothing about the other entries.
+     * Sets {@code entryNs} to the lower time per entry of the last two laps, since one long call or a pause of the
+     * process says nothing about other entries. {@code window} becomes the entries that fit in an election timeout,
+     * divided by the voters. After the first lap of a lag, {@code entryNs} is 0 and the window stays.
      */
     private void endLap(long lapEntryNs) {
         entryNs = Math.min(lastLapEntryNs, lapEntryNs);

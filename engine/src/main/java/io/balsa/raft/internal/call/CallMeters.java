@@ -38,6 +38,7 @@ public final class CallMeters {
         }
     }
 
+    /** Counts a committed command. */
     void committed() {
         committed++;
     }
@@ -47,6 +48,7 @@ public final class CallMeters {
         rejected.get(reason).incrementAndGet();
     }
 
+    /** Counts a command whose outcome is unknown. */
     void indeterminate() {
         indeterminate++;
     }
@@ -107,7 +109,10 @@ public final class CallMeters {
         readsRefused.incrementAndGet();
     }
 
-    /** Returns the current metrics, with {@code pending} as the number of outstanding calls. */
+    /**
+     * Returns the current metrics, with {@code pending} as the number of outstanding calls. The counts are totals, and
+     * are not reset.
+     */
     public RaftMetrics.Calls read(int pending) {
         final Map<Outcome.Reason, Long> reasons = new EnumMap<>(Outcome.Reason.class);
         rejected.forEach((reason, count) -> reasons.put(reason, count.get()));

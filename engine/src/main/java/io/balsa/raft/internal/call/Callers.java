@@ -7,7 +7,7 @@ import io.balsa.raft.internal.thread.NodeThread;
 import org.agrona.LangUtil;
 
 /**
- * Calls the completions of commands and reads. Each method that takes a slot counts the outcome, frees the slot and
+ * Calls the completions of commands and reads. Each method that is named after an outcome counts it, frees the slot and
  * calls its completion. Completions are the program's code: after {@link #isolate}, an exception from one affects
  * neither the node nor other callers. Only the loop thread calls a method, unless its comment says otherwise.
  *

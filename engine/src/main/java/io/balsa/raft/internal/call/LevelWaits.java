@@ -82,7 +82,10 @@ public final class LevelWaits {
         return new Wait(level);
     }
 
-    /** Returns {@link Upgrades#foundingTrouble}. Any thread may call it. */
+    /**
+     * Returns a message that names the founders for which a new hosted group waits, if there is one. Any thread may
+     * call it.
+     */
     public Optional<String> foundingTrouble() {
         return upgrades.foundingTrouble();
     }
@@ -125,7 +128,7 @@ public final class LevelWaits {
         return !waiting.isEmpty() || !asked.isEmpty();
     }
 
-    /** Takes nothing more, and answers all callers. */
+    /** Refuses the waiting questions and all later ones as {@code STOPPED}; {@code askWhetherRising} answers true. */
     public void stop() {
         asked.close();
         waiting.forEach(request -> request.refuse(Reason.STOPPED));
@@ -136,8 +139,11 @@ public final class LevelWaits {
         private final int needed;
         /** The latest read, or null. */
         private CompletableFuture<LookOutcome<Boolean>> read;
+        /** When {@code read} began. A failed read is repeated no sooner than {@code retryNs} after that. */
         private long readNs;
+        /** When this member, caught up and with a leader, first saw the group at level 1; or {@code NEVER}. */
         private long atFirstLevelNs = NEVER;
+        /** Since when a rise has seemed imminent, or {@code NEVER}. */
         private long aboutToRiseNs = NEVER;
 
         private Wait(int needed) {
@@ -169,9 +175,10 @@ public final class LevelWaits {
         }
 
         /**
-         * Returns the verdict at level 1, by how long the group has had a leader without rising. It is {@code OPEN}
-         * without a leader, which restarts that time, while this member lags, and while a rise is uncommitted or seems
-         * imminent.
+         * Returns the verdict at level 1: {@code MAY_RISE} until {@code Upgrades.riseNs} has passed since
+         * {@code atFirstLevelNs}, and then {@code STAYS}. It is {@code OPEN} instead without a leader, which restarts
+         * that time, while this member lags, and while a rise is uncommitted. A rise that seems imminent gives
+         * {@code OPEN} too, for {@code riseNs} at most.
          */
         private Verdict pollFirstLevel(Leadership known, long nowNs) {
             if (!known.hasLeader()) {
@@ -204,6 +211,7 @@ public final class LevelWaits {
          */
         boolean answer(Verdict shared, long nowNs);
 
+        /** Gives up on the question for {@code reason}. Its future completes normally, not exceptionally. */
         void refuse(Reason reason);
     }
 
@@ -233,6 +241,7 @@ public final class LevelWaits {
         private final Wait wait;
         private final long timeoutNs;
         private final boolean awaitsFounders;
+        /** When {@code answer} was first called, or {@code NEVER}. The timeout counts from it. */
         private long takenNs = NEVER;
 
         Request(Wait wait, long timeoutNs, boolean awaitsFounders) {

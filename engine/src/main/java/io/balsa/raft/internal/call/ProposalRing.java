@@ -37,7 +37,10 @@ final class ProposalRing {
             this.ring = ring;
         }
 
-        /** Claims a record and returns its offset; negative where this ring has no room or has been replaced. */
+        /**
+         * Claims a record and returns its offset in {@code ring}, where the caller must commit or abort it. The result
+         * is negative if this ring has no room, takes no record of this length, or has been replaced.
+         */
         int claim(int type, int length) {
             final int record = length <= ring.maxMsgLength() ? ring.tryClaim(type, length) : -1;
             // After the claim: the loop either sees the claim and waits for it, or its leaving is seen here.
@@ -173,6 +176,7 @@ final class ProposalRing {
         return link.firstPosition + link.ring.consumerPosition();
     }
 
+    /** Returns whether no ring of the chain holds an unread record, even one that is only claimed. */
     boolean isEmpty() {
         for (Link link = oldest; link != null; link = link.next) {
             if (link.ring.size() > 0) {

@@ -50,6 +50,7 @@ public class Proposals<R> {
     private static final int COMMAND = 1;
     private static final int READ = 2;
     private static final int LONG = 3;
+    /** The offset in a record of the time of a command's offer, or of a read's {@code maxAgeNs}. */
     private static final int OFFERED = 8;
     private static final int COMMAND_OFFSET = 16;
 
@@ -70,6 +71,7 @@ public class Proposals<R> {
     private int mask;
     /** The queues of commands and reads have room for all slots below this one. */
     private int queueCapacity;
+    /** The pending commands lie from {@code head} up to {@code tail}, both masked with {@code mask}. */
     private long head;
     private long tail;
 
@@ -77,6 +79,7 @@ public class Proposals<R> {
     private volatile boolean isRefusing;
     /** The ring buffer's producer position when {@link #refuseCommands} was called. */
     private volatile long refusedFrom;
+    /** The last result of {@code finishCommands}. While it is true, commands from the ring buffer are refused. */
     private boolean drained;
     private @Nullable BooleanSupplier admission;
     /** How long a new command would wait for those before it; 0 while the state machine keeps up. */
@@ -109,7 +112,8 @@ public class Proposals<R> {
     /**
      * Copies a command for the loop. Returns {@code ACCEPTED}, after which {@code completion} is called once; or
      * {@code OVERLOADED}, {@code TOO_LARGE} or {@code STOPPED}, after which it is never called. It may block while the
-     * ring buffer grows. A refusal counts in the metrics, except {@code STOPPED}.
+     * ring buffer grows. A refusal counts in the metrics, except {@code STOPPED}. It throws if the range lies outside
+     * {@code buffer}.
      */
     public int offer(DirectBuffer buffer, int offset, int length, Completion<R> completion) {
         Objects.requireNonNull(completion, "completion");
@@ -140,7 +144,8 @@ public class Proposals<R> {
 
     /**
      * Queues a read for the loop. Returns {@code ACCEPTED}, after which {@code completion} is called once; or
-     * {@code OVERLOADED} or {@code STOPPED}.
+     * {@code OVERLOADED} or {@code STOPPED}. It may block while the ring buffer grows. {@code OVERLOADED} counts in the
+     * metrics.
      */
     public int offerRead(Reading reading, ReadCompletion completion) {
         Objects.requireNonNull(completion, "completion");
@@ -151,7 +156,10 @@ public class Proposals<R> {
         return code;
     }
 
-    /** Refuses commands from now on. Those that were accepted go on, and so do reads. */
+    /**
+     * Makes {@code offer} refuse commands as {@code STOPPED} from now on. Accepted commands go on, and reads are still
+     * taken.
+     */
     public void refuseCommands() {
         refusedFrom = rings.producerPosition();
         isRefusing = true;
@@ -379,8 +387,8 @@ public class Proposals<R> {
     }
 
     /**
-     * Returns {@link #roomFor(int)}, and rejects the caller in {@code slot} if that throws. The ring buffer drops a
-     * record whose handling throws, so nobody could answer the caller later.
+     * Returns {@code roomFor(commandLength)}. If that throws, it rejects the caller in {@code slot} as {@code STOPPED}
+     * and rethrows. The ring buffer drops a record whose handling throws, so nobody could answer the caller later.
      */
     private RaftLog.@Nullable Room roomFor(int commandLength, int slot) {
         try {
