@@ -356,7 +356,7 @@ public final class AeronTransport implements Transport {
      * Registers a peer without opening its publications. Its address is {@code known} if its name is already resolved.
      */
     private Peer add(int id, Endpoint endpoint, Optional<InetSocketAddress> known, long nowNs) {
-        final Peer peer = new Peer(id, endpoint, known, names, this::route, aeron, counters, nowNs);
+        final Peer peer = new Peer(id, endpoint, known, names, this::onResolved, aeron, counters, nowNs);
         peers.put(id, peer);
         peersInOrder.add(peer);
         return peer;
@@ -367,7 +367,7 @@ public final class AeronTransport implements Transport {
      * also updates {@code shortestDatagram}, and warns once if the peer may be unable to reach this node. A test's
      * faults learn the address too.
      */
-    private BufferPlan route(int id, InetSocketAddress address) {
+    private BufferPlan onResolved(int id, InetSocketAddress address) {
         config.faults().ifPresent(rates -> rates.locate(id, List.of(address, Endpoints.forSnapshots(address))));
         if (!warnedUnreachable) {
             final Optional<String> unreachable = OwnAddress.warning(config.bind(), bound, List.of(address))
@@ -451,8 +451,8 @@ public final class AeronTransport implements Transport {
         boolean open = false;
         while (!open) {
             aeron.invoke(false);
-            open = isBound(config.bind(), control) && isBound(config.bind(), append)
-                && isBound(Endpoints.forSnapshots(config.bind()), snapshot);
+            open = pollBinding(config.bind(), control) && pollBinding(config.bind(), append)
+                && pollBinding(Endpoints.forSnapshots(config.bind()), snapshot);
             try {
                 for (Peer peer : peersInOrder) {
                     peer.open(clock.nanoTime());
@@ -469,7 +469,7 @@ public final class AeronTransport implements Transport {
     }
 
     /** Polls for the subscription of {@code inbound} and returns whether it exists. Throws if binding has failed. */
-    private boolean isBound(Endpoint port, Inbound inbound) {
+    private boolean pollBinding(Endpoint port, Inbound inbound) {
         try {
             return inbound.open(aeron.client());
         } catch (RegistrationException e) {

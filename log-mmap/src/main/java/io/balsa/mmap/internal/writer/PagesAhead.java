@@ -24,8 +24,8 @@ final class PagesAhead {
     static final int RARE_CHECK_FORCES = 1024;
 
     /** The largest folio with pages of 4 KiB. The kernel drops only folios that lie wholly within a range. */
-    private static final int LARGEST_FOLIO = 2 << 20;
-    private static final int LARGEST_PAGE = 64 << 10;
+    private static final int MAX_FOLIO_BYTES = 2 << 20;
+    private static final int MAX_PAGE_BYTES = 64 << 10;
 
     private final Disk disk;
     private final IntSupplier zerosEnd;
@@ -66,7 +66,7 @@ final class PagesAhead {
     void check(long mapping, int lastWord, int storedTo) {
         // The library clears 8 bytes behind a record.
         final int ownEnd = Math.max(storedTo + Long.BYTES, zerosEnd.getAsInt());
-        final int probe = BitUtil.align(ownEnd, LARGEST_PAGE);
+        final int probe = BitUtil.align(ownEnd, MAX_PAGE_BYTES);
         if (disk.isCacheHidden()) {
             forcesLeft = RARE_CHECK_FORCES;
             if (ownEnd == storedTo + Long.BYTES) {
@@ -91,7 +91,7 @@ final class PagesAhead {
      * Drops the cache from the last record's folio to the file's end, and reloads the pages that the log itself needs.
      */
     private void drop(long mapping, int lastWord, int storedTo, int ownEnd) {
-        final int from = Math.max(SegmentSpace.BEGIN, storedTo / LARGEST_FOLIO * LARGEST_FOLIO);
+        final int from = Math.max(SegmentSpace.BEGIN, storedTo / MAX_FOLIO_BYTES * MAX_FOLIO_BYTES);
         disk.dropPages(file, mapping, from, mapped.capacity());
         // The writer's own read of a missing page could start the read-ahead again.
         disk.loadPages(mapping, lastWord, ownEnd);

@@ -38,7 +38,7 @@ import io.balsa.raft.spi.Threads;
 public final class SegmentPreparer implements Runnable {
     private static final System.Logger LOGGER = GuardedLogger.of(SegmentPreparer.class);
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long LAST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** The interval between checks of the free space while files are kept for reuse. */
     private static final long SPACE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -65,7 +65,7 @@ public final class SegmentPreparer implements Runnable {
     /** The blocker on which the thread parks between steps, so that a thread dump shows what it waits for. */
     private Object awaited = this;
     private long retryNanos = FIRST_RETRY_NANOS;
-    private volatile Runnable wakeWaiter = () -> {};
+    private volatile Runnable readyCallback = () -> {};
     /** The number of the segment that the writer needs next. */
     private volatile int wanted;
     /** The number of the last segment whose file is ready. Reused files can take it beyond {@code wanted}. */
@@ -81,7 +81,7 @@ public final class SegmentPreparer implements Runnable {
     private int completeBefore;
     private long givenBack;
     /** Whether the last step of {@code tidy} failed, whatever its kind. */
-    private boolean removalFailed;
+    private boolean tidyFailed;
     private volatile boolean stopped;
 
     public SegmentPreparer(Path runDirectory, int segmentBytes, Recovered recovered, SpareSpace disk, ZeroedAhead zeros,
@@ -133,7 +133,7 @@ public final class SegmentPreparer implements Runnable {
 
     /** Sets the callback that runs when a segment becomes ready. */
     public void setReadyCallback(Runnable wake) {
-        wakeWaiter = wake;
+        readyCallback = wake;
     }
 
     /**
@@ -226,16 +226,16 @@ public final class SegmentPreparer implements Runnable {
             return ENDED;
         }
         final long nowNanos = System.nanoTime();
-        final boolean isLookDue = watch.isDue(nowNanos);
+        final boolean isCheckDue = watch.isDue(nowNanos);
         final long untilCheck = watch.checkWhenDue(nowNanos);
-        if ((isLookDue || isNextLost) && !watch.isLost()) {
-            lookAtKeptSpace();
+        if ((isCheckDue || isNextLost) && !watch.isLost()) {
+            checkReservedFiles();
         }
         if (watch.isLost()) {
             return ENDED;
         }
         final int segment = wanted;
-        final boolean failed = prepared < segment && !givesFrontBackFirst() && !tryPrepare(segment);
+        final boolean failed = prepared < segment && !mustFreeFrontFirst() && !tryPrepare(segment);
         final boolean spent = !disk.renew();
         // Space is freed one step at a time, so that a newly wanted segment comes first. This runs on a full disk too.
         final boolean tidied = !directories.failed() && tidy();
@@ -247,13 +247,13 @@ public final class SegmentPreparer implements Runnable {
         if (tidied) {
             return 0;
         }
-        if (failed || spent || removalFailed) {
+        if (failed || spent || tidyFailed) {
             final long restNanos = retryNanos;
-            retryNanos = Math.min(2 * retryNanos, LAST_RETRY_NANOS);
+            retryNanos = Math.min(2 * retryNanos, MAX_RETRY_NANOS);
             return restNanos;
         }
         retryNanos = FIRST_RETRY_NANOS;
-        return prepared < wanted ? 0 : idleNanos(untilCheck, untilForce);
+        return prepared < wanted ? 0 : planIdlePause(untilCheck, untilForce);
     }
 
     /**
@@ -261,7 +261,7 @@ public final class SegmentPreparer implements Runnable {
      * prepared files from a lost one on. If {@code isNextLost} is set, it clears that flag and wakes the writer. An
      * error ends the check silently.
      */
-    private void lookAtKeptSpace() {
+    private void checkReservedFiles() {
         try {
             for (int segment = wanted; segment <= prepared; segment++) {
                 if (isLost(segment) && watch.checkFiles()) {
@@ -270,7 +270,7 @@ public final class SegmentPreparer implements Runnable {
             }
             if (isNextLost) {
                 isNextLost = false;
-                wakeWaiter.run();
+                readyCallback.run();
             }
             if (!watch.isLost()) {
                 disk.replaceIfLost();
@@ -305,7 +305,7 @@ public final class SegmentPreparer implements Runnable {
      * pooled log without a force due pauses for {@code POOLED_IDLE_NANOS}, regardless of {@code untilCheck}. In the
      * other cases this also sets {@code awaited}.
      */
-    private long idleNanos(long untilCheck, long untilForce) {
+    private long planIdlePause(long untilCheck, long untilForce) {
         if (task != null && untilForce == LogLength.NOTHING_DUE) {
             return POOLED_IDLE_NANOS;
         }
@@ -332,18 +332,18 @@ public final class SegmentPreparer implements Runnable {
             refused = true;
             return false;
         }
-        standReady(segment);
+        publishReady(segment);
         return true;
     }
 
-    /** Publishes {@code segment} as ready, clears {@code refused}, and runs {@code wakeWaiter}. */
-    private void standReady(int segment) {
+    /** Publishes {@code segment} as ready, clears {@code refused}, and runs {@code readyCallback}. */
+    private void publishReady(int segment) {
         if (refused) {
             LOGGER.log(System.Logger.Level.INFO, "there is space for the log again in " + runDirectory);
         }
         prepared = segment;
         refused = false;
-        wakeWaiter.run();
+        readyCallback.run();
     }
 
     /**
@@ -411,7 +411,7 @@ public final class SegmentPreparer implements Runnable {
                     remove(segment, oldest.get().getValue());
                 }
             } else if (completeBefore < wanted - 1) {
-                cutOff(completeBefore);
+                truncateUnusedEnd(completeBefore);
                 completeBefore++;
             } else if (isFrontDue(place)) {
                 final int segment = IndexMap.segment(place);
@@ -419,16 +419,16 @@ public final class SegmentPreparer implements Runnable {
             } else if (prepared > wanted && reuse.isSpaceShort()) {
                 dropLastReady();
             } else {
-                removalFailed = false;
+                tidyFailed = false;
                 return false;
             }
-            removalFailed = false;
+            tidyFailed = false;
             return true;
         } catch (IOException | RuntimeException | Error e) {
-            if (!removalFailed) {
+            if (!tidyFailed) {
                 warn("the space of compacted entries cannot be freed; it will be tried again", e);
             }
-            removalFailed = true;
+            tidyFailed = true;
             return false;
         }
     }
@@ -443,10 +443,10 @@ public final class SegmentPreparer implements Runnable {
      * Returns whether a compacted front that was kept for its file's reuse must be freed before the next allocation,
      * which could take the log beyond its budget.
      */
-    private boolean givesFrontBackFirst() {
+    private boolean mustFreeFrontFirst() {
         final long place = needed;
         try {
-            return !removalFailed && reuse.appliesTo(IndexMap.segment(place))
+            return !tidyFailed && reuse.appliesTo(IndexMap.segment(place))
                 && segments.oldestBefore(IndexMap.segment(place)).isEmpty() && isFrontDue(place);
         } catch (IOException | RuntimeException | Error e) {
             return false; // tidy() meets the same error, and logs it
@@ -473,13 +473,13 @@ public final class SegmentPreparer implements Runnable {
     private void reuse(int segment, Path file) throws IOException {
         final int next = prepared + 1;
         final Path renamed = SegmentFiles.preparedFile(runDirectory, next);
-        cutOff(segment);
+        truncateUnusedEnd(segment);
         disk.rename(file, renamed);
         directories.force(runDirectory);
         segments.remove(segment);
         try {
             if (reuse.prepare(renamed, next)) {
-                standReady(next);
+                publishReady(next);
             }
         } catch (IOException e) {
             warn("a freed segment cannot be used again, so it is deleted", e);
@@ -528,7 +528,7 @@ public final class SegmentPreparer implements Runnable {
     }
 
     /** Truncates the file of the full {@code segment} to its used length, if the file still exists. */
-    private void cutOff(int segment) throws IOException {
+    private void truncateUnusedEnd(int segment) throws IOException {
         final Path file = SegmentFiles.segmentFile(runDirectory, segment);
         if (Files.exists(file)) {
             try (FileChannel channel = disk.open(file, StandardOpenOption.WRITE)) {

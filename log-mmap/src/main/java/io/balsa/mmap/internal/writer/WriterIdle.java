@@ -25,7 +25,7 @@ public final class WriterIdle {
     /** Tells the idle strategy, if there is one, that a batch was written, which resets its backoff. */
     void worked() {
         if (strategy.isPresent()) {
-            idleBy(strategy.get(), 1);
+            runStrategy(strategy.get(), 1);
         }
     }
 
@@ -37,7 +37,7 @@ public final class WriterIdle {
      */
     void idle(long seen) {
         if (strategy.isPresent()) {
-            idleBy(strategy.get(), 0);
+            runStrategy(strategy.get(), 0);
             return;
         }
         progress.markParked();
@@ -54,7 +54,7 @@ public final class WriterIdle {
      * Runs {@code chosen} once with the work count {@code work}. A {@code RaftException} from it fails the log and is
      * not rethrown.
      */
-    private void idleBy(IdleStrategy chosen, int work) {
+    private void runStrategy(IdleStrategy chosen, int work) {
         try {
             chosen.idle(work);
         } catch (RaftException e) { // which names the strategy, where the log would blame the disk

@@ -32,10 +32,10 @@ public final class ZeroedAhead implements AutoCloseable {
     private static final int STEP = 256 << 10;
     private static final int AHEAD = 16 * STEP;
     /** The minimum size of a segment that gets zeros. Smaller ones fill before zeros could help. */
-    private static final int SMALLEST_SEGMENT = 4 * AHEAD;
+    private static final int MIN_SEGMENT_BYTES = 4 * AHEAD;
     /** The gap between records and new zeros. It exceeds what Chronicle writes after a record or before the first. */
     private static final int MARGIN = 64 << 10;
-    private static final double FASTEST_BYTES_A_NANO = (8 << 20) / 1e9;
+    private static final double MAX_BYTES_PER_NANO = (8 << 20) / 1e9;
     private static final int NOTHING = Integer.MAX_VALUE;
     private static final int SPINS = 1_000;
     private static final long PARK_NS = 50_000;
@@ -48,7 +48,7 @@ public final class ZeroedAhead implements AutoCloseable {
         /** The offset of the page that the preparer is zeroing now, or {@link #NOTHING}. */
         private volatile int zeroing = NOTHING;
         /** The value of {@code reached} at which the preparer wants to be woken for its next step. */
-        private volatile int goOnAt;
+        private volatile int nextStepAt;
         /** The offset at which the zeros of the latest step end. The preparer sets it before it writes them. */
         private volatile int stepEnd;
         private int zeroedTo;
@@ -90,7 +90,7 @@ public final class ZeroedAhead implements AutoCloseable {
         this.progress = progress;
         this.clock = clock;
         this.segmentBytes = segmentBytes;
-        end = inPlace && segmentBytes >= SMALLEST_SEGMENT ? segmentBytes - MARGIN : 0;
+        end = inPlace && segmentBytes >= MIN_SEGMENT_BYTES ? segmentBytes - MARGIN : 0;
     }
 
     /** Sets the callback that wakes the preparer when a {@link #step} is due. */
@@ -124,8 +124,8 @@ public final class ZeroedAhead implements AutoCloseable {
                 LockSupport.parkNanos(this, PARK_NS);
             }
         }
-        final int goOnAt = segment.goOnAt;
-        if (before < goOnAt && position >= goOnAt) { // once: it may be resting
+        final int nextStepAt = segment.nextStepAt;
+        if (before < nextStepAt && position >= nextStepAt) { // once: it may be resting
             wakePreparer.run();
         }
     }
@@ -150,7 +150,8 @@ public final class ZeroedAhead implements AutoCloseable {
      */
     boolean isDue() {
         final Segment segment = inUse;
-        return segment != null && segment.zeroedTo < end && segment.reached >= segment.goOnAt && !progress.poisoned();
+        return segment != null && segment.zeroedTo < end && segment.reached >= segment.nextStepAt
+            && !progress.poisoned();
     }
 
     /** Closes the file of a segment that was left, so that it can be deleted or reused. */
@@ -186,8 +187,8 @@ public final class ZeroedAhead implements AutoCloseable {
             if (opened != segment) {
                 close(); // in any case: the file that was left may be deleted, and its space wanted
             }
-            if (growsFast(segment, startNs)) {
-                segment.goOnAt = segment.seen + AHEAD;
+            if (detectFastGrowth(segment, startNs)) {
+                segment.nextStepAt = segment.seen + AHEAD;
                 return 0;
             }
             if (opened != segment) {
@@ -213,7 +214,7 @@ public final class ZeroedAhead implements AutoCloseable {
      * Returns whether the log has grown by over 8 MiB a second since the last measurement, and begins a new one. Growth
      * of less than {@link #STEP} returns false and is left for the next call.
      */
-    private static boolean growsFast(Segment segment, long nowNs) {
+    private static boolean detectFastGrowth(Segment segment, long nowNs) {
         final int grown = segment.reached - segment.seen;
         if (grown < STEP) {
             return false;
@@ -221,7 +222,7 @@ public final class ZeroedAhead implements AutoCloseable {
         final long lastedNs = nowNs - segment.seenNs;
         segment.seen += grown;
         segment.seenNs = nowNs;
-        return grown > FASTEST_BYTES_A_NANO * lastedNs;
+        return grown > MAX_BYTES_PER_NANO * lastedNs;
     }
 
     /**
@@ -251,7 +252,7 @@ public final class ZeroedAhead implements AutoCloseable {
         // If the records have caught up, the zeros skip far enough ahead not to be caught again at once.
         final int next = at < to ? BitUtil.align(segment.reached + AHEAD / 2, PAGE) : at;
         segment.zeroedTo = Math.min(Math.max(next, segment.zeroedTo), end);
-        segment.goOnAt = segment.zeroedTo - AHEAD + STEP;
+        segment.nextStepAt = segment.zeroedTo - AHEAD + STEP;
         writtenFrom = from;
         writtenTo = at;
         return at > from;
