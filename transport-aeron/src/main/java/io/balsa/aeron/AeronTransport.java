@@ -71,6 +71,7 @@ public final class AeronTransport implements Transport {
     private final Inbound snapshot;
     private final Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
     private final List<Peer> peersInOrder = new ArrayList<>();
+    /** The ids of the peers that {@code forget} has removed and {@code locate} has not added again. */
     private final IntHashSet forgotten = new IntHashSet();
     /** The smallest MTU that the control stream has had to any peer, in bytes. It never rises. */
     private int shortestDatagram;
@@ -84,12 +85,17 @@ public final class AeronTransport implements Transport {
     private boolean lacksPublication = true;
     /** Whether some snapshot publication is open or requested, so that {@link #doWork()} checks it for idleness. */
     private boolean sendsSnapshots;
+    /** Whether the last {@code resizeTermBuffers} left a resize unfinished, which shortens the loop's sleep. */
     private boolean isResizing;
     private long nextIdleCheckNs;
     private long nextPeerCheckNs;
     private boolean closed;
     private final Optional<Bell> bell = Optional.of(new LoopBell());
 
+    /**
+     * Resolves the addresses, launches the driver, adds the configured peers, and blocks in {@code awaitOpen}. It warns
+     * if the bound address may be unreachable or exposed, and throws if the name to bind is unknown.
+     */
     private AeronTransport(AeronConfig config, AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
         this.config = config;
         this.names = names;
@@ -148,7 +154,8 @@ public final class AeronTransport implements Transport {
      * whose name is unknown now is looked up again later. Peers need not be there. The caller becomes the transport's
      * thread, or hands it over safely.
      *
-     * @throws TransportException when a port is in use, the buffers find no room, or the JVM lacks a flag
+     * @throws TransportException when a port is in use, the buffers find no room, the JVM lacks a flag, the name to
+     *     bind is unknown, the version of Aeron or Agrona is unsupported, or the driver does not start
      */
     public static AeronTransport open(AeronConfig config) {
         return open(config, InetAddress::getByName, EmbeddedAeron.Tuning.NONE);
@@ -159,6 +166,10 @@ public final class AeronTransport implements Transport {
         return open(config, InetAddress::getByName, EmbeddedAeron.Tuning.named(name));
     }
 
+    /**
+     * Checks the versions of Aeron and Agrona and the JVM's flags, and opens a transport that resolves host names
+     * through {@code names}.
+     */
     static AeronTransport open(AeronConfig config, AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
         LibraryVersions.require();
         requireAccessToMemory();
@@ -167,7 +178,8 @@ public final class AeronTransport implements Transport {
 
     /**
      * Returns one line for an operator with the buffers' profile, sizes and directory, and a warning if that directory
-     * is a poor choice. It also names the JVM flag that UDP offload lacks, if the offload is wanted.
+     * is a poor choice. It also names the JVM flag that UDP offload lacks, if the offload is wanted and the cluster
+     * is not confined to loopback addresses.
      */
     public String description() {
         return description;
@@ -223,7 +235,10 @@ public final class AeronTransport implements Transport {
         return outcome;
     }
 
-    /** Returns {@code NOT_CONNECTED} for a forgotten peer, and throws for a node that never was a peer. */
+    /**
+     * Counts a refused frame and returns {@code NOT_CONNECTED} if {@code stranger} is a forgotten peer. For a node that
+     * never was a peer, it throws an {@code IllegalArgumentException}.
+     */
     private int refuse(int stranger) {
         if (!forgotten.contains(stranger)) {
             throw new IllegalArgumentException("node " + stranger + " is not a peer of this one");
@@ -311,6 +326,8 @@ public final class AeronTransport implements Transport {
      * operator is told, and they are tried again every second.
      *
      * @param address {@code host:port}, or {@code [address]:port} for IPv6; the next port is the peer's as well
+     * @return always true, whether the peer was added, moved or already at that address
+     * @throws IllegalArgumentException when the address is invalid, or {@code peer} is out of range or this node
      */
     @Override
     public boolean locate(int peer, String address) {
@@ -327,7 +344,10 @@ public final class AeronTransport implements Transport {
         return true;
     }
 
-    /** Releases the peer's buffers. Offers to it return {@code NOT_CONNECTED} until {@link #locate} adds it again. */
+    /**
+     * Releases the peer's buffers. Offers to it return {@code NOT_CONNECTED} until {@link #locate} adds it again. It
+     * ignores an unknown peer.
+     */
     @Override
     public void forget(int peer) {
         final Peer former = peers.remove(peer);
@@ -381,7 +401,10 @@ public final class AeronTransport implements Transport {
         return fitted;
     }
 
-    /** Logs the driver's pending warnings, and checks each peer's address and connection. */
+    /**
+     * Logs the driver's pending warnings, and checks each peer's address and connection. It sets
+     * {@code lacksPublication} if a peer's publication is missing.
+     */
     private void checkPeers(long nowNs) {
         aeron.logWarnings(nowNs);
         for (int i = 0; i < peersInOrder.size(); i++) {
@@ -393,7 +416,8 @@ public final class AeronTransport implements Transport {
 
     /**
      * Takes one non-blocking step towards each missing publication, and returns the work count. A refusal by the driver
-     * is recorded as an error, and not thrown.
+     * is recorded as an error, and not thrown. It updates {@code lacksPublication}, and calls {@code aeron.onMade()}
+     * for each peer whose publications have become complete.
      */
     private int openMissingPublications(long nowNs) {
         int work = 0;

@@ -41,14 +41,14 @@ final class PagesAhead {
         this.zerosEnd = zerosEnd;
     }
 
-    /** Goes over to another segment. */
+    /** Switches to the file {@code segment}, and clears {@code wasRead}. The count of forces carries over. */
     void begin(Path segment, MappedByteBuffer segmentMapped) {
         file = segment;
         mapped = segmentMapped;
         wasRead = false;
     }
 
-    /** Counts a force, and returns whether a {@link #check} is due. */
+    /** Counts a force, and returns whether a {@link #check} is due. It stays due until that check has run. */
     boolean countForce() {
         return --forcesLeft <= 0;
     }
@@ -60,8 +60,8 @@ final class PagesAhead {
      * number of forces until the next.
      *
      * @param mapping  the address of the appender's mapping
-     * @param lastWord where the last record begins
-     * @param storedTo where it ends
+     * @param lastWord the file offset of the last record's length word
+     * @param storedTo the file offset at which that record ends
      */
     void check(long mapping, int lastWord, int storedTo) {
         // The library clears 8 bytes behind a record.
@@ -88,7 +88,9 @@ final class PagesAhead {
     }
 
     /**
-     * Drops the cache from the last record's folio to the file's end, and reloads the pages that the log itself needs.
+     * Drops the cache from the last multiple of {@code MAX_FOLIO_BYTES} at or before {@code storedTo} to the file's
+     * end, sparing the header. It then reloads the pages from {@code lastWord} to {@code ownEnd}, the offset at which
+     * the log's own records and zeros end.
      */
     private void drop(long mapping, int lastWord, int storedTo, int ownEnd) {
         final int from = Math.max(SegmentSpace.BEGIN, storedTo / MAX_FOLIO_BYTES * MAX_FOLIO_BYTES);
@@ -99,6 +101,7 @@ final class PagesAhead {
 
     /**
      * Returns whether the page at the offset {@code page} is cached although the log's own zeros have not reached it.
+     * It returns false for an offset beyond the mapping.
      */
     private boolean isForeign(int page) {
         // zerosEnd is read last, since the preparer may reach the page meanwhile.

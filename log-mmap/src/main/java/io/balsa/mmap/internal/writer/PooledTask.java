@@ -51,6 +51,10 @@ public final class PooledTask {
         end.join();
     }
 
+    /**
+     * Runs the work, and repeats it on the same thread as long as a {@code wake} came during the last run. The task
+     * then becomes idle. Work that has ended never becomes idle, so it is never scheduled again.
+     */
     private void run() {
         do {
             state.set(RUNNING);

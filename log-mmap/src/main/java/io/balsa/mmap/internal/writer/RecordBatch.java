@@ -20,9 +20,11 @@ final class RecordBatch {
 
     private final Journal journal;
     private final ActiveSegment active;
+    /** The initial staging buffer, to which {@code shrink} returns. */
     private final ByteBuffer first;
     private ByteBuffer staged;
     private volatile int grownBytes;
+    /** Whether {@code add} may enlarge the buffer. It is false at the full size, and after a failed allocation. */
     private boolean mayGrow;
 
     // The first byte of staged belongs at the file offset stagedFrom.
@@ -41,14 +43,16 @@ final class RecordBatch {
         this.mayGrow = startsSmall;
     }
 
+    /** Returns a zeroed, little-endian direct buffer, reusing one of {@code SpareBuffers} if possible. */
     private static ByteBuffer allocate(int bytes) {
         return SpareBuffers.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /**
-     * Begins a segment with a record, which is written at once.
+     * Writes a new segment's first record at once through {@code journal}, without forcing it. Later records are staged
+     * to follow it.
      *
-     * @return where in the segment's file the record lies
+     * @return the file offset of the record's first byte, after its length word
      */
     int begin(UnsafeBuffer buffer, int length) throws IOException {
         final int payload = journal.begin(buffer, length);
@@ -58,11 +62,11 @@ final class RecordBatch {
     }
 
     /**
-     * Stages a record, and first writes out the buffer if the record does not fit. It forces nothing. A record that
-     * exceeds the whole buffer is written at once.
+     * Stages a record, and forces nothing. If the record does not fit, the buffer first grows if it may, and is written
+     * out if that is not enough. A record that exceeds the whole buffer is written at once.
      *
      * @param bytes holds the record; its position and limit are changed
-     * @return the record's offset in the segment's file
+     * @return the file offset of the record's first byte, after its length word
      */
     int add(ByteBuffer bytes, int offset, int length) throws IOException {
         final int footprint = SegmentSpace.footprint(length);
@@ -90,8 +94,9 @@ final class RecordBatch {
     }
 
     /**
-     * Enlarges the staging buffer to {@code bytes}. If direct memory is used up, it goes on with a heap buffer or the
-     * old buffer, because accepted records must be written.
+     * Enlarges the staging buffer to {@code bytes}. A lack of direct memory only ends the growth, because accepted
+     * records must be written: a {@code SegmentByMapping} then gets a heap buffer of {@code active.stepBytes()}, and
+     * any other writer keeps the old buffer.
      */
     private void grow(int bytes) {
         try {
@@ -124,7 +129,10 @@ final class RecordBatch {
         return grownBytes;
     }
 
-    /** Switches back to the initial staging buffer. It must be called between batches. */
+    /**
+     * Releases a grown staging buffer, if there is one, and switches back to the initial buffer, which may grow again.
+     * It must be called between batches.
+     */
     void shrink() {
         if (grownBytes > 0) {
             moveTo(first.clear());
@@ -132,6 +140,7 @@ final class RecordBatch {
         }
     }
 
+    /** Writes the staged bytes to the segment without forcing them, and empties the buffer. */
     private void writeStaged() throws IOException {
         active.write(staged.flip(), stagedFrom);
         advance();

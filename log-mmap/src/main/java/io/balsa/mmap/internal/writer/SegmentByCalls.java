@@ -39,6 +39,10 @@ final class SegmentByCalls implements ActiveSegment {
         return STEP_BYTES;
     }
 
+    /**
+     * Closes the previous segment, opens {@code file}, and forces it with its metadata. It ignores {@code payload} and
+     * {@code end}.
+     */
     @Override
     public void begin(Path file, int payload, int end) throws IOException {
         close();
@@ -49,6 +53,10 @@ final class SegmentByCalls implements ActiveSegment {
         disk.force(channel, true);
     }
 
+    /**
+     * Writes all of {@code bytes} at the file offset {@code position}, without forcing them. It calls {@code reach}
+     * first.
+     */
     @Override
     public void write(ByteBuffer bytes, int position) throws IOException {
         reach(position + bytes.remaining());
@@ -61,7 +69,8 @@ final class SegmentByCalls implements ActiveSegment {
 
     /**
      * Writes through {@code forced}, which needs no separate force. If that is null, or earlier writes are unforced, it
-     * writes through {@code channel} and forces the file. With nothing to make durable, it forces nothing.
+     * writes through {@code channel} and forces the file. With nothing to make durable, it forces nothing. Either way
+     * it calls {@code reach} first.
      */
     @Override
     public void writeAndForce(ByteBuffer bytes, int position) throws IOException {
@@ -81,13 +90,15 @@ final class SegmentByCalls implements ActiveSegment {
     }
 
     /**
-     * Prepares a write up to the offset {@code end}: keeps the preparer's zeros away, and clears stale bytes after it.
+     * Prepares a write that ends at the offset {@code end}. It announces the write to {@code zeros}, which may wait for
+     * the preparer. In a reused file it also zeroes the stale pages that hold the 8 bytes at {@code end}.
      */
     private void reach(int end) throws IOException {
         zeros.reach(end);
         stale.blankBehind(end);
     }
 
+    /** Closes both channels without forcing them. A later {@code begin} may open another segment. */
     @Override
     public void close() throws IOException {
         if (channel != null) {

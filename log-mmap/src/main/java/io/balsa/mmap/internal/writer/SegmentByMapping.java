@@ -36,9 +36,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class SegmentByMapping implements ActiveSegment {
     private static final int WORD = SegmentView.WORD;
     private static final int READ_BYTES = 64 << 10;
-    /** From this length on, a call for all pages costs less than the kernel's work for each. */
+    /** The write length from which one call to unmap its pages costs less than the kernel's work for each. */
     private static final int MANY_PAGES_BYTES = 2 * SegmentSpace.PAGE;
-    /** From this length on, the pages are brought in by a call that writes zeros. */
+    /** The write length from which a new file's pages are brought into the cache by writing zeros. */
     private static final int BULK_BYTES = 32 << 10;
     private static final int PAGE = SegmentSpace.PAGE;
 
@@ -56,9 +56,13 @@ final class SegmentByMapping implements ActiveSegment {
     private MappedByteBuffer mapped;
     /** The file offset of the length word before the last record. */
     private int lastWord;
+    /** The file offset at which the stored records end. They are durable up to {@code forcedTo}. */
     private int storedTo;
     private int forcedTo;
-    /** Whether records are on their way into the mapping and have yet to be read back. */
+    /**
+     * Whether a {@code write} or {@code prepareEnd} is under way or has failed. If so, {@code close} truncates the
+     * file.
+     */
     private boolean storing;
 
     SegmentByMapping(Journal journal, Disk disk, ZeroedAhead zeros, StaleBytes stale, int segmentBytes,
@@ -79,6 +83,11 @@ final class SegmentByMapping implements ActiveSegment {
         return stepBytes;
     }
 
+    /**
+     * Closes the previous segment, opens and maps {@code file}, and forces it with its metadata. It then lets
+     * {@code pages} drop what other readers have cached. The first record is already written, between the offsets
+     * {@code payload} and {@code end}.
+     */
     @Override
     public void begin(Path file, int payload, int end) throws IOException {
         close();
@@ -95,7 +104,9 @@ final class SegmentByMapping implements ActiveSegment {
     /**
      * Stores {@code bytes}, which must be whole framed records, through the appender, and reads them back. If that
      * fails, {@code close} truncates the file. A write may first wait for {@code zeros}, and zeroes the stale pages in
-     * its way. After a long write it removes the pages from the mapping, which makes the force cheaper.
+     * its way. After a long write it removes the pages from the mapping, which makes the force cheaper. In a new file,
+     * a write of at least {@code BULK_BYTES} first zeroes the pages that it will fill. With no bytes remaining it does
+     * nothing.
      */
     @Override
     public void write(ByteBuffer bytes, int position) throws IOException {
@@ -123,7 +134,11 @@ final class SegmentByMapping implements ActiveSegment {
         storedTo = end;
     }
 
-    /** Loads the pages that Chronicle is about to touch, and throws if the disk cannot supply one. */
+    /**
+     * Loads the pages that Chronicle is about to touch, and throws if the disk cannot supply one. These are the
+     * header's page, the page of {@code lastWord}, and, if the kernel supports {@code mapPages}, the pages from
+     * {@code position} to 8 bytes past {@code end}.
+     */
     private void fetchPages(int position, int end) throws IOException {
         if (!mapPages(0, WORD)) {
             read(0, WORD);
@@ -134,7 +149,10 @@ final class SegmentByMapping implements ActiveSegment {
         }
     }
 
-    /** Makes the pages between two offsets writable. Returns false if the kernel has no call for that. */
+    /**
+     * Loads the pages between two file offsets into the appender's mapping, and makes them writable. It returns false
+     * if the kernel has no call for that, and throws where a store would fault.
+     */
     private boolean mapPages(int from, int to) throws IOException {
         return disk.mapPages(channel, journal.address(), from, to);
     }

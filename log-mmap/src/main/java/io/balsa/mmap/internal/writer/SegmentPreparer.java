@@ -103,7 +103,10 @@ public final class SegmentPreparer implements Runnable {
         disk.setRenewCallback(this::wake);
     }
 
-    /** Allocates {@code segment} on the caller's thread, and starts the thread or task that allocates later ones. */
+    /**
+     * Allocates {@code segment} on the caller's thread, and starts the thread or task that allocates later ones. If
+     * that first allocation fails, it throws and starts nothing.
+     */
     public void start(int segment) throws IOException {
         prepare(segment);
         prepared = segment;
@@ -131,7 +134,10 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Sets the callback that runs when a segment becomes ready. */
+    /**
+     * Sets the callback that the preparer runs when a segment becomes ready, and when it has handled a loss that
+     * {@code claim} found.
+     */
     public void setReadyCallback(Runnable wake) {
         readyCallback = wake;
     }
@@ -175,7 +181,10 @@ public final class SegmentPreparer implements Runnable {
         reuse.expectBytes(bytes);
     }
 
-    /** Returns whether the segment after the one in use is allocated and forced. */
+    /**
+     * Returns whether the segment after the one in use is allocated and forced. After {@code claim} has found that file
+     * lost, it returns false until the file is replaced.
+     */
     public boolean isNextReady() {
         // The field wanted is read first: it is raised when a prepared segment is taken, and prepared follows it
         final int segment = wanted;
@@ -198,6 +207,7 @@ public final class SegmentPreparer implements Runnable {
         wake();
     }
 
+    /** Repeats {@code step} on the preparer's own thread, parking between steps, until it returns {@code ENDED}. */
     @Override
     public void run() {
         for (long restNanos = step(); restNanos != ENDED; restNanos = step()) {
@@ -205,7 +215,10 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Runs steps on the pool until a pause is due. Returns false if the preparer has ended for good. */
+    /**
+     * Runs steps on the pool until a pause is due, and sets {@code dueNanos} to the end of that pause. Returns false if
+     * the preparer has ended for good.
+     */
     private boolean doWhatIsDue() {
         dueNanos = System.nanoTime() + POOLED_IDLE_NANOS; // or a poll meanwhile would cut the next rest short
         for (long restNanos = step(); restNanos != ENDED; restNanos = step()) {
@@ -219,7 +232,10 @@ public final class SegmentPreparer implements Runnable {
 
     /**
      * Does a part of each duty, and returns the nanoseconds to pause unless woken. Returns {@link #ENDED} after
-     * {@link #stop}, a failed force of a directory, or the loss of a file that the log needs.
+     * {@link #stop}, a failed force of a directory, or the loss of a file that the log needs. In order, it checks the
+     * files, allocates the wanted segment, renews the spare file, runs {@code tidy}, forces {@code length} and writes
+     * zeros ahead, each if due. While allocation, renewal or {@code tidy} keeps failing, the pause doubles up to
+     * {@code MAX_RETRY_NANOS}.
      */
     private long step() {
         if (stopped || directories.failed()) {
@@ -259,7 +275,8 @@ public final class SegmentPreparer implements Runnable {
     /**
      * Checks whether prepared files or the spare file were lost, so that their space is allocated again. It deletes the
      * prepared files from a lost one on. If {@code isNextLost} is set, it clears that flag and wakes the writer. An
-     * error ends the check silently.
+     * error ends the check silently. Before a deletion it checks the log's other files, and the loss of one of those
+     * fails the log.
      */
     private void checkReservedFiles() {
         try {
@@ -282,7 +299,7 @@ public final class SegmentPreparer implements Runnable {
 
     /**
      * Deletes the prepared files from the segment {@code lost} on, since ready files must have consecutive numbers. It
-     * does nothing if the writer has claimed {@code lost}.
+     * lowers {@code prepared} and logs a warning. It does nothing if the writer has claimed {@code lost}.
      */
     private void dropReadyFrom(int lost) throws IOException {
         final int last = prepared;
@@ -301,9 +318,9 @@ public final class SegmentPreparer implements Runnable {
     }
 
     /**
-     * Returns how long to pause without work, given the nanoseconds until the next file check and the next force. A
-     * pooled log without a force due pauses for {@code POOLED_IDLE_NANOS}, regardless of {@code untilCheck}. In the
-     * other cases this also sets {@code awaited}.
+     * Returns the nanoseconds to pause without work, and sets {@code awaited}. The pause lasts until the next file
+     * check or the next force of {@code length}, and at most {@code SPACE_CHECK_NANOS} while space is kept for reuse. A
+     * pooled log with no force pending instead gets {@code POOLED_IDLE_NANOS}, and {@code awaited} stays.
      */
     private long planIdlePause(long untilCheck, long untilForce) {
         if (task != null && untilForce == LogLength.NOTHING_DUE) {
@@ -319,7 +336,10 @@ public final class SegmentPreparer implements Runnable {
         return prepared > wanted || (givenBack != needed && reuse.appliesTo(IndexMap.segment(needed)));
     }
 
-    /** Allocates {@code segment} and publishes it as ready. On failure it sets {@code refused} and returns false. */
+    /**
+     * Allocates {@code segment} and publishes it as ready. On failure it sets {@code refused} and returns false. It
+     * catches every error, and warns only of the first in a row.
+     */
     private boolean tryPrepare(int segment) {
         try {
             prepare(segment);
@@ -336,7 +356,10 @@ public final class SegmentPreparer implements Runnable {
         return true;
     }
 
-    /** Publishes {@code segment} as ready, clears {@code refused}, and runs {@code readyCallback}. */
+    /**
+     * Publishes {@code segment} as ready, clears {@code refused}, and runs {@code readyCallback}. If {@code refused}
+     * was set, it logs that there is space again.
+     */
     private void publishReady(int segment) {
         if (refused) {
             LOGGER.log(System.Logger.Level.INFO, "there is space for the log again in " + runDirectory);
@@ -393,7 +416,8 @@ public final class SegmentPreparer implements Runnable {
     /**
      * Takes one step in freeing or reusing space. Returns false if there was nothing to do, or the step failed. In
      * order of priority, it reuses or frees an unneeded segment, truncates a full one, frees a compacted front, or
-     * deletes a surplus prepared file when space is short.
+     * deletes a surplus prepared file when space is short. Beforehand, it lets {@code zeros} close a segment that was
+     * left. A failure sets {@code tidyFailed}, and only the first in a row is logged.
      */
     private boolean tidy() {
         try {
@@ -433,7 +457,10 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
-    /** Returns whether the space before the disk location {@code place}, within its segment, is to be freed now. */
+    /**
+     * Returns whether the space before the disk location {@code place}, within its segment, is to be freed now. That
+     * holds if the space is not yet freed, the segment is full and truncated, and its file is not kept for reuse.
+     */
     private boolean isFrontDue(long place) throws IOException {
         final int segment = IndexMap.segment(place);
         return givenBack != place && segment < completeBefore && !isKeptWhole(segment, 0);
@@ -441,7 +468,8 @@ public final class SegmentPreparer implements Runnable {
 
     /**
      * Returns whether a compacted front that was kept for its file's reuse must be freed before the next allocation,
-     * which could take the log beyond its budget.
+     * which could take the log beyond its budget. It returns false while an older segment remains, while
+     * {@code tidyFailed} is set, and on any error.
      */
     private boolean mustFreeFrontFirst() {
         final long place = needed;
@@ -454,7 +482,9 @@ public final class SegmentPreparer implements Runnable {
     }
 
     /**
-     * Returns whether {@code segment}, the oldest one, is to stay without a hole so that its file can be reused.
+     * Returns whether {@code segment}, the oldest one, is to stay without a hole so that its file can be reused. That
+     * holds if none of it was freed yet, {@code reuse} applies to it, the log's files stay within their budget, and the
+     * disk is not short of space.
      *
      * @param readyBytes the file's size once it is prepared again, or 0 while it remains a part of the log
      */
@@ -469,7 +499,11 @@ public final class SegmentPreparer implements Runnable {
         return reuse.keeps(segment, complete + (1L + ahead) * segmentBytes + readyBytes);
     }
 
-    /** Takes the oldest segment out of the log, and prepares its file as a future segment or else deletes it. */
+    /**
+     * Takes the oldest segment out of the log, renames its file durably, and publishes it as the ready segment
+     * {@code prepared + 1}. It deletes the renamed file instead if that has become shared, as by a hard link, or cannot
+     * be prepared.
+     */
     private void reuse(int segment, Path file) throws IOException {
         final int next = prepared + 1;
         final Path renamed = SegmentFiles.preparedFile(runDirectory, next);
@@ -567,9 +601,9 @@ public final class SegmentPreparer implements Runnable {
     }
 
     /**
-     * Stops the preparer and waits for it to end. It then deletes the unused prepared files and the spare file, unless
-     * a file that the log needs was lost. In either case it closes {@code zeros} and {@code length}. It does not throw
-     * after an I/O error.
+     * Stops the preparer, waits for it to end, and closes {@code zeros} and {@code length}. It then deletes the unused
+     * prepared files and the spare file, unless a file that the log needs was lost. An I/O error skips the remaining
+     * steps, and goes to {@code warn} instead of being thrown.
      */
     public void stop() {
         stopped = true;

@@ -69,8 +69,8 @@ final class StaleBytes implements Closeable {
     }
 
     /**
-     * Zeroes only the stale pages that hold the 8 bytes at the offset {@code end}. The caller overwrites the earlier
-     * ones.
+     * Zeroes only the stale pages that hold the 8 bytes at the offset {@code end}, and moves {@code staleFrom} past
+     * them. The caller must overwrite the earlier stale pages, since no later call zeroes those.
      */
     void blankBehind(int end) throws IOException {
         if (channel != null) {
@@ -96,7 +96,7 @@ final class StaleBytes implements Closeable {
         }
     }
 
-    /** Makes the zeros behind the last record durable, which may lie in a page of their own. */
+    /** Forces all data of a reused file, since the zeros after the last record may lie in a page of their own. */
     void forceZeros() throws IOException {
         if (channel != null) {
             disk.force(channel, false);

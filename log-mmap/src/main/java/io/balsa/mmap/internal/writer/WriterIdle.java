@@ -30,10 +30,10 @@ public final class WriterIdle {
     }
 
     /**
-     * Runs the idle strategy once, if there is one. Otherwise it parks for up to {@code parkNanos}, unless items were
-     * published beyond the position {@code seen}, and then waits for as long as the loop has borrowed the writer. A
-     * closing log skips the first of these waits. With a strategy the thread is never marked as parked, so the loop
-     * cannot borrow its work.
+     * Waits for work on the log thread. With an idle strategy, it runs that once and returns. Otherwise it marks the
+     * thread as parked, which lets the Raft loop write and force a batch in its place. It parks for up to
+     * {@code parkNanos}, unless {@code progress.appended()} has moved on from {@code seen} or the log is closing. It
+     * then waits until the loop has finished any such batch, and returns with the thread marked as running.
      */
     void idle(long seen) {
         if (strategy.isPresent()) {

@@ -30,11 +30,13 @@ public final class ZeroedAhead implements AutoCloseable {
     private static final int PAGE = 4096;
     /** The bytes of zeros in one force. An entry's force may have to wait for that many. */
     private static final int STEP = 256 << 10;
+    /** The distance in bytes that the zeros aim to keep ahead of the records. */
     private static final int AHEAD = 16 * STEP;
     /** The minimum size of a segment that gets zeros. Smaller ones fill before zeros could help. */
     private static final int MIN_SEGMENT_BYTES = 4 * AHEAD;
     /** The gap between records and new zeros. It exceeds what Chronicle writes after a record or before the first. */
     private static final int MARGIN = 64 << 10;
+    /** The rate of growth above which the log gets no zeros. */
     private static final double MAX_BYTES_PER_NANO = (8 << 20) / 1e9;
     private static final int NOTHING = Integer.MAX_VALUE;
     private static final int SPINS = 1_000;
@@ -51,6 +53,7 @@ public final class ZeroedAhead implements AutoCloseable {
         private volatile int nextStepAt;
         /** The offset at which the zeros of the latest step end. The preparer sets it before it writes them. */
         private volatile int stepEnd;
+        /** The offset before which no more zeros are written. At {@code end}, this segment's zeroing is over. */
         private int zeroedTo;
         /** The value of {@code reached} when the preparer last measured the log's growth, at {@code seenNs}. */
         private int seen;
@@ -71,8 +74,10 @@ public final class ZeroedAhead implements AutoCloseable {
     /** The file offset at which zeroing stops, or 0 if this log gets no zeros. */
     private final int end;
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(PAGE);
+    /** The current segment, or null before {@code begin} and after {@code leave}. */
     private volatile Segment inUse;
     private volatile Runnable wakePreparer = () -> {};
+    /** The segment whose file the preparer holds in {@code channel} and {@code mapped}, or null. */
     private Segment opened;
     private FileChannel channel;
     /** A mapping used to force only the zeros. An error in writing records must reach the log thread's own force. */
@@ -81,6 +86,9 @@ public final class ZeroedAhead implements AutoCloseable {
     private int writtenTo;
 
     /**
+     * Creates the zeroing for one log. It writes zeros only if {@code inPlace} is true and {@code segmentBytes} is at
+     * least {@code MIN_SEGMENT_BYTES}.
+     *
      * @param inPlace whether the file system writes over what a file holds; else zeros would take the space that was
      *                allocated for records
      * @param clock   in nanoseconds, to see how fast the log grows and how long a step takes
@@ -109,6 +117,7 @@ public final class ZeroedAhead implements AutoCloseable {
     /**
      * Announces a write that ends at the offset {@code position}, and waits while the preparer zeroes a page in its
      * way. The writer must call it before each write. It also wakes the preparer when the write makes another step due.
+     * Without a current segment it does nothing.
      */
     void reach(int position) {
         final Segment segment = inUse;
@@ -130,7 +139,10 @@ public final class ZeroedAhead implements AutoCloseable {
         }
     }
 
-    /** Returns up to where zeros may have brought the pages of a new segment into the page cache. */
+    /**
+     * Returns the file offset up to which zeros may have brought a new segment's pages into the page cache. That is the
+     * end of the latest step, and at least the end of the zeros of {@code prepare}. It is 0 if this log gets no zeros.
+     */
     int cachedTo() {
         final Segment segment = inUse;
         return Math.max(Math.min(2 * STEP, end), segment == null ? 0 : segment.stepEnd);
@@ -173,9 +185,11 @@ public final class ZeroedAhead implements AutoCloseable {
 
     /**
      * Writes and forces up to {@link #STEP} bytes of zeros, unless the log grows fast. A failed write only ends the
-     * zeroing of this segment; a failed force fails the log.
+     * zeroing of this segment; a failed force fails the log. Fast growth postpones the next step until the log has
+     * grown by another {@code AHEAD} bytes.
      *
-     * @return how long to rest, in nanoseconds, so that the log's own forces find the disk free meanwhile
+     * @return the nanoseconds that the step took, or 0 if it attempted no force; the caller derives a pause from
+     *     this, so that the log's own forces find the disk free meanwhile
      */
     long step() {
         final Segment segment = inUse;

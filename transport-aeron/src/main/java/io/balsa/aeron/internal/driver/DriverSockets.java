@@ -32,12 +32,15 @@ public final class DriverSockets {
     public final List<Watcher> watching = new ArrayList<>();
     private Optional<ConnectionCap> cap = Optional.empty();
     private boolean servesLink;
+    /** Whether the link sends questions of its own, besides answering. */
     private boolean asks;
     private Optional<LinkSocket> link = Optional.empty();
     /** The last Aeron channel tag that was given out. Tag 1 belongs to a link's subscriptions. */
     private long lastTag = 1;
     private int handedOver;
+    /** The number of the current batch. */
     private long batch;
+    /** Whether this batch may skip the sockets that the selector has just found empty. */
     private boolean trustsBell;
     private boolean hasMore;
 
@@ -111,7 +114,10 @@ public final class DriverSockets {
         cap = Optional.of(new ConnectionCap(flows, maxSenders, room));
     }
 
-    /** Returns whether the connection limit, if there is one, admits the sender of {@code setup}. */
+    /**
+     * Returns whether the connection limit, if there is one, admits the sender of {@code setup}. A sender that is
+     * already connected is always admitted. A refusal may log a warning.
+     */
     boolean admits(SetupFlyweight setup) {
         return cap.isEmpty() || cap.get().admits(setup.sessionId(), setup.streamId(), setup.termLength());
     }
@@ -147,7 +153,7 @@ public final class DriverSockets {
         hasMore = true;
     }
 
-    /** Returns whether a socket has asked for another turn since the last call. */
+    /** Returns whether a socket has asked for another turn, and clears that request. */
     boolean takeMore() {
         final boolean had = hasMore;
         hasMore = false;

@@ -188,7 +188,11 @@ public final class EmbeddedAeron implements AutoCloseable {
         }
     }
 
-    /** Returns whether the batch goes on after {@code turn} turns, and consumes the sockets' request for more. */
+    /**
+     * Returns whether the batch goes on after {@code turn} turns, and consumes the sockets' request for more. With such
+     * a request the limit is {@code MAX_TURNS_BETWEEN_HOSTS}. Without one, the batch goes on only if {@code isInBurst},
+     * up to {@code MAX_TURNS}.
+     */
     private boolean needsAnotherTurn(int turn, boolean isInBurst) {
         return sockets.takeMore() ? turn < MAX_TURNS_BETWEEN_HOSTS : isInBurst && turn < MAX_TURNS;
     }
@@ -256,10 +260,15 @@ public final class EmbeddedAeron implements AutoCloseable {
             + (cause == null ? "its thread was interrupted" : cause) + "; restart this node", cause);
     }
 
+    /** Returns a clock that reads {@code startMs} plus the monotonic milliseconds since {@code startNs}. */
     private static EpochClock steadyClock(long startMs, long startNs) {
         return () -> startMs + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
     }
 
+    /**
+     * Returns the settings of a driver without threads of its own, with the buffer sizes of the plan of
+     * {@code directory}. That driver empties its folder at the start, and never times out its client.
+     */
     private static MediaDriver.Context driverContext(BufferDirectory directory, ErrorHandler errors) {
         final BufferPlan plan = directory.plan();
         return AeronDefaults.driver()
@@ -300,6 +309,10 @@ public final class EmbeddedAeron implements AutoCloseable {
             .driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(PAUSE_SURVIVED_NS));
     }
 
+    /**
+     * Returns the settings of a client without a thread or lock of its own, which never times out its driver. An
+     * exception from a fragment handler is rethrown to the polling caller; other errors go to {@code errors}.
+     */
     private static Aeron.Context clientContext(BufferDirectory directory, ErrorHandler errors) {
         return AeronDefaults.client()
             .aeronDirectoryName(directory.ofDriver().toString())
@@ -341,6 +354,7 @@ public final class EmbeddedAeron implements AutoCloseable {
 
         void apply(MediaDriver.Context driver, Aeron.Context client);
 
+        /** Returns the object that starts helper threads and logs warnings. The default is unnamed. */
         default TransportThreads threads() {
             return TransportThreads.UNNAMED;
         }
@@ -401,7 +415,10 @@ public final class EmbeddedAeron implements AutoCloseable {
             this.removedFolders = removedFolders;
         }
 
-        /** Records that the driver refused to create a publication to {@code peer}. */
+        /**
+         * Records that the driver refused to create a publication to {@code peer}. It tells {@code shortage} the peer's
+         * name, and then passes {@code error} to {@code onError}.
+         */
         public void onRefused(String peer, Throwable error) {
             shortage.onErrorFor(peer, error);
             onError(error);
@@ -432,6 +449,10 @@ public final class EmbeddedAeron implements AutoCloseable {
             return last;
         }
 
+        /**
+         * Returns whether {@code error} is an {@code Error}, an agent's termination, or in Aeron's fatal category. It
+         * returns false for null.
+         */
         private static boolean isFatal(Throwable error) {
             return error instanceof Error || error instanceof AgentTerminationException
                 || AeronException.isFatal(error);

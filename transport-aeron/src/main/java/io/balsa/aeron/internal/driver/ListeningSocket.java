@@ -73,9 +73,10 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
     }
 
     /**
-     * Passes a data datagram to Aeron and records it for the next {@link Report}. Drops it and returns 0 if it is
-     * malformed, or if the image's buffers are not yet allocated. Only a numbered datagram is recorded. Any that Aeron
-     * takes directs the image's replies to {@code source}.
+     * Passes a data datagram to Aeron, and returns the bytes that Aeron took. It drops the datagram and returns 0 if
+     * that is malformed, or if the image's buffers are not yet allocated. A datagram that Aeron takes for a known image
+     * directs the image's replies to {@code source}. If its header's reserved value holds a sequence number,
+     * {@code onNumbered} also records it for the next {@code Report}.
      */
     @Override
     public int onDataPacket(DataHeaderFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress source,
@@ -105,12 +106,15 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         image.follow(source);
     }
 
-    /** Returns the port at which the present datagram has arrived. */
+    /** Returns the local port at which the current datagram arrived. In this class it is always the bound port. */
     int receivingPort() {
         return port;
     }
 
-    /** Returns false if a frame in {@code datagram} claims a negative length, or more than the largest term buffer. */
+    /**
+     * Returns false if a frame in {@code datagram} claims a negative length, or more than the largest term buffer. A
+     * frame of length 0, which is a heartbeat, ends the check with true.
+     */
     private static boolean framesFitATerm(UnsafeBuffer datagram, int length) {
         int offset = 0;
         while (offset <= length - DataHeaderFlyweight.HEADER_LENGTH) {
@@ -162,7 +166,10 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         }
     }
 
-    /** Sends Aeron's control message to the sender. A status message gains a {@link Report}; NAKs are rate-limited. */
+    /**
+     * Sends the control message in {@code buffer}, which {@code reply} must wrap, to the sender of {@code flow}. A
+     * status message gains a {@code Report} and the {@code statusFlags}. A NAK beyond the flow's rate limit is dropped.
+     */
     private void sendReply(ReceiveFlow flow, ByteBuffer buffer) {
         if (reply.headerType() == HeaderFlyweight.HDR_TYPE_SM) {
             status.putBytes(0, reply, 0, StatusMessageFlyweight.HEADER_LENGTH);
@@ -175,7 +182,7 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         }
     }
 
-    /** Returns the flags that the status messages of an image have beside Aeron's. */
+    /** Returns the flags to add to Aeron's in the status messages of {@code image}. This class returns 0. */
     short statusFlags(ReceiveFlow image) {
         return 0;
     }
@@ -185,7 +192,10 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         sendTo(datagram, image.sender());
     }
 
-    /** Sends through the gate, which encrypts the datagram if there is a key. */
+    /**
+     * Sends through the gate, which encrypts the datagram if there is a key. Returns the number of bytes that remained
+     * in {@code buffer}, or 0 if the socket did not take them.
+     */
     @Override
     public int sendTo(ByteBuffer buffer, InetSocketAddress to) {
         return gate.send(buffer, to);
