@@ -75,7 +75,7 @@ final class RunWriter {
             clearOption();
             fullLength = length;
         }
-        if (isEmpty() && (length < fullLength || isPaused())) {
+        if (isEmpty() && (length < fullLength || isOffloadSuspended())) {
             return writeOne(datagram) == Result.SENT ? length : 0;
         }
         if (run == null) {
@@ -94,7 +94,7 @@ final class RunWriter {
      * itself, as behind a firewall, is lost as on a network.
      */
     boolean flush() {
-        if (end - start > fullLength && !isPaused()) {
+        if (end - start > fullLength && !isOffloadSuspended()) {
             final Result result = writeRun();
             if (result == Result.FULL) {
                 return false;
@@ -125,7 +125,7 @@ final class RunWriter {
     }
 
     /** Returns whether datagrams must be sent singly, because of a suspected or recent refusal. */
-    private boolean isPaused() {
+    private boolean isOffloadSuspended() {
         return suspectedRefusal != null || clock.nanoTime() - resumesNs < 0;
     }
 
@@ -139,7 +139,7 @@ final class RunWriter {
                 socket.setSegmentLength(fullLength);
                 isSegmenting = true;
             } catch (IOException e) {
-                pause(e);
+                suspendOffload(e);
                 return Result.FAILED;
             }
         }
@@ -166,7 +166,7 @@ final class RunWriter {
             return Result.FAILED;
         }
         if (suspectedRefusal != null) {
-            pause(suspectedRefusal);
+            suspendOffload(suspectedRefusal);
         }
         return Result.SENT;
     }
@@ -189,7 +189,7 @@ final class RunWriter {
     }
 
     /** Reports {@code refusal} and suspends the offload for {@link #PAUSE_NS}. It does not block. */
-    private void pause(IOException refusal) {
+    private void suspendOffload(IOException refusal) {
         suspectedRefusal = null;
         resumesNs = clock.nanoTime() + PAUSE_NS;
         onRefusal.accept(refusal);

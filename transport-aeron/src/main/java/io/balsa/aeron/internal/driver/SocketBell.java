@@ -32,7 +32,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
 
     private final Selector selector;
     /** The sockets that are registered with the selector. */
-    private final List<DatagramChannel> heard = new ArrayList<>();
+    private final List<DatagramChannel> registeredSockets = new ArrayList<>();
     private long nextNakNs = System.nanoTime();
     private long selectionValidUntilNs = System.nanoTime();
     /** Whether the next wait is skipped. The driver notices in one turn that a NAK is due, and sends it in the next. */
@@ -51,7 +51,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
     void register(DatagramChannel socket, SocketReader reader) {
         try {
             socket.register(selector, SelectionKey.OP_READ, reader);
-            heard.add(socket);
+            registeredSockets.add(socket);
         } catch (ClosedChannelException e) {
             throw new TransportException("a socket was closed while the driver opened it", e);
         }
@@ -63,11 +63,11 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
      * once.
      */
     void releaseClosed() {
-        for (int i = heard.size() - 1; i >= 0; i--) {
-            if (!heard.get(i).isOpen()) {
-                heard.remove(i);
+        for (int i = registeredSockets.size() - 1; i >= 0; i--) {
+            if (!registeredSockets.get(i).isOpen()) {
+                registeredSockets.remove(i);
                 try {
-                    selector.selectNow(SocketBell::tellReader);
+                    selector.selectNow(SocketBell::markReadable);
                 } catch (IOException e) {
                     throw new TransportException("cannot release a closed socket: " + Causes.of(e), e);
                 }
@@ -113,14 +113,14 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
         final long untilNakNs = nextNakNs - System.nanoTime();
         final long waitNs = untilNakNs > -MILLI_NS ? Math.min(timeoutNs, untilNakNs) : timeoutNs;
         try {
-            selector.select(SocketBell::tellReader, Math.max(1, (waitNs + MILLI_NS - 1) / MILLI_NS));
+            selector.select(SocketBell::markReadable, Math.max(1, (waitNs + MILLI_NS - 1) / MILLI_NS));
             selectionValidUntilNs = System.nanoTime() + SELECTION_VALID_NS;
         } catch (IOException e) {
             throw new TransportException("cannot wait for datagrams: " + Causes.of(e), e);
         }
     }
 
-    private static void tellReader(SelectionKey key) {
+    private static void markReadable(SelectionKey key) {
         ((SocketReader) key.attachment()).onReadable();
     }
 
@@ -140,7 +140,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
     /** Closes the selector. Closed sockets that are still registered release their ports only then. */
     @Override
     public void close() {
-        heard.clear();
+        registeredSockets.clear();
         try {
             selector.close();
         } catch (IOException e) {

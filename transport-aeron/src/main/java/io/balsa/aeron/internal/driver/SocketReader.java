@@ -14,15 +14,15 @@ import io.balsa.aeron.internal.seal.Gate;
  */
 final class SocketReader {
     /** The maximum rejected datagrams that one call of {@link #next} skips, so that a flood cannot hold up the loop. */
-    private static final int DROPS_PER_TURN = 64;
+    private static final int MAX_DROPS_PER_CALL = 64;
     /** The number of datagrams in a row, without an empty read, that indicates a backlog. */
-    private static final int QUEUE = 4;
+    private static final int BACKLOG_DATAGRAMS = 4;
 
     private final Function<ByteBuffer, InetSocketAddress> socket;
     private final Gate gate;
     private long emptyInBatch = -1;
     private boolean isDrained;
-    private int sinceEmpty;
+    private int admittedSinceEmpty;
 
     SocketReader(Function<ByteBuffer, InetSocketAddress> socket, Gate gate) {
         this.socket = socket;
@@ -32,10 +32,10 @@ final class SocketReader {
     /**
      * Returns whether the socket has a backlog, so that the batch should take another turn. Otherwise a slow loop would
      * read ever older datagrams, and a leader would consider its followers dead. A backlog is assumed after
-     * {@code QUEUE} admitted datagrams without an empty read.
+     * {@code BACKLOG_DATAGRAMS} admitted datagrams without an empty read.
      */
     boolean isBehind() {
-        return sinceEmpty == QUEUE;
+        return admittedSinceEmpty == BACKLOG_DATAGRAMS;
     }
 
     /** Notes that the selector has found this socket readable. */
@@ -45,7 +45,7 @@ final class SocketReader {
 
     /**
      * Reads the next datagram that the gate admits into {@code buffer}. Returns its source, or null if there is none
-     * now. It also returns null after {@code DROPS_PER_TURN} rejected datagrams, although more may wait.
+     * now. It also returns null after {@code MAX_DROPS_PER_CALL} rejected datagrams, although more may wait.
      *
      * @param batch the number of the current batch of driver turns
      * @param trustsBell whether the selector has just checked all sockets, so that a drained one can be skipped
@@ -54,14 +54,14 @@ final class SocketReader {
         if (trustsBell && isDrained) {
             return null;
         }
-        for (int i = 0; i < DROPS_PER_TURN && batch != emptyInBatch; i++) {
+        for (int i = 0; i < MAX_DROPS_PER_CALL && batch != emptyInBatch; i++) {
             final InetSocketAddress source = socket.apply(buffer);
             isDrained = source == null;
             if (source == null) {
                 emptyInBatch = batch;
-                sinceEmpty = 0;
+                admittedSinceEmpty = 0;
             } else if (gate.admit(buffer, source)) {
-                sinceEmpty = Math.min(sinceEmpty + 1, QUEUE);
+                admittedSinceEmpty = Math.min(admittedSinceEmpty + 1, BACKLOG_DATAGRAMS);
                 return source;
             }
         }

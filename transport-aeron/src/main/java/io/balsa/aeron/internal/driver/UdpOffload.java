@@ -55,7 +55,7 @@ public final class UdpOffload {
     /** Creates and registers a writer for {@code channel}, which is connected to {@code to}. */
     RunWriter add(DatagramChannel channel, InetSocketAddress to, NanoClock clock, ErrorHandler errors) {
         final RunWriter writer = new RunWriter(faults.apply(new LinuxSocket(channel)), fullLength, clock,
-            refusal -> warn(to, refusal), error -> UdpChannelTransport.onSendError(error, to, errors));
+            refusal -> warnOnce(to, refusal), error -> UdpChannelTransport.onSendError(error, to, errors));
         writers.add(writer);
         return writer;
     }
@@ -83,7 +83,7 @@ public final class UdpOffload {
     }
 
     /** Tells the operator that the system has refused the offload, only once for the whole driver. */
-    private void warn(InetSocketAddress to, IOException refusal) {
+    private void warnOnce(InetSocketAddress to, IOException refusal) {
         if (!hasWarned) {
             hasWarned = true;
             operator.accept("this machine refuses UDP offload to " + to.getHostString() + ", port " + to.getPort()

@@ -18,8 +18,8 @@ final class CongestionWindow {
     static final int BULK_FLOOR = 4 * UNIT;
     /** The minimum window for heartbeats, votes and acknowledgements: more than they need to keep a leader. */
     static final int CONTROL_FLOOR = 64 << 10;
-    private static final int INITIAL = 32 * UNIT;
-    private static final int LEAST_BURST = 10 * UNIT;
+    private static final int INITIAL_WINDOW = 32 * UNIT;
+    private static final int MIN_BURST = 10 * UNIT;
     /** The pacing credit that a sender may save up, because the loop sleeps whole milliseconds. */
     private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(2);
     /** Datagrams leave in batches: one by one they would keep the threads of both ends awake. */
@@ -52,7 +52,7 @@ final class CongestionWindow {
     CongestionWindow(RoundTrip roundTrip, int floor, long nowNs) {
         this.roundTrip = roundTrip;
         this.floor = floor;
-        window = Math.max(INITIAL, floor);
+        window = Math.max(INITIAL_WINDOW, floor);
         step = window;
         cutNs = nowNs;
         roundBeganNs = nowNs;
@@ -87,7 +87,7 @@ final class CongestionWindow {
         inFlight += length;
         peakOfRound = Math.max(peakOfRound, inFlight);
         final double nsPerByte = roundTrip.smoothedNs() / (PACING_GAIN * window);
-        final long creditNs = Math.min(nowNs - pacedNs, Math.max(BURST_NS, (long) (LEAST_BURST * nsPerByte)));
+        final long creditNs = Math.min(nowNs - pacedNs, Math.max(BURST_NS, (long) (MIN_BURST * nsPerByte)));
         pacedNs = nowNs - creditNs + (long) (length * nsPerByte);
         opensNs = pacedNs - nowNs > 0 ? pacedNs + BATCH_NS : nowNs;
     }

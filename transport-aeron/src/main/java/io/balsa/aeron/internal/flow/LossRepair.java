@@ -14,7 +14,7 @@ final class LossRepair {
     /** The pause between probes doubles up to this, or up to one timeout where that is longer. */
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int MAX_DOUBLINGS = 8;
-    private static final int RESENDS_PER_CALL = 64;
+    private static final int MAX_RESENDS_PER_CALL = 64;
     /** An element of {@code lost} packs a datagram's position and length, both in units of 32 bytes. */
     private static final int ALIGNMENT_BITS = 5;
     private static final int LENGTH_BITS = 11;
@@ -96,18 +96,18 @@ final class LossRepair {
 
     /**
      * Detects losses and retransmits as far as the window allows, or sends a due probe. Returns the work count. A probe
-     * goes even if the window is closed. One call sends at most {@code RESENDS_PER_CALL} datagrams.
+     * goes even if the window is closed. One call sends at most {@code MAX_RESENDS_PER_CALL} datagrams.
      */
     int repair(long nowNs) {
-        int work = findLost(nowNs);
-        final boolean probes = !sent.isEmpty() && nowNs - probeNs() >= 0;
+        int work = detectLosses(nowNs);
+        final boolean probes = !sent.isEmpty() && nowNs - probeDueNs() >= 0;
         if (probes) {
             window.onAbandoned(queueOldest());
             waitingSinceNs = nowNs;
             doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
         }
         int resent = 0;
-        while (!lost.isEmpty() && resent < RESENDS_PER_CALL && (window.isOpen(nowNs) || (probes && resent == 0))) {
+        while (!lost.isEmpty() && resent < MAX_RESENDS_PER_CALL && (window.isOpen(nowNs) || (probes && resent == 0))) {
             final long position = lost.peekLong() >>> LENGTH_BITS << ALIGNMENT_BITS;
             if (position >= rebuilt) {
                 if (!resend(position, (int) (lost.peekLong() & ((1 << LENGTH_BITS) - 1)) << ALIGNMENT_BITS)) {
@@ -128,7 +128,7 @@ final class LossRepair {
     long restNs(long nowNs) {
         long restNs = (isWaiting || !lost.isEmpty()) && window.hasRoom() ? window.opensNs() - nowNs : Long.MAX_VALUE;
         if (!sent.isEmpty()) {
-            restNs = Math.min(restNs, (sent.oldest() < newestReported ? lostNs() : probeNs()) - nowNs);
+            restNs = Math.min(restNs, (sent.oldest() < newestReported ? lossDueNs() : probeDueNs()) - nowNs);
         }
         return restNs;
     }
@@ -166,13 +166,13 @@ final class LossRepair {
      * Moves overdue datagrams from {@code sent} to {@code lost}, drops those before {@code rebuilt}, and returns the
      * count of both.
      */
-    private int findLost(long nowNs) {
+    private int detectLosses(long nowNs) {
         int found = 0;
         for (; !sent.isEmpty(); found++) {
             final long number = sent.oldest();
             if (sent.position(number) < rebuilt) { // another copy has arrived, or the receiver has connected anew
                 window.onAbandoned(sent.remove(number));
-            } else if (number < newestReported && nowNs - lostNs() >= 0) {
+            } else if (number < newestReported && nowNs - lossDueNs() >= 0) {
                 window.onLost(queueOldest(), sent.sentNs(number), nowNs);
             } else {
                 break;
@@ -199,12 +199,12 @@ final class LossRepair {
     }
 
     /** Returns the time at which the oldest datagram in flight counts as lost, if a later one has been reported. */
-    private long lostNs() {
+    private long lossDueNs() {
         return sent.sentNs(sent.oldest()) + roundTrip.lossAgeNs();
     }
 
     /** Returns the time at which the next probe is due, with exponential backoff. */
-    private long probeNs() {
+    private long probeDueNs() {
         final long timeoutNs = roundTrip.timeoutNs();
         return waitingSinceNs + Math.max(timeoutNs, Math.min(timeoutNs << doublings, MAX_PAUSE_NS));
     }

@@ -28,9 +28,9 @@ public final class ReceiveFlow implements CongestionControl {
     private final NakPace nakPace;
     private InetSocketAddress sender;
     private Runnable onClose = () -> {};
-    private long newestNs;
+    private long newestArrivedNs;
     private long reportedNs;
-    private long nakNs;
+    private long lastNakNs;
     private int unreported;
     private boolean hasJustReceived;
     private boolean hasNews;
@@ -45,8 +45,8 @@ public final class ReceiveFlow implements CongestionControl {
         this.window = window;
         nakPace = new NakPace(nowNs);
         reportedNs = nowNs - Report.INTERVAL_NS;
-        newestNs = nowNs;
-        nakNs = nowNs;
+        newestArrivedNs = nowNs;
+        lastNakNs = nowNs;
     }
 
     /**
@@ -56,7 +56,7 @@ public final class ReceiveFlow implements CongestionControl {
     public boolean onDatagram(long number, long nowNs) {
         final boolean skips = report.newest > 0 && number - report.newest > 1;
         if (number > report.newest) {
-            newestNs = nowNs;
+            newestArrivedNs = nowNs;
         }
         report.add(number);
         unreported++;
@@ -113,7 +113,7 @@ public final class ReceiveFlow implements CongestionControl {
      */
     public void writeReport(MutableDirectBuffer buffer, int offset, int longestTerm, long nowNs) {
         report.longestTerm = longestTerm;
-        report.heldNs = nowNs - newestNs;
+        report.heldNs = nowNs - newestArrivedNs;
         report.write(buffer, offset);
         reportedNs = nowNs;
         unreported = 0;
@@ -128,10 +128,10 @@ public final class ReceiveFlow implements CongestionControl {
         if (report.newest == 0) {
             return isOnThisHost || nakPace.admits(length, nowNs);
         }
-        if (nowNs - nakNs < NAK_INTERVAL_NS) {
+        if (nowNs - lastNakNs < NAK_INTERVAL_NS) {
             return false;
         }
-        nakNs = nowNs;
+        lastNakNs = nowNs;
         return true;
     }
 

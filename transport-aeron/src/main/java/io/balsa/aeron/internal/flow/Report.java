@@ -23,11 +23,11 @@ public final class Report {
     /** A receiver with news reports this often, and after every {@link #DATAGRAMS} datagrams. */
     static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     static final int DATAGRAMS = 32;
-    private static final int HELD = 8;
-    private static final int REBUILT = 16;
-    private static final int MAX_TERM_LENGTH = 24;
-    private static final int BITS = 28;
-    public static final int LENGTH = BITS + SPAN / Byte.SIZE;
+    private static final int HELD_OFFSET = 8;
+    private static final int REBUILT_OFFSET = 16;
+    private static final int LONGEST_TERM_OFFSET = 24;
+    private static final int BITS_OFFSET = 28;
+    public static final int LENGTH = BITS_OFFSET + SPAN / Byte.SIZE;
 
     /** The highest number that has arrived, or 0. */
     public long newest;
@@ -60,21 +60,21 @@ public final class Report {
 
     public void write(MutableDirectBuffer buffer, int offset) {
         buffer.putLong(offset, newest, LITTLE_ENDIAN);
-        buffer.putLong(offset + HELD, heldNs, LITTLE_ENDIAN);
-        buffer.putLong(offset + REBUILT, rebuilt, LITTLE_ENDIAN);
-        buffer.putInt(offset + MAX_TERM_LENGTH, longestTerm, LITTLE_ENDIAN);
+        buffer.putLong(offset + HELD_OFFSET, heldNs, LITTLE_ENDIAN);
+        buffer.putLong(offset + REBUILT_OFFSET, rebuilt, LITTLE_ENDIAN);
+        buffer.putInt(offset + LONGEST_TERM_OFFSET, longestTerm, LITTLE_ENDIAN);
         for (int i = 0; i < bits.length; i++) {
-            buffer.putLong(offset + BITS + i * Long.BYTES, bits[i], LITTLE_ENDIAN);
+            buffer.putLong(offset + BITS_OFFSET + i * Long.BYTES, bits[i], LITTLE_ENDIAN);
         }
     }
 
     public void read(DirectBuffer buffer, int offset) {
         newest = buffer.getLong(offset, LITTLE_ENDIAN);
-        heldNs = buffer.getLong(offset + HELD, LITTLE_ENDIAN);
-        rebuilt = buffer.getLong(offset + REBUILT, LITTLE_ENDIAN);
-        longestTerm = buffer.getInt(offset + MAX_TERM_LENGTH, LITTLE_ENDIAN);
+        heldNs = buffer.getLong(offset + HELD_OFFSET, LITTLE_ENDIAN);
+        rebuilt = buffer.getLong(offset + REBUILT_OFFSET, LITTLE_ENDIAN);
+        longestTerm = buffer.getInt(offset + LONGEST_TERM_OFFSET, LITTLE_ENDIAN);
         for (int i = 0; i < bits.length; i++) {
-            bits[i] = buffer.getLong(offset + BITS + i * Long.BYTES, LITTLE_ENDIAN);
+            bits[i] = buffer.getLong(offset + BITS_OFFSET + i * Long.BYTES, LITTLE_ENDIAN);
         }
     }
 

@@ -21,7 +21,7 @@ public final class RoundTrip {
     private long deviationNs;
     private long baseNs;
     private long quietSinceNs;
-    private long quietLeastNs = Long.MAX_VALUE;
+    private long quietMinNs = Long.MAX_VALUE;
     private long delayedSinceNs;
     private boolean hasQueue;
     private long overLimitSinceNs;
@@ -49,10 +49,10 @@ public final class RoundTrip {
         smoothedNs += (latestNs - smoothedNs) / 8;
         baseNs = Math.min(baseNs, latestNs);
         if (nowNs - latestNs - quietSinceNs >= 0) {
-            final boolean hasTwoSamples = quietLeastNs != Long.MAX_VALUE;
-            quietLeastNs = Math.min(quietLeastNs, latestNs);
+            final boolean hasTwoSamples = quietMinNs != Long.MAX_VALUE;
+            quietMinNs = Math.min(quietMinNs, latestNs);
             if (hasTwoSamples && nowNs - quietSinceNs >= QUIET_PERIOD_NS) {
-                baseNs = quietLeastNs;
+                baseNs = quietMinNs;
                 restartQuietPeriod(nowNs);
             }
         }
@@ -64,7 +64,7 @@ public final class RoundTrip {
     /** Discards the samples of the quiet period; called whenever the sender has enough in flight to build a queue. */
     void restartQuietPeriod(long nowNs) {
         quietSinceNs = nowNs;
-        quietLeastNs = Long.MAX_VALUE;
+        quietMinNs = Long.MAX_VALUE;
     }
 
     /** Returns the smoothed round-trip time, or 0 before the first sample. */

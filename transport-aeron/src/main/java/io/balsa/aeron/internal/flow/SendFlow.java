@@ -35,7 +35,7 @@ public final class SendFlow extends UnicastFlowControl {
     /** Whether the receiver's last status message carried a {@link Report}. */
     private boolean isReported;
     private boolean isHeld;
-    private long heardNs;
+    private long lastStatusNs;
     private long sentPosition;
     private long consumedPosition;
     private long peakSpan;
@@ -122,7 +122,7 @@ public final class SendFlow extends UnicastFlowControl {
     @Override
     public long onStatusMessage(StatusMessageFlyweight status, InetSocketAddress receiver, long senderLimit,
                                 int initialTermId, int positionBitsToShift, long nowNs) {
-        heardNs = nowNs;
+        lastStatusNs = nowNs;
         consumedPosition =
             Math.max(consumedPosition, position(status.consumptionTermId(), status.consumptionTermOffset()));
         isReported = status.frameLength() >= StatusMessageFlyweight.HEADER_LENGTH + Report.LENGTH;
@@ -209,7 +209,7 @@ public final class SendFlow extends UnicastFlowControl {
      * always false for a receiver of an older version.
      */
     private boolean isConnected(long nowNs) {
-        return isReported && nowNs - heardNs < Timeouts.CONNECTION_NS;
+        return isReported && nowNs - lastStatusNs < Timeouts.CONNECTION_NS;
     }
 
     private long position(int termId, int termOffset) {

@@ -14,9 +14,9 @@ import io.balsa.aeron.internal.address.OwnAddress;
 final class StuckGap {
     static final long STUCK_NS = Timeouts.IMAGE_NS + TimeUnit.SECONDS.toNanos(1);
     /** Every path of IPv4 carries this much in a datagram. */
-    private static final int SHORT = 448;
+    private static final int SAFE_LENGTH = 448;
     /** The minimum repeated NAKs for a warning. Fewer can result from random loss or a paused process. */
-    private static final int LEAST_NAKS = 10;
+    private static final int MIN_NAKS = 10;
 
     private final InetSocketAddress receiver;
     private final Consumer<String> operator;
@@ -24,7 +24,7 @@ final class StuckGap {
     private long sinceNs;
     private int naks;
     private int longest;
-    private boolean told;
+    private boolean hasWarned;
 
     StuckGap(InetSocketAddress receiver, Consumer<String> operator) {
         this.receiver = receiver;
@@ -43,7 +43,7 @@ final class StuckGap {
 
     /**
      * Counts a NAK for the stream position {@code at}; a new position starts the count anew. It warns after
-     * {@code LEAST_NAKS} repeats over at least {@code STUCK_NS}, if a datagram longer than {@code SHORT} was sent
+     * {@code MIN_NAKS} repeats over at least {@code STUCK_NS}, if a datagram longer than {@code SAFE_LENGTH} was sent
      * meanwhile.
      */
     void onNak(long at, long nowNs) {
@@ -52,8 +52,8 @@ final class StuckGap {
             sinceNs = nowNs;
             naks = 0;
             longest = 0;
-        } else if (!told && ++naks >= LEAST_NAKS && nowNs - sinceNs >= STUCK_NS && longest > SHORT) {
-            told = true;
+        } else if (!hasWarned && ++naks >= MIN_NAKS && nowNs - sinceNs >= STUCK_NS && longest > SAFE_LENGTH) {
+            hasWarned = true;
             operator.accept("short datagrams reach UDP " + OwnAddress.text(receiver) + " and those of " + longest
                 + " bytes plus headers do not, so sending there has stopped. The path's MTU is probably smaller: "
                 + "raise it, or for a member's ports lower AeronConfig.mtu");

@@ -52,7 +52,7 @@ public final class Peer {
         append = new Outbound(aeron, Streams.APPEND, false, counters);
         snapshot = new Outbound(aeron, Streams.SNAPSHOT, true, counters);
         lookup = new AddressLookup(endpoint, names, known, nowNs);
-        known.ifPresent(there -> locatedAt(there, nowNs));
+        known.ifPresent(there -> redirectTo(there, nowNs));
     }
 
     /** Chooses the buffer and datagram sizes for a peer's address. */
@@ -68,7 +68,7 @@ public final class Peer {
             endpoint = there;
             lookup = new AddressLookup(there, names, Optional.empty(), nowNs);
         }
-        follow(nowNs);
+        pollLookup(nowNs);
     }
 
     /** Returns the peer's id and endpoint, for log messages. */
@@ -134,7 +134,7 @@ public final class Peer {
         if (wasAnswered && !answered) {
             lookup.againSoon(nowNs);
         }
-        follow(nowNs);
+        pollLookup(nowNs);
         if (ports.isPresent()) {
             ports.get().check(control, snapshot, nowNs);
         }
@@ -151,10 +151,10 @@ public final class Peer {
     }
 
     /** Polls the name lookup, and redirects the streams if it has found another address. */
-    private void follow(long nowNs) {
+    private void pollLookup(long nowNs) {
         final Optional<InetSocketAddress> found = lookup.poll(nowNs);
         if (found.isPresent() && !found.equals(address)) {
-            locatedAt(found.get(), nowNs);
+            redirectTo(found.get(), nowNs);
         }
     }
 
@@ -162,7 +162,7 @@ public final class Peer {
      * Directs the control and append streams to {@code there}, and the snapshot stream to the next port, which closes
      * their publications. It tells {@code route} of the address, and starts the check of the ports anew.
      */
-    private void locatedAt(InetSocketAddress there, long nowNs) {
+    private void redirectTo(InetSocketAddress there, long nowNs) {
         address = Optional.of(there);
         final BufferPlan plan = route.to(id, there);
         control.channel(plan.controlChannel(there), nowNs);

@@ -23,7 +23,7 @@ final class Initiator implements Gate {
     /** How long a {@code CONFIRM} is repeated before the handshake starts over. Aeron waits as long for an answer. */
     static final long CONFIRM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     /** The capacity of {@code held}: one datagram for each stream that shares a socket. */
-    private static final int HELD = 2;
+    private static final int MAX_HELD = 2;
 
     private final SealContext context;
     private final HandshakeKey key;
@@ -77,12 +77,12 @@ final class Initiator implements Gate {
         }
         final boolean needsSession = current == null || current.needsRenewal() || nowNs - awaitedSinceNs >= SILENCE_NS;
         if (needsSession && nowNs - retryNs >= 0) {
-            shakeHands(to, nowNs);
+            sendHandshake(to, nowNs);
         }
         if (current != null && current.canSeal()) {
             return wire.write(current.seal(datagram), to) > 0 ? length : 0;
         }
-        if (held.size() == HELD) {
+        if (held.size() == MAX_HELD) {
             held.remove();
         }
         held.add(ByteBuffer.allocate(length).put(datagram).flip());
@@ -120,7 +120,7 @@ final class Initiator implements Gate {
     /**
      * Sends one handshake message without waiting: {@code CONFIRM} for a recent challenge, and otherwise {@code HELLO}.
      */
-    private void shakeHands(InetSocketAddress to, long nowNs) {
+    private void sendHandshake(InetSocketAddress to, long nowNs) {
         retryNs = nowNs + RETRY_NS;
         if (next != null && nowNs - confirmedNs < CONFIRM_TIMEOUT_NS) {
             wire.write(key.sign(next.handshake(), Envelope.CONFIRM), to);
@@ -150,7 +150,7 @@ final class Initiator implements Gate {
             hello = null; // a second session from the same challenge would repeat keys and nonces
             next = context.newSession(key, challenge, Envelope.DATA);
             confirmedNs = context.clock().nanoTime();
-            shakeHands(from, confirmedNs);
+            sendHandshake(from, confirmedNs);
         }
     }
 

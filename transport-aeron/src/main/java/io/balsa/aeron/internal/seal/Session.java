@@ -105,10 +105,10 @@ final class Session {
         spent += Math.max(length, MIN_CHARGE);
         Envelope.putPrefix(outgoing.clear(), handshake.session(), sends).putLong(++counter);
         try {
-            begin(sealer, Cipher.ENCRYPT_MODE, sealingKey, counter);
+            initCipher(sealer, Cipher.ENCRYPT_MODE, sealingKey, counter);
             sealer.doFinal(plain, 0, length, sealed, Envelope.HEADER);
         } catch (GeneralSecurityException e) {
-            throw unusable(e);
+            throw cipherFailure(e);
         }
         return outgoing.position(0).limit(length + Envelope.OVERHEAD);
     }
@@ -133,13 +133,13 @@ final class Session {
         }
         received.get(0, sealed, 0, length);
         try {
-            begin(opener, Cipher.DECRYPT_MODE, openingKey, number);
+            initCipher(opener, Cipher.DECRYPT_MODE, openingKey, number);
             opener.doFinal(sealed, Envelope.HEADER, length - Envelope.HEADER, plain, 0);
         } catch (AEADBadTagException e) {
             failedTags++;
             return Optional.of(DropReason.DAMAGED);
         } catch (GeneralSecurityException e) {
-            throw unusable(e);
+            throw cipherFailure(e);
         }
         accepted[slot] = number;
         opened += Math.max(length - Envelope.OVERHEAD, MIN_CHARGE);
@@ -152,7 +152,7 @@ final class Session {
      * Initializes {@code cipher} with {@code number} as the nonce. The header, which must be in {@code sealed} already,
      * becomes the associated data.
      */
-    private void begin(Cipher cipher, int mode, SecretKey secret, long number) throws GeneralSecurityException {
+    private void initCipher(Cipher cipher, int mode, SecretKey secret, long number) throws GeneralSecurityException {
         nonce.putLong(NONCE_BYTES - Long.BYTES, number);
         cipher.init(mode, secret, new GCMParameterSpec(Envelope.TAG * Byte.SIZE, nonce.array()));
         cipher.updateAAD(sealed, 0, Envelope.HEADER);
@@ -162,11 +162,11 @@ final class Session {
         try {
             return Cipher.getInstance("AES/GCM/NoPadding");
         } catch (GeneralSecurityException e) {
-            throw unusable(e);
+            throw cipherFailure(e);
         }
     }
 
-    private static IllegalStateException unusable(GeneralSecurityException cause) {
+    private static IllegalStateException cipherFailure(GeneralSecurityException cause) {
         return new IllegalStateException("AES-256-GCM fails in this JVM; check its security providers", cause);
     }
 }

@@ -39,7 +39,7 @@ public final class Outbound {
     private final FrameCounters counters;
     private Channel channel;
     private long registrationId = NOT_ASKED;
-    private long nextAtNs;
+    private long nextRequestNs;
     private ExclusivePublication publication;
     /** The publication's flow control, or null if there is no publication or the peer is on this host. */
     private SendFlow flow;
@@ -69,10 +69,10 @@ public final class Outbound {
      */
     public void channel(Channel channel, long nowNs) {
         this.channel = channel;
-        nextAtNs = nowNs;
+        nextRequestNs = nowNs;
         cancelRequest();
         if (publication != null) {
-            reopen();
+            closeForRenewal();
         }
     }
 
@@ -126,7 +126,7 @@ public final class Outbound {
         } else if (unansweredSinceNs == ANSWERED) {
             unansweredSinceNs = nowNs;
         } else if (mayRenew && nowNs - unansweredSinceNs >= Timeouts.UNANSWERED_NS) {
-            reopen();
+            closeForRenewal();
         }
     }
 
@@ -160,7 +160,7 @@ public final class Outbound {
             return 0;
         }
         if (registrationId == NOT_ASKED) {
-            if (nowNs - nextAtNs < 0) {
+            if (nowNs - nextRequestNs < 0) {
                 return 0;
             }
             registrationId = client.asyncAddExclusivePublication(channel.uri(), streamId);
@@ -170,7 +170,7 @@ public final class Outbound {
             publication = client.getExclusivePublication(registrationId);
         } catch (RegistrationException e) {
             registrationId = NOT_ASKED;
-            nextAtNs = nowNs + PAUSE_NS;
+            nextRequestNs = nowNs + PAUSE_NS;
             throw e;
         }
         if (publication == null) {
@@ -245,11 +245,11 @@ public final class Outbound {
         for (int retry = 0; position == Publication.ADMIN_ACTION && retry < RETRIES; retry++) {
             position = publication.offer(buffer, offset, length);
         }
-        return position > 0 ? accepted() : refused(position);
+        return position > 0 ? onAccepted() : onRefused(position);
     }
 
     /** Counts a frame as sent, and returns {@code Transport.ACCEPTED}. */
-    private int accepted() {
+    private int onAccepted() {
         counters.sent++;
         return Transport.ACCEPTED;
     }
@@ -258,7 +258,7 @@ public final class Outbound {
      * Counts a refused offer, translates Aeron's {@code cause} to a {@link Transport} code, and closes a dead
      * publication.
      */
-    private int refused(long cause) {
+    private int onRefused(long cause) {
         if (cause == Publication.BACK_PRESSURED) {
             counters.backPressured++;
             return Transport.BACK_PRESSURED;
@@ -268,14 +268,14 @@ public final class Outbound {
             return Transport.BACK_PRESSURED;
         }
         if (cause != Publication.NOT_CONNECTED) {
-            reopen(); // CLOSED or MAX_POSITION_EXCEEDED: this one is used up
+            closeForRenewal(); // CLOSED or MAX_POSITION_EXCEEDED: this one is used up
         }
         counters.notConnected++;
         return Transport.NOT_CONNECTED;
     }
 
     /** Closes the publication, so that later calls of {@link #open} make a new one. It counts as reopened at once. */
-    private void reopen() {
+    private void closeForRenewal() {
         release();
         unansweredSinceNs = ANSWERED;
         counters.reopened++;

@@ -38,7 +38,7 @@ final class TermChange {
     private long periodBeganNs;
     /** Whether an attempt has failed in this period. */
     private boolean hasFailed;
-    private boolean toldOfMemory;
+    private boolean hasWarnedOfMemory;
 
     TermChange(Aeron client, Flows flows, int streamId, long nowNs) {
         this.client = client;
@@ -95,8 +95,8 @@ final class TermChange {
         if (length > term) {
             periodBeganNs = nowNs;
             registrationId = client.asyncAddExclusivePublication(channel.sparseUri(length), streamId);
-        } else if (wanted > term && flow.peakSpan() > TermLengths.window(term) - channel.mtu() && !toldOfMemory) {
-            toldOfMemory = true;
+        } else if (wanted > term && flow.peakSpan() > TermLengths.window(term) - channel.mtu() && !hasWarnedOfMemory) {
+            hasWarnedOfMemory = true;
             flows.threads.warn("memory " + (flows.longestTerm() <= term ? "here" : "there") + " limits sending to UDP "
                 + OwnAddress.text(channel.address()) + " to " + (TermLengths.window(term) >> 10) + " KiB a round trip. "
                 + "Give that process more memory and shared memory (docker: --shm-size), and no fixed Profile");
