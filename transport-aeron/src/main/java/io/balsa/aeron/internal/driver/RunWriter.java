@@ -50,10 +50,11 @@ final class RunWriter {
     private IOException suspectedRefusal;
 
     /**
-     * Describes the writer of one socket.
+     * Creates the writer of one socket.
      *
      * @param fullLength the length of the longest datagram, with its seal
-     * @param onError    takes the failures that also happen without the option
+     * @param onRefusal takes the kernel's refusal each time the offload is suspended
+     * @param onError takes the other failures, except an unreachable port
      */
     RunWriter(SegmentingSocket socket, int fullLength, NanoClock clock, Consumer<IOException> onRefusal,
               Consumer<IOException> onError) {
@@ -65,7 +66,10 @@ final class RunWriter {
         resumesNs = clock.nanoTime();
     }
 
-    /** Sends a datagram, or copies it into the current run. Returns its length, or 0 if the caller must retry. */
+    /**
+     * Sends a datagram, or copies it into the current run, which it flushes once complete. Returns its length, or 0 if
+     * the caller must retry: the socket is full, or the write of a datagram outside a run has failed.
+     */
     int send(ByteBuffer datagram) {
         final int length = datagram.remaining();
         if (!isEmpty() && (isComplete() || length > fullLength) && !flush()) {
@@ -90,8 +94,9 @@ final class RunWriter {
     }
 
     /**
-     * Sends what is gathered, and returns false if the socket is too full for that. A datagram that fails even by
-     * itself, as behind a firewall, is lost as on a network.
+     * Sends what is gathered, and returns false if the socket is too full for that. The datagrams go singly if the
+     * offload is suspended or the write of the whole run fails. A datagram that fails even by itself, as behind a
+     * firewall, is lost as on a network.
      */
     boolean flush() {
         if (end - start > fullLength && !isOffloadSuspended()) {
@@ -188,13 +193,14 @@ final class RunWriter {
         }
     }
 
-    /** Reports {@code refusal} and suspends the offload for {@link #PAUSE_NS}. It does not block. */
+    /** Suspends the offload for {@link #PAUSE_NS}, clears {@code suspectedRefusal}, and calls {@code onRefusal}. */
     private void suspendOffload(IOException refusal) {
         suspectedRefusal = null;
         resumesNs = clock.nanoTime() + PAUSE_NS;
         onRefusal.accept(refusal);
     }
 
+    /** Turns {@code UDP_SEGMENT} off if it is set. A failure to do so goes to {@code onError}. */
     private void clearOption() {
         if (isSegmenting) {
             isSegmenting = false;

@@ -29,6 +29,7 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
     private final NanoClock clock;
     private final NetworkPath path;
     private final DataHeaderFlyweight header = new DataHeaderFlyweight();
+    /** Whether this socket sends to another host. It is false until a publication is registered. */
     private boolean leavesHost;
     /** Batches datagrams for UDP offload. It is null if each datagram takes a system call of its own. */
     private RunWriter runs;
@@ -103,6 +104,7 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
 
     /**
      * Lets Aeron retransmit for {@code nak}, unless the publication's flow declines that or belongs to another stream.
+     * A NAK for a publication without a flow always goes to Aeron.
      */
     @Override
     public void onNakMessage(NakFlyweight nak, UnsafeBuffer buffer, int length, InetSocketAddress source) {

@@ -102,7 +102,8 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
 
     /**
      * Blocks until a datagram arrives, {@link #ring} is called, a NAK is due or {@code timeoutNs} has passed. The
-     * timeout is rounded up to whole milliseconds, and is at least one.
+     * timeout is rounded up to whole milliseconds, and is at least one. It calls {@code onReadable} on the reader of
+     * each readable socket. If {@code isNakDue} is set, it only clears that and returns.
      */
     @Override
     public void await(long timeoutNs) {
@@ -120,6 +121,7 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
         }
     }
 
+    /** Calls {@code onReadable} on the {@code SocketReader} that is attached to {@code key}. */
     private static void markReadable(SelectionKey key) {
         ((SocketReader) key.attachment()).onReadable();
     }

@@ -18,9 +18,12 @@ final class SocketReader {
     /** The number of datagrams in a row, without an empty read, that indicates a backlog. */
     private static final int BACKLOG_DATAGRAMS = 4;
 
+    /** Reads one datagram into the buffer and returns its source, or null if the socket is empty. */
     private final Function<ByteBuffer, InetSocketAddress> socket;
     private final Gate gate;
+    /** The last batch in which a read found the socket empty, or -1. */
     private long emptyInBatch = -1;
+    /** Whether the last read found the socket empty, and the selector has not found it readable since. */
     private boolean isDrained;
     private int admittedSinceEmpty;
 

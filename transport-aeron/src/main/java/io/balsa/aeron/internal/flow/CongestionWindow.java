@@ -19,6 +19,7 @@ final class CongestionWindow {
     /** The minimum window for heartbeats, votes and acknowledgements: more than they need to keep a leader. */
     static final int CONTROL_FLOOR = 64 << 10;
     private static final int INITIAL_WINDOW = 32 * UNIT;
+    /** The bytes of pacing credit that a sender may save up even where they take longer than {@code BURST_NS}. */
     private static final int MIN_BURST = 10 * UNIT;
     /** The pacing credit that a sender may save up, because the loop sleeps whole milliseconds. */
     private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -27,6 +28,7 @@ final class CongestionWindow {
     private static final double PACING_GAIN = 1.25;
     private static final double MILDEST_CUT = 0.9;
     private static final double HARDEST_CUT = 0.5;
+    /** The share of the peak in flight that a round may lose, plus two datagrams, before loss alone is congestion. */
     private static final double RANDOM_LOSS = 0.03;
 
     private final RoundTrip roundTrip;
@@ -93,8 +95,10 @@ final class CongestionWindow {
     }
 
     /**
-     * Takes an acknowledged datagram out of flight. The window may grow, or is cut if the queue stays too long. A
-     * datagram whose {@code sentNs} precedes the last cut causes neither.
+     * Takes an acknowledged datagram out of flight, and begins a new round if it was sent in the current one. The
+     * window is cut if the queueing delay stays over its limit and {@code peak()} has reached {@code floor}. Otherwise
+     * a window in use grows, unless the path has a queue that is over the limit. A datagram whose {@code sentNs}
+     * precedes the last cut leaves the window as it is.
      */
     void onDelivered(int length, long sentNs, long nowNs) {
         inFlight -= length;
@@ -137,9 +141,9 @@ final class CongestionWindow {
     }
 
     /**
-     * Begins a round, which lasts until a datagram sent in it is acknowledged. If the window is in use, {@code step}
-     * halves after a round with a queue throughout, and otherwise doubles, within the bounds of {@code slowStep} and
-     * {@code fastStep}.
+     * Begins a round, which lasts until a datagram sent in it is acknowledged, and restarts the round's loss count and
+     * peak. If the window is in use, {@code step} becomes twice {@code fastStep()}. After a round with a queue
+     * throughout it becomes half of {@code fastStep()} instead, but at least {@code slowStep()}.
      */
     private void beginRound(long nowNs) {
         if (isUsed()) {
@@ -153,8 +157,9 @@ final class CongestionWindow {
     }
 
     /**
-     * Reduces the window multiplicatively after congestion, but not below {@code floor}. The factor applies to the
-     * recent peak in flight if that is below the window. It also resets {@code ceiling}, {@code step} and
+     * Reduces the window after congestion, but not below {@code floor}. The factor is {@code MILDEST_CUT} times the
+     * share of the bytes in flight that are not queued, and at least {@code HARDEST_CUT}. It applies to the smaller of
+     * the window and {@code peak()}, which becomes {@code ceiling}. The call also resets {@code step} and
      * {@code lostInRound}.
      */
     private void cut(long nowNs) {
@@ -175,8 +180,9 @@ final class CongestionWindow {
     }
 
     /**
-     * Returns the growth per round trip without a queue, in bytes. It is smaller until {@code window} is well past
-     * {@code ceiling}.
+     * Returns the growth per round trip without a queue, in bytes: {@code step}, up to a cap. The cap is {@code window}
+     * once that is a quarter above {@code ceiling}. Until then it is the largest of {@code slowStep()}, an eighth of
+     * {@code window}, and half of the way up to {@code ceiling}.
      */
     private double fastStep() {
         final double careful = Math.max(slowStep(), Math.max(window / 8, (ceiling - window) / 2));

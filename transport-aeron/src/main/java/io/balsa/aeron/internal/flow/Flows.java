@@ -82,6 +82,7 @@ public final class Flows {
         return TermLengths.fitting(growthLimit - mappedBytes.get());
     }
 
+    /** Returns the bytes that the driver has mapped now, by its own counter. */
     public long mappedBytes() {
         return mappedBytes.get();
     }
@@ -91,7 +92,10 @@ public final class Flows {
         growthLimit = mappedBytes.get() + Math.min(growthLimit - mappedBytes.get(), bytes);
     }
 
-    /** Limits the term buffer length to which publications grow to {@code term} bytes. Any thread may call this. */
+    /**
+     * Sets the maximum term buffer length to which publications grow to {@code term} bytes, even if that raises it. Any
+     * thread may call this.
+     */
     public void wantAtMost(int term) {
         longestWanted = term;
     }
@@ -125,6 +129,7 @@ public final class Flows {
         return isOnThisHost.test(address.getAddress());
     }
 
+    /** Returns the number of images, including those of senders on this host. */
     public int images() {
         return receiving.size();
     }
@@ -174,7 +179,10 @@ public final class Flows {
         return work;
     }
 
-    /** Returns the time until the first timer of any flow is due, or {@code Long.MAX_VALUE} if none runs. */
+    /**
+     * Returns the time until the first timer of any flow is due, or {@code Long.MAX_VALUE} if none runs. The result is
+     * negative if a timer is overdue.
+     */
     public long restNs(long nowNs) {
         long restNs = Long.MAX_VALUE;
         for (final SendFlow flow : sending.values()) {

@@ -60,7 +60,11 @@ final class LossRepair {
         return sent.next();
     }
 
-    /** Notes a datagram that the socket took. Position and length are multiples of 32. */
+    /**
+     * Records a datagram that the socket took as in flight, under {@code nextNumber()}, and charges it to the window.
+     * It starts the probe timer if nothing was in flight. A new datagram clears {@code isWaiting}. Position and length
+     * are multiples of 32.
+     */
     void onSent(long position, int length, long nowNs) {
         isWaiting &= isResending;
         if (sent.isEmpty()) {
@@ -71,8 +75,9 @@ final class LossRepair {
     }
 
     /**
-     * Acknowledges the datagrams that {@code report} lists, and samples the round trip. Ignores an invalid report. It
-     * also advances {@code rebuilt}. Only a report of a newer datagram gives a sample, and restarts the probe timer.
+     * Acknowledges the datagrams that {@code report} lists, and advances {@code rebuilt}. Only a report that raises
+     * {@code newestReported} can give a round-trip sample, and restarts the probe timer and its backoff. A report is
+     * ignored if its {@code newest} is negative or yet to be sent, or its {@code heldNs} is negative.
      */
     void onReport(Report report, long nowNs) {
         if (report.newest < 0 || report.newest >= sent.next() || report.heldNs < 0) {
@@ -164,7 +169,8 @@ final class LossRepair {
 
     /**
      * Moves overdue datagrams from {@code sent} to {@code lost}, drops those before {@code rebuilt}, and returns the
-     * count of both.
+     * count of both. A datagram is overdue at {@code lossDueNs()} if a later one has been reported. The window counts
+     * the overdue ones as lost, and the dropped ones as abandoned.
      */
     private int detectLosses(long nowNs) {
         int found = 0;
@@ -181,7 +187,7 @@ final class LossRepair {
         return found;
     }
 
-    /** Moves the oldest datagram in flight to {@code lost}, and returns its length. */
+    /** Moves the oldest datagram in flight to {@code lost}, and returns its length. The caller must tell the window. */
     private int queueOldest() {
         final long position = sent.position(sent.oldest());
         final int length = sent.remove(sent.oldest());
@@ -198,7 +204,10 @@ final class LossRepair {
         return sent.next() > number;
     }
 
-    /** Returns the time at which the oldest datagram in flight counts as lost, if a later one has been reported. */
+    /**
+     * Returns the time from which the oldest datagram in flight may count as lost. The caller checks that a later one
+     * has been reported.
+     */
     private long lossDueNs() {
         return sent.sentNs(sent.oldest()) + roundTrip.lossAgeNs();
     }

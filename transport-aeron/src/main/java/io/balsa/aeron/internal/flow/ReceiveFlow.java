@@ -22,6 +22,7 @@ public final class ReceiveFlow implements CongestionControl {
     private final Flows flows;
     private final long key;
     private final CompletableFuture<Boolean> allocated;
+    /** The receiver window of the status messages, in bytes. It never changes. */
     private final int window;
     private final Report report = new Report();
     private final boolean isOnThisHost;
@@ -32,7 +33,9 @@ public final class ReceiveFlow implements CongestionControl {
     private long reportedNs;
     private long lastNakNs;
     private int unreported;
+    /** Whether a numbered datagram has arrived since the last {@code onTrackRebuild}. */
     private boolean hasJustReceived;
+    /** Whether {@code onTrackRebuild} has found datagrams or progress of the reader that are still unreported. */
     private boolean hasNews;
 
     ReceiveFlow(Flows flows, long key, InetSocketAddress sender, boolean isOnThisHost,
@@ -51,7 +54,7 @@ public final class ReceiveFlow implements CongestionControl {
 
     /**
      * Records the arrival of the datagram with sequence number {@code number}, and returns whether it opens a gap. The
-     * first datagram never does, whatever its number.
+     * first datagram never does, whatever its number. The number must be positive.
      */
     public boolean onDatagram(long number, long nowNs) {
         final boolean skips = report.newest > 0 && number - report.newest > 1;
@@ -77,6 +80,7 @@ public final class ReceiveFlow implements CongestionControl {
         sender = source;
     }
 
+    /** Returns the address to which replies go; see {@link #follow}. */
     public InetSocketAddress sender() {
         return sender;
     }
@@ -88,8 +92,9 @@ public final class ReceiveFlow implements CongestionControl {
 
     /**
      * Records the position {@code rebuilt}, and returns the window packed with whether a status message is due. One is
-     * due after {@code Report.DATAGRAMS} unreported datagrams. Fewer, or the reader's progress, wait for
-     * {@code Report.INTERVAL_NS} and for a call with no datagram since the last.
+     * due at once after {@code Report.DATAGRAMS} unreported datagrams. For fewer, or for the reader's progress,
+     * {@code Report.INTERVAL_NS} must have passed since the last report, and {@code hasJustReceived} must be false.
+     * None is due for a sender that does not number its datagrams.
      */
     @Override
     public long onTrackRebuild(long nowNs, long consumed, long lastStatusPosition, long highest, long rebuiltBefore,
@@ -102,7 +107,10 @@ public final class ReceiveFlow implements CongestionControl {
         return CongestionControl.packOutcome(window, isDue);
     }
 
-    /** Returns the time until a report is due, or {@code Long.MAX_VALUE} if there is nothing to report. */
+    /**
+     * Returns the time until a report is due, or {@code Long.MAX_VALUE} if there is nothing to report. The result is
+     * negative if a report is overdue.
+     */
     long restNs(long nowNs) {
         return hasNews ? reportedNs + Report.INTERVAL_NS - nowNs : Long.MAX_VALUE;
     }
@@ -141,10 +149,12 @@ public final class ReceiveFlow implements CongestionControl {
         return false; // the sender measures it from the reports
     }
 
+    /** Does nothing. */
     @Override
     public void onRttMeasurementSent(long nowNs) {
     }
 
+    /** Does nothing. */
     @Override
     public void onRttMeasurement(long nowNs, long rttNs, InetSocketAddress source) {
     }

@@ -58,6 +58,7 @@ public final class Report {
         return number <= newest && newest - number < SPAN && (bits[word(number)] & (1L << number)) != 0;
     }
 
+    /** Encodes this report into the {@code LENGTH} bytes at {@code offset}. */
     public void write(MutableDirectBuffer buffer, int offset) {
         buffer.putLong(offset, newest, LITTLE_ENDIAN);
         buffer.putLong(offset + HELD_OFFSET, heldNs, LITTLE_ENDIAN);
@@ -68,6 +69,7 @@ public final class Report {
         }
     }
 
+    /** Overwrites this report from the {@code LENGTH} bytes at {@code offset}, without validating the values. */
     public void read(DirectBuffer buffer, int offset) {
         newest = buffer.getLong(offset, LITTLE_ENDIAN);
         heldNs = buffer.getLong(offset + HELD_OFFSET, LITTLE_ENDIAN);

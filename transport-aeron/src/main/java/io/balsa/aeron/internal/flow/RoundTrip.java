@@ -21,6 +21,7 @@ public final class RoundTrip {
     private long deviationNs;
     private long baseNs;
     private long quietSinceNs;
+    /** The minimum sample of the datagrams sent since {@code quietSinceNs}, or {@code Long.MAX_VALUE} if none. */
     private long quietMinNs = Long.MAX_VALUE;
     private long delayedSinceNs;
     private boolean hasQueue;
@@ -31,7 +32,11 @@ public final class RoundTrip {
         quietSinceNs = nowNs;
     }
 
-    /** Takes a sample, from which the time that the receiver held its report has been subtracted. */
+    /**
+     * Updates all estimates with a round-trip sample, which excludes the time that the receiver held its report. A
+     * sample counts as at least 1 ns. Once the quiet period has lasted {@code QUIET_PERIOD_NS} and has two samples or
+     * more, their minimum becomes {@code baseNs}, and a new period begins.
+     */
     void onSample(long sampleNs, long nowNs) {
         if (!isOverLimit()) {
             overLimitSinceNs = nowNs;
@@ -111,7 +116,10 @@ public final class RoundTrip {
         return Math.min(1, (double) (baseNs + JITTER_NS) / latestNs);
     }
 
-    /** Returns the age at which a datagram is lost if a later one has arrived (RFC 8985). */
+    /**
+     * Returns the age at which a datagram is lost if a later one has arrived (RFC 8985). It is the latest sample plus
+     * an eighth of {@code baseNs}.
+     */
     long lossAgeNs() {
         return latestNs + baseNs / 8;
     }

@@ -91,7 +91,8 @@ public final class SendFlow extends UnicastFlowControl {
 
     /**
      * Returns whether {@code datagram} may be sent now, and if so writes its sequence number into its header, or 0 if
-     * the receiver sends no reports.
+     * the receiver sends no reports. A held flow refuses every datagram. Otherwise {@code LossRepair.admits} decides if
+     * the receiver sends reports, and without reports every datagram may go.
      */
     public boolean admits(DataHeaderFlyweight datagram, long nowNs) {
         if (isHeld || (isReported && !repair.admits(nowNs))) {
@@ -163,12 +164,15 @@ public final class SendFlow extends UnicastFlowControl {
         return isConnected(nowNs) ? repair.repair(nowNs) : 0;
     }
 
-    /** Returns how long the loop may sleep before this flow has work, or {@code Long.MAX_VALUE} if no timer runs. */
+    /**
+     * Returns how long the loop may sleep before this flow has work, or {@code Long.MAX_VALUE} if no timer runs. Timers
+     * run only while {@code isConnected}. The result is negative if one is overdue.
+     */
     long restNs(long nowNs) {
         return isConnected(nowNs) ? repair.restNs(nowNs) : Long.MAX_VALUE;
     }
 
-    /** Stops or resumes the sending of data. */
+    /** Stops the sending of data, retransmissions included, if {@code held} is true, and otherwise resumes it. */
     public void hold(boolean held) {
         isHeld = held;
     }

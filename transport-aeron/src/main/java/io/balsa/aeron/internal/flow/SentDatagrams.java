@@ -11,6 +11,7 @@ final class SentDatagrams {
     private static final int FIELDS = 3;
 
     private int capacity = 64;
+    /** Holds {@code FIELDS} elements for each datagram. A length of 0 marks one that is no longer in flight. */
     private long[] ring = new long[capacity * FIELDS];
     private long firstKept = 1;
     private long oldest = 1;
@@ -51,7 +52,10 @@ final class SentDatagrams {
         firstKept = Math.max(firstKept, next - capacity);
     }
 
-    /** Returns whether position and time are known, as they are for a while after {@link #remove}. */
+    /**
+     * Returns whether the position and send time of the datagram {@code number} are known. They stay known after
+     * {@link #remove}, until a later datagram takes the slot.
+     */
     boolean isKept(long number) {
         return number >= firstKept && number < next;
     }

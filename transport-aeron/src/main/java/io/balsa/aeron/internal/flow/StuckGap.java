@@ -23,6 +23,7 @@ final class StuckGap {
     private long position = -1;
     private long sinceNs;
     private int naks;
+    /** The length of the longest datagram sent at or after {@code position} since the first NAK for that position. */
     private int longest;
     private boolean hasWarned;
 

@@ -20,8 +20,9 @@ public final class TermLengths {
     }
 
     /**
-     * Returns how far a sender may be ahead of its reader. Aeron discards status messages from over half a term ago,
-     * and the padding at the end of a term moves the sender on by up to one frame beyond its limit.
+     * Returns how many bytes a sender may be ahead of its reader: half of {@code term}, less a margin for padding.
+     * Aeron discards status messages from over half a term ago, and the padding at the end of a term moves the sender
+     * on by up to one frame beyond its limit.
      */
     public static int window(int term) {
         return term / 2 - Math.min(term / 7, MAX_PADDING_BYTES);

@@ -62,7 +62,10 @@ public final class Peer {
         BufferPlan to(int peer, InetSocketAddress address);
     }
 
-    /** Changes the peer's endpoint to {@code there}. Frames go to the former address until the new one is resolved. */
+    /**
+     * Changes the peer's endpoint to {@code there}, and polls the lookup of its name. An unchanged endpoint keeps its
+     * lookup. Frames go to the former address until the new one is resolved.
+     */
     public void moveTo(Endpoint there, long nowNs) {
         if (!there.equals(endpoint)) {
             endpoint = there;
@@ -104,6 +107,7 @@ public final class Peer {
             + snapshot.resizeTermBuffers(0, true, nowNs);
     }
 
+    /** Returns whether the term buffers of some stream are being resized. */
     public boolean isResizing() {
         return control.isResizing() || append.isResizing() || snapshot.isResizing();
     }
@@ -143,6 +147,7 @@ public final class Peer {
         snapshot.renewIfUnanswered(wasAnswered && answered, nowNs);
     }
 
+    /** Closes the publications of all three streams, and ends the check of the ports. */
     public void close() {
         ports.ifPresent(PortCheck::close);
         control.close();

@@ -56,6 +56,7 @@ final class Envelope {
         return (word & ~KIND_BITS) == MARK ? word & KIND_BITS : UNSEALED;
     }
 
+    /** Returns the session id that a datagram claims. The caller checks that its kind is not {@code UNSEALED}. */
     static int session(ByteBuffer received) {
         return received.getInt(0);
     }

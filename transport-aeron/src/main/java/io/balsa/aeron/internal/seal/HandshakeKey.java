@@ -17,7 +17,9 @@ import io.balsa.aeron.internal.Hmac;
  * thread-safe.
  */
 final class HandshakeKey {
+    /** Signs and verifies handshake messages. */
     private final Hmac messages;
+    /** Derives the AES keys of sessions. */
     private final Hmac sessions;
     /** The only stream that a client key may use, or {@link StreamIds#NONE} for a cluster key, which may use all. */
     private final int stream;

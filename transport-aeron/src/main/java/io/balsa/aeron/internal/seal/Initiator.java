@@ -46,6 +46,7 @@ final class Initiator implements Gate {
     private long confirmedNs;
     /** The earliest time at which {@code send} may send another handshake message. */
     private long retryNs;
+    /** Whether {@code send} was called since the last authentic reply, first at {@code awaitedSinceNs}. */
     private boolean awaitsReply;
     private long awaitedSinceNs;
 
@@ -118,7 +119,9 @@ final class Initiator implements Gate {
     }
 
     /**
-     * Sends one handshake message without waiting: {@code CONFIRM} for a recent challenge, and otherwise {@code HELLO}.
+     * Sends one handshake message, and sets {@code retryNs}. The message is {@code CONFIRM} if {@code next} exists and
+     * is younger than {@code CONFIRM_TIMEOUT_NS}. Otherwise it is {@code HELLO}, of a new handshake if {@code hello} is
+     * null.
      */
     private void sendHandshake(InetSocketAddress to, long nowNs) {
         retryNs = nowNs + RETRY_NS;
@@ -156,7 +159,9 @@ final class Initiator implements Gate {
 
     /**
      * Decrypts a reply, and returns whether it holds a datagram for Aeron. The first reply of {@code next} makes that
-     * session current, and sends the datagrams in {@code held}.
+     * session current, and sends the datagrams in {@code held}. It drops and counts a reply that belongs to neither
+     * {@code next} nor {@code current}, or that its session rejects. Any other reply clears {@code awaitsReply}, even
+     * an empty one, for which the result is false.
      */
     private boolean onReply(ByteBuffer received, InetSocketAddress from) {
         final int id = Envelope.session(received);

@@ -24,6 +24,10 @@ final class Responder implements Gate {
     private final Wire quietWire;
     private final PortName name;
     private final boolean acceptsUnsealed;
+    /**
+     * A random value of this gate. Each challenge carries it, bound to the sender's address, so that a {@code CONFIRM}
+     * is valid only at this gate and from that address.
+     */
     private final Handshake.Nonce incarnation;
     private final long openedNs;
     private final Int2ObjectHashMap<Sender> bySession = new Int2ObjectHashMap<>();
@@ -54,8 +58,9 @@ final class Responder implements Gate {
     }
 
     /**
-     * Encrypts and sends {@code datagram} in the session of {@code to}. Without a session it goes unencrypted if
-     * {@code acceptsUnsealed}. A datagram that {@code to} is not entitled to is dropped, and reported as sent.
+     * Encrypts and sends {@code datagram} in the session of {@code to}, and returns what {@code reply} does. It drops
+     * the datagram if the session's key is revoked or may not use the stream. Without a session the datagram goes
+     * unencrypted if {@code acceptsUnsealed}, and is otherwise dropped. A dropped datagram is reported as sent.
      */
     @Override
     public int send(ByteBuffer datagram, InetSocketAddress to) {
@@ -96,6 +101,7 @@ final class Responder implements Gate {
         return false;
     }
 
+    /** Returns whether this gate still holds a session for {@code address}, even one whose key has been revoked. */
     @Override
     public boolean hasProved(InetSocketAddress address) {
         return byAddress.containsKey(address);
@@ -105,7 +111,10 @@ final class Responder implements Gate {
         return bySession.size();
     }
 
-    /** Decrypts a data datagram in place and returns true, or counts it as dropped and returns false. */
+    /**
+     * Decrypts a data datagram in place and returns true, or counts it as dropped and returns false. The datagram must
+     * come from the address that made its session. Success restarts the session's idle time.
+     */
     private boolean onData(ByteBuffer received, InetSocketAddress from, long nowNs) {
         final Sender sender = bySession.get(Envelope.session(received));
         if (sender == null || !sender.address.equals(from)) {
@@ -140,7 +149,11 @@ final class Responder implements Gate {
         context.drops().add(received.position() == Handshake.LENGTH ? DropReason.WRONG_KEY : DropReason.DAMAGED, from);
     }
 
-    /** Creates the session that a valid {@code CONFIRM} asks for, unless it exists, and sends an empty reply. */
+    /**
+     * Creates the session that a valid {@code CONFIRM} asks for, unless it exists, and sends an empty reply. A new
+     * session takes over the replies to {@code from}. The message is dropped as stale if this gate did not issue its
+     * challenge to {@code from} within {@code CHALLENGE_LIFE_NS}, or if another handshake has its session id.
+     */
     private void onConfirm(HandshakeKey key, Handshake handshake, InetSocketAddress from, long nowNs) {
         if (!handshake.responder().equals(incarnation.boundTo(from))
             || nowNs - handshake.issuedNs() > CHALLENGE_LIFE_NS) {

@@ -17,10 +17,12 @@ import org.agrona.concurrent.NanoClock;
  */
 record SealContext(List<HandshakeKey> keys, Drops drops, NanoClock clock, RandomGenerator random,
                    Session.Scratch scratch, long keyBudget) {
+    /** Creates the end of a session that sends the kind {@code sends}: {@code Envelope.DATA} or {@code REPLY}. */
     Session newSession(HandshakeKey key, Handshake handshake, int sends) {
         return new Session(key, handshake, sends, scratch, keyBudget);
     }
 
+    /** Returns a context whose only key is {@code key}, and which shares all else with this one. */
     SealContext withOnly(HandshakeKey key) {
         return new SealContext(List.of(key), drops, clock, random, scratch, keyBudget);
     }

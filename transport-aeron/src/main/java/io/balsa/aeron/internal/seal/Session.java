@@ -41,6 +41,7 @@ final class Session {
     private final ByteBuffer outgoing;
     private final long budget;
     private long counter;
+    /** The bytes charged to {@code budget} for the datagrams that were encrypted here. */
     private long spent;
     /** The bytes charged to the other end's budget for the datagrams that were decrypted here. */
     private long opened;
@@ -77,7 +78,7 @@ final class Session {
         return Math.max(spent, opened) >= budget / 2;
     }
 
-    /** Returns whether the other end's key entitles it to read the outgoing {@code datagram}. */
+    /** Returns whether {@code datagram} may be sent: {@code key} is not revoked, and may use the datagram's stream. */
     boolean mayCarry(ByteBuffer datagram) {
         return key.mayRead(datagram);
     }
@@ -116,7 +117,8 @@ final class Session {
     /**
      * Authenticates the datagram between 0 and the position of {@code received}, and decrypts it in place. Returns
      * empty on success, or the reason to drop it. Even an authentic one is dropped if it is a replay, if the key is
-     * revoked or does not cover its stream, or once {@link #isGivenUp} is true.
+     * revoked or does not cover its stream, or once {@link #isGivenUp} is true. The empty reply that ends a handshake
+     * needs no stream. On success the plaintext lies between 0 and the new position.
      */
     Optional<DropReason> open(ByteBuffer received) {
         final int length = received.position();

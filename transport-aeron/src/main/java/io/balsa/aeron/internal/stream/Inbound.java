@@ -47,7 +47,7 @@ public final class Inbound implements FragmentHandler {
         return delivered;
     }
 
-    /** Passes one whole frame, which {@code assembler} has put together, to the handler. */
+    /** Counts one whole frame from {@code assembler} as received, and passes it to the handler of {@link #poll}. */
     @Override
     public void onFragment(DirectBuffer buffer, int offset, int length, Header header) {
         delivered++;

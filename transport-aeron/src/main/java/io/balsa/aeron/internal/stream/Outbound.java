@@ -44,7 +44,7 @@ public final class Outbound {
     /** The publication's flow control, or null if there is no publication or the peer is on this host. */
     private SendFlow flow;
     private long unansweredSinceNs = ANSWERED;
-    /** Whether a frame was offered since the last {@link #closeIfIdle()}. */
+    /** Whether a frame was offered since {@link #closeIfIdle()} last found an open on-demand publication. */
     private boolean wanted;
 
     /**
@@ -64,8 +64,8 @@ public final class Outbound {
     }
 
     /**
-     * Sets the peer's channel, and closes any publication to the former one. Until the first call, every frame is
-     * refused.
+     * Sets the peer's channel, and closes any publication or cancels the request for one, even if the channel is the
+     * same. Until the first call, every frame is refused.
      */
     public void channel(Channel channel, long nowNs) {
         this.channel = channel;
@@ -88,6 +88,7 @@ public final class Outbound {
         }
     }
 
+    /** Withdraws the pending request to the driver for a publication, if there is one. */
     private void cancelRequest() {
         if (registrationId != NOT_ASKED) {
             client.asyncRemovePublication(registrationId);
@@ -106,8 +107,8 @@ public final class Outbound {
     }
 
     /**
-     * Returns whether a link of an older version receives what is offered, and has not connected back. A link carries
-     * questions and answers, and older ones need a connection for each direction.
+     * Returns whether the publication is connected to a link of an older version that has not connected back. A link
+     * carries questions and answers, and older ones need a connection for each direction.
      */
     public boolean isOneWay() {
         return isAnswered() && sockets.missesConnectionOf(channel.address());
@@ -130,7 +131,10 @@ public final class Outbound {
         }
     }
 
-    /** Returns whether a publication is needed and does not exist yet. */
+    /**
+     * Returns whether a publication is needed and does not exist yet. An on-demand one is needed only after an offer,
+     * and any other always, even without a channel or after {@code close}.
+     */
     public boolean isMissing() {
         return publication == null && (wanted || !onDemand);
     }
@@ -207,6 +211,7 @@ public final class Outbound {
         return termChange.isImminent(roundTripNs(), nowNs);
     }
 
+    /** Returns whether a resize of the term buffers is under way. It lasts until the former publication is closed. */
     public boolean isResizing() {
         return termChange.isUnderWay();
     }
@@ -255,8 +260,9 @@ public final class Outbound {
     }
 
     /**
-     * Counts a refused offer, translates Aeron's {@code cause} to a {@link Transport} code, and closes a dead
-     * publication.
+     * Counts a refused offer, and translates Aeron's {@code cause} to a {@link Transport} code. Back pressure and
+     * {@code ADMIN_ACTION} give {@code BACK_PRESSURED}, and all else {@code NOT_CONNECTED}. After {@code CLOSED} or
+     * {@code MAX_POSITION_EXCEEDED} it also calls {@code closeForRenewal}.
      */
     private int onRefused(long cause) {
         if (cause == Publication.BACK_PRESSURED) {
@@ -281,7 +287,10 @@ public final class Outbound {
         counters.reopened++;
     }
 
-    /** Closes the publication, which must exist, and cancels any resize. The channel stays set. */
+    /**
+     * Closes the publication, which must exist, and cancels any resize. The channel stays set. It first resumes a held
+     * flow, so that Aeron can send the rest and free the term buffers.
+     */
     private void release() {
         termChange.cancel();
         if (flow != null) {

@@ -32,6 +32,7 @@ final class TermChange {
     private final int streamId;
     private long registrationId = NOT_ASKED;
     private ExclusivePublication successor;
+    /** Completes with whether the term buffers of {@code successor} could be allocated. */
     private CompletableFuture<Boolean> allocated;
     private ExclusivePublication predecessor;
     /** When the current period of {@code UNUSED_NS} began. Each request for a successor begins a new one. */
@@ -47,7 +48,10 @@ final class TermChange {
         periodBeganNs = nowNs;
     }
 
-    /** Returns whether a successor is being connected, and is not late yet. */
+    /**
+     * Returns whether {@code isPreparing()} holds, and the successor was requested less than {@code ALLOCATION_NS} plus
+     * two round trips ago.
+     */
     boolean isImminent(long roundTripNs, long nowNs) {
         return isPreparing() && nowNs - periodBeganNs < ALLOCATION_NS + 2 * roundTripNs;
     }
@@ -87,7 +91,11 @@ final class TermChange {
         }
     }
 
-    /** Requests a successor with longer term buffers, or warns once if a lack of memory limits the rate. */
+    /**
+     * Requests a successor with longer term buffers, if the limits allow any. It aims at eight times {@code term}, or
+     * more if {@code expected} bytes need that. The limits are {@code flows.longestWanted()}, what the path can use,
+     * and the memory of both ends. It warns once if memory prevents all growth and the window has been full.
+     */
     private void lengthen(Channel channel, int term, SendFlow flow, long expected, long nowNs) {
         final int wanted = Math.min(Math.max(TermLengths.after(term), TermLengths.holding(expected)),
             Math.min(flows.longestWanted(), TermLengths.usable(flow.roundTrip().baseNs())));
@@ -104,9 +112,11 @@ final class TermChange {
     }
 
     /**
-     * Takes the next step, and returns the publication that takes offers from now on. It may be called only while
-     * {@code isUnderWay()}. A successor that is not ready within {@code Timeouts.IMAGE_NS} is given up. The predecessor
-     * is closed once the peer has read all of it, or has disconnected.
+     * Takes the next step of a resize, and returns the publication that takes offers from now on. It may be called only
+     * while {@code isUnderWay()}. If {@code maySwitch}, a connected and allocated successor replaces {@code current},
+     * with its flow held. Once the peer has read all of the predecessor, or has disconnected, the predecessor is closed
+     * and that flow resumes. A successor that is not ready within {@code Timeouts.IMAGE_NS} is given up, which sets
+     * {@code hasFailed}.
      *
      * @param maySwitch false between frames that must share a session
      */
