@@ -12,7 +12,7 @@ import java.util.Arrays;
  * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
 final class Priorities implements Rows.Table {
-    private static final int TIMEOUTS = 10;
+    private static final int FIRST_WAIT_TIMEOUTS = 10;
     private static final long MAX_WAIT_NS = 300_000_000_000L;
     private static final long NOT_READY = Long.MAX_VALUE;
 
@@ -34,7 +34,7 @@ final class Priorities implements Rows.Table {
         this.peers = peers;
         this.group = group;
         this.catchUp = catchUp;
-        firstWaitNs = TIMEOUTS * timeoutNs;
+        firstWaitNs = FIRST_WAIT_TIMEOUTS * timeoutNs;
         rows.register(this);
     }
 

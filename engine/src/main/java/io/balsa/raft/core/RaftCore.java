@@ -356,11 +356,11 @@ public final class RaftCore {
 
     /**
      * Handles an AppendEntries RPC, or a heartbeat. A rejection leaves at once, and a success in {@link #onTime}. A
-     * message from another founding of the group gets no answer; see {@code isOfAnotherFounding}.
+     * message from another founding of the group gets no answer; see {@code detectAnotherFounding}.
      */
     public void onAppendEntries(int from, long term, long round, long prevLogIndex, long prevLogTerm,
                                 long leaderCommit, EntryBatch entries, long nowNs) {
-        if (isOfAnotherFounding(term)) {
+        if (detectAnotherFounding(term)) {
             return;
         }
         begin();
@@ -384,7 +384,7 @@ public final class RaftCore {
      * one founding, no leader can succeed a sole voter without its vote. If this server's founding has never grown, the
      * call also records it as the second one, which takes this server out of the group.
      */
-    private boolean isOfAnotherFounding(long leadersTerm) {
+    private boolean detectAnotherFounding(long leadersTerm) {
         final boolean isForeign = state.is(Role.LEADER) && leadersTerm >= state.currentTerm && electorate.others() == 0;
         if (isForeign && !group.mayHaveGrown()) {
             group.onSecondFounding();
@@ -421,7 +421,7 @@ public final class RaftCore {
      * @return whether {@code from} leads the current term; otherwise the caller must discard the bytes
      */
     public boolean onInstallSnapshot(int from, long term, long nowNs) {
-        if (isOfAnotherFounding(term)) {
+        if (detectAnotherFounding(term)) {
             return false;
         }
         begin();

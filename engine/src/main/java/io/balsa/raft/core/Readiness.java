@@ -6,9 +6,9 @@ final class Readiness {
     private final OwnDisk ownDisk;
     private final Effects effects;
     private final long timeoutNs;
-    /** A commit index that was known at {@link #toldNs}. */
-    private long toldIndex;
-    private long toldNs;
+    /** A commit index that was known at {@link #sampledNs}. */
+    private long sampledIndex;
+    private long sampledNs;
 
     Readiness(RaftState state, OwnDisk ownDisk, Effects effects, long timeoutNs) {
         this.state = state;
@@ -22,10 +22,10 @@ final class Readiness {
      * while this server has a priority.
      */
     boolean isReady(long nowNs) {
-        if (effects.hasApplied(toldIndex)) {
-            toldIndex = state.commitIndex;
-            toldNs = nowNs;
+        if (effects.hasApplied(sampledIndex)) {
+            sampledIndex = state.commitIndex;
+            sampledNs = nowNs;
         }
-        return nowNs - toldNs < timeoutNs && ownDisk.handicapNs(nowNs) == 0;
+        return nowNs - sampledNs < timeoutNs && ownDisk.handicapNs(nowNs) == 0;
     }
 }

@@ -71,7 +71,7 @@ final class Reconfiguration implements Rows.Table {
      */
     void onOtherDirectory(int row) {
         if (!group.isMember(row)) {
-            stopTelling(row);
+            stopReplicatingTo(row);
         }
     }
 
@@ -158,7 +158,7 @@ final class Reconfiguration implements Rows.Table {
     void onTime(long nowNs) {
         final long leaving = peers.followerRows & ~group.memberRows();
         if (leaving != 0) {
-            tellRemoved(leaving, nowNs);
+            releaseRemoved(leaving, nowNs);
         }
         if (!group.isSettled()) {
             appendNextStep(group.newest(), nowNs);
@@ -222,7 +222,7 @@ final class Reconfiguration implements Rows.Table {
     /**
      * Stops replicating to each peer in the mask {@code leaving} that knows its removal to be committed, or is silent.
      */
-    private void tellRemoved(long leaving, long nowNs) {
+    private void releaseRemoved(long leaving, long nowNs) {
         for (long rest = leaving; rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
             if (toldAfterRound[row] == Long.MAX_VALUE && group.isCommitted()
@@ -230,13 +230,13 @@ final class Reconfiguration implements Rows.Table {
                 toldAfterRound[row] = rounds.current();
             }
             if (rounds.echoed(row) > toldAfterRound[row] || nowNs - peers.heardNs[row] >= timeoutNs) {
-                stopTelling(row);
+                stopReplicatingTo(row);
             }
         }
     }
 
     /** Stops replicating to the removed peer in {@code row}. */
-    private void stopTelling(int row) {
+    private void stopReplicatingTo(int row) {
         peers.followerRows &= ~(1L << row);
         toldAfterRound[row] = Long.MAX_VALUE; // it may be added and removed again
     }

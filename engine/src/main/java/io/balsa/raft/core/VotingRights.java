@@ -33,7 +33,7 @@ final class VotingRights {
         readmission = new Readmission(state, rows, electorate, settings.rebuilt(), settings.forgotVotes());
         recovers = settings.unsafeRecovery() && settings.rebuilt();
         unsafeRecovery = new UnsafeRecovery(rows, electorate, recovers);
-        voteUnsafelyIfDue(); // where there is nobody else to hear
+        beginUnsafeRecoveryIfDue(); // where there is nobody else to hear
     }
 
     /**
@@ -101,7 +101,7 @@ final class VotingRights {
         final int row = rows.rowOf(from);
         if (row >= 0) {
             unsafeRecovery.onMember(row, lastLogIndex, lastLogTerm, votes, recovers);
-            voteUnsafelyIfDue();
+            beginUnsafeRecoveryIfDue();
         }
     }
 
@@ -126,7 +126,7 @@ final class VotingRights {
      * Begins an unsafe recovery if it is due, which makes this server a voter in memory. A server that lost its vote
      * also persists its term and vote.
      */
-    private void voteUnsafelyIfDue() {
+    private void beginUnsafeRecoveryIfDue() {
         if (!state.voter && unsafeRecovery.isDue()) {
             unsafeRecovery.begin(log.lastIndex(), log.lastTerm());
             if (readmission.voteUnsafely()) {
@@ -146,14 +146,14 @@ final class VotingRights {
         if (asksToBeNamed && state.voter && group.isOwnStore(storeId)) {
             asksToBeNamed = false;
         }
-        recoverUnsafely();
+        endUnsafeRecoveryIfDue();
     }
 
     /**
      * Ends an unsafe recovery once a leader is there, whose log covers the best one, and this log does as well. This
      * server then durably becomes a voter, and asks to be named if another storage id is listed for it.
      */
-    private void recoverUnsafely() {
+    private void endUnsafeRecoveryIfDue() {
         if (unsafeRecovery.isOpen() && state.leaderId != RaftState.NOBODY && mayCampaign()) {
             unsafeRecovery.close();
             asksToBeNamed = !group.isOwnStore(storeId);

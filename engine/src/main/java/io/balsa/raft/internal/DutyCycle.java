@@ -263,7 +263,7 @@ public final class DutyCycle {
             work += sessions.streams.doWork(nowNs) + sessions.submissions.doWork(nowNs) + sessions.forwarded.append();
         }
         if (countsInMemory) {
-            work += countWhatWasAppended();
+            work += pollAppendedInMemory();
         }
         return work;
     }
@@ -376,7 +376,7 @@ public final class DutyCycle {
      * Polls the log again under a memory quorum, so that this cycle's messages acknowledge the entries that it
      * appended, before any disk has them. Returns the work count.
      */
-    private int countWhatWasAppended() {
+    private int pollAppendedInMemory() {
         parts.stages.forced(log.forcedIndex());
         final int work = log.pollPersisted(onPersisted);
         followCompaction();

@@ -183,7 +183,7 @@ public final class Inbox implements Transport.FrameHandler {
             && handshakes.addStranger(header, envelope, buffer, offset, length)) {
             row = links.rowOf(envelope.from());
         }
-        if (!toUs || row < 0 || header.blockLength() < leastBlockLength(header.templateId(), header.version())
+        if (!toUs || row < 0 || header.blockLength() < minBlockLength(header.templateId(), header.version())
             || length < MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
             dropped++;
             if (toUs && row < 0 && !handshakes.acceptsStrangers()) {
@@ -262,7 +262,7 @@ public final class Inbox implements Transport.FrameHandler {
      * Returns the minimum SBE block length that holds the fields which are read. Returns {@code Integer.MAX_VALUE} for
      * an unknown message, so that it is dropped.
      */
-    private static int leastBlockLength(int templateId, int version) {
+    private static int minBlockLength(int templateId, int version) {
         return switch (templateId) {
             case HelloDecoder.TEMPLATE_ID -> HandshakeReceiver.leastBlockLength(version);
             case RequestVoteDecoder.TEMPLATE_ID -> version < RequestVoteDecoder.admitsSinceVersion()
