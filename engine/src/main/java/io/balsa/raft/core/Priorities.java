@@ -23,8 +23,11 @@ final class Priorities implements Rows.Table {
     private final CatchUp catchUp;
     private final long firstWaitNs;
     private final long[] readySinceNs = new long[Rows.MAX];
+    /** How long each voter must have been ready without a break before a transfer to it is due. */
     private final long[] waitNs = new long[Rows.MAX];
+    /** The preferred voters at the last call of {@code due}: those whose priority is above this server's. */
     private long watchedRows;
+    /** The last term in which a leader was heard; {@code followedSinceNs} is when it was first heard. */
     private long followedTerm;
     private long followedSinceNs;
 
@@ -52,7 +55,8 @@ final class Priorities implements Rows.Table {
 
     /**
      * Returns the row of the voter that should lead now, or -1. A leader asks in every cycle. The call also samples
-     * whether each preferred voter is ready: it says so, counts as a voter, and keeps pace with the log.
+     * whether each preferred voter is ready: it reports that it is ready to lead, counts as a voter, and keeps pace
+     * with the log. A change of the preferred voters restarts all their waits.
      */
     int due(long nowNs) {
         if (watchedRows != group.preferredRows()) {

@@ -30,8 +30,10 @@ final class QuorumProbe {
     private final long heartbeatNs;
     /** The first round whose echo counts for the probe, or {@code NONE} if no probe is under way. */
     private long ticket = NONE;
+    /** The leader's last index when the probe began. */
     private long neededIndex;
     private long deadlineNs;
+    /** Whether {@code take} was called in this cycle. */
     private boolean wasAsked;
 
     QuorumProbe(RaftState state, LogTerms log, Rows rows, Peers peers, Rounds rounds, Settings settings) {
@@ -59,7 +61,8 @@ final class QuorumProbe {
 
     /**
      * Begins a quorum probe, or says how it stands. The caller asks in every cycle until it has ended. A result other
-     * than {@code OPEN} is given once, and the next call begins a new probe.
+     * than {@code OPEN} is given once, and the next call begins a new probe. A new probe asks {@code Rounds} for a new
+     * round.
      *
      * @param wanted         its {@link Configuration#voters} and its {@link Configuration#next} need a majority each
      * @param needsNewcomers false while newcomers are only to be sent the log: they are then taken to be present
@@ -81,7 +84,7 @@ final class QuorumProbe {
     }
 
     /**
-     * Returns whether most of {@code servers} are present. This server always is, and so are newcomers unless
+     * Returns whether more than half of {@code servers} are present. This server always is, and so are newcomers unless
      * {@code needsNewcomers} is set.
      */
     private boolean isMajority(int[] servers, Configuration wanted, boolean needsNewcomers, long nowNs) {
@@ -95,8 +98,9 @@ final class QuorumProbe {
     }
 
     /**
-     * Returns whether the peer is present, as the class comment defines it. It must also count as a voter, unless it is
-     * a newcomer.
+     * Returns whether the peer has echoed a recent round of this probe, has persisted {@code neededIndex}, and reports
+     * no full disk. A round is recent for two heartbeat intervals plus two round trips. The peer must also count as a
+     * voter, unless it is a newcomer.
      */
     private boolean isPresent(int row, boolean isNewcomer, long nowNs) {
         // Rounds are named by this leader's clock. An early answer does not last while the probe waits for others.

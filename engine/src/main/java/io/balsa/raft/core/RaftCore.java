@@ -47,6 +47,7 @@ public final class RaftCore {
             log, snapshotIndex, effects, random, nowNs);
     }
 
+    /** Returns the fixed configuration whose voters are this server and the peers in {@code settings}. */
     private static Configuration founders(Settings settings) {
         final int[] ids = Arrays.copyOf(settings.peerIds(), settings.peerIds().length + 1);
         ids[ids.length - 1] = settings.selfId();
@@ -55,7 +56,8 @@ public final class RaftCore {
     }
 
     /**
-     * Creates a follower from recovered state.
+     * Creates a follower from recovered state. Throws if {@code nowNs} is negative, or the log ends in a term above
+     * {@code currentTerm}.
      *
      * @param rows the rows of the peers, shared with the caller; the core assigns rows to new members
      * @param configurations those of the snapshot and the log; the core updates them from now on
@@ -100,7 +102,10 @@ public final class RaftCore {
 
     // ---- time, disk, clients ---------------------------------------------------------------------------------------
 
-    /** Begins a cycle, before its inputs. Without this call, the promises of a lease never end. */
+    /**
+     * Begins a cycle, before its inputs. Without this call, the promises of a lease never end. If the last cycle forced
+     * a new term or vote to disk, the election timer is extended to allow for that.
+     */
     public void onCycle(long nowNs) {
         promise.onCycle(nowNs);
         election.onCycle(nowNs);
@@ -114,7 +119,8 @@ public final class RaftCore {
     /**
      * Ends a cycle. A leader replicates or steps down. Any other server acknowledges entries, and campaigns if it may
      * lead and its election timeout has elapsed. A follower that cannot campaign forgets a silent leader. In every role
-     * it first polls the state of the disk and the right to vote.
+     * it first polls the state of the disk and the right to vote. A leader or candidate that was told of its removal
+     * steps down.
      */
     public void onTime(long nowNs) {
         begin();
@@ -171,7 +177,10 @@ public final class RaftCore {
         return state.voter && group.mayLead();
     }
 
-    /** Records that this server's log is persisted up to {@code (index, term)}. A leader may commit as a result. */
+    /**
+     * Records that this server's log is persisted up to {@code (index, term)}. A leader may commit as a result. A
+     * report of an entry that the log no longer holds is ignored.
+     */
     public void onPersisted(long index, long term) {
         begin();
         log.onPersisted(index, term);
@@ -299,8 +308,9 @@ public final class RaftCore {
     }
 
     /**
-     * Returns until when no later term can have a leader, or {@link Long#MIN_VALUE}. A read that was asked before a
-     * moment at which the lease is valid is linearizable once {@link #readIndex()} as of that moment is applied.
+     * Returns until when no later term can have a leader, or {@link Long#MIN_VALUE} if this server does not lead or has
+     * no lease. A read that was asked before a moment at which the lease is valid is linearizable once
+     * {@link #readIndex()} as of that moment is applied.
      */
     public long leaseEndNs() {
         return state.is(Role.LEADER) ? leadership.lease().endNs() : Lease.NONE;
@@ -380,9 +390,11 @@ public final class RaftCore {
     }
 
     /**
-     * Returns whether a leader's message must be ignored because it comes from another founding of the group. Within
-     * one founding, no leader can succeed a sole voter without its vote. If this server's founding has never grown, the
-     * call also records it as the second one, which takes this server out of the group.
+     * Returns whether a leader's message must be ignored because it comes from another founding, that is, a separate
+     * bootstrap of the group. That is so if this server leads as the sole voter and {@code leadersTerm} is at least its
+     * own: within one founding, no leader can succeed a sole voter without its vote. If this server's founding has
+     * never grown, the call then records it as the second one, which takes this server out of the group. Once a second
+     * founding is recorded, the result is always true.
      */
     private boolean detectAnotherFounding(long leadersTerm) {
         final boolean isForeign = state.is(Role.LEADER) && leadersTerm >= state.currentTerm && electorate.others() == 0;
@@ -392,7 +404,11 @@ public final class RaftCore {
         return isForeign || group.isSecondFounding();
     }
 
-    /** Handles a successful answer to AppendEntries; {@link Effects#sendAppendSuccess} explains the indexes. */
+    /**
+     * Handles a successful answer to AppendEntries; {@link Effects#sendAppendSuccess} explains the indexes. A member's
+     * newer term is adopted. Apart from that, only the leader of {@code term} acts on the answer, and may commit as a
+     * result. {@code voter} tells whether the sender counts toward majorities.
+     */
     public void onAppendSuccess(int from, long term, long round, long matchIndex, long verifiedIndex, boolean voter,
                                 long nowNs) {
         begin();
@@ -403,7 +419,11 @@ public final class RaftCore {
         end();
     }
 
-    /** Handles a rejection of AppendEntries, for a stale term or for a mismatch at {@code prevLogIndex}. */
+    /**
+     * Handles a rejection of AppendEntries, for a stale term or for a mismatch at {@code prevLogIndex}.
+     * {@code lastLogIndex} and {@code runs} describe the sender's log, so that the leader finds where to resume.
+     * {@code term} and {@code voter} are treated as in {@code onAppendSuccess}.
+     */
     public void onAppendRejection(int from, long term, long round, long prevLogIndex, long lastLogIndex, TermRuns runs,
                                   boolean voter, long nowNs) {
         begin();
@@ -440,8 +460,10 @@ public final class RaftCore {
     }
 
     /**
-     * Records that a snapshot is complete and durable here, and commits up to its last entry. Call it also for an
-     * offered snapshot that this server does not need. The caller decides whether to restore the state machine.
+     * Records that a snapshot is complete and durable here, and commits up to its last entry. If that entry is above
+     * the commit index and the log lacks it, the log is discarded and {@code configuration} is adopted. Call this
+     * method also for an offered snapshot that this server does not need. The caller decides whether to restore the
+     * state machine.
      *
      * @param configuration the snapshot's configuration, from the entry at {@code configurationIndex}
      */
@@ -468,8 +490,9 @@ public final class RaftCore {
     }
 
     /**
-     * Discounts a peer that has lost promises, until {@link Readmission} makes it a voter again. A rejection cannot
-     * show the loss, since it may be a late one from the incarnation that acknowledged. Only a leader acts on the call.
+     * Discounts a peer that has lost acknowledged entries or its vote, until {@link Readmission} makes it a voter
+     * again. A rejection cannot show the loss, since it may be a late one from the incarnation that acknowledged. Only
+     * a leader acts on the call.
      *
      * @param lastLogIndex where its log ends now
      */
@@ -486,7 +509,7 @@ public final class RaftCore {
      * Checks the term of an answer, and adopts a newer term from a member. A non-member's term is ignored, since that
      * server may not know of its removal.
      *
-     * @return the row of {@code from} if this server still leads {@code term}; otherwise -1
+     * @return the row of {@code from} if it has one and this server still leads {@code term}; otherwise -1
      */
     private int rowOfFollower(int from, long term, long nowNs) {
         final int row = rows.rowOf(from);
@@ -496,6 +519,7 @@ public final class RaftCore {
         return state.is(Role.LEADER) && term == state.currentTerm ? row : -1;
     }
 
+    /** Returns whether {@code server} is a peer that the newest configuration lists; false for this server's own id. */
     private boolean isMember(int server) {
         final int row = rows.rowOf(server);
         return row >= 0 && group.isMember(row);

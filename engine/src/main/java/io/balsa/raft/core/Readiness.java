@@ -6,7 +6,7 @@ final class Readiness {
     private final OwnDisk ownDisk;
     private final Effects effects;
     private final long timeoutNs;
-    /** A commit index that was known at {@link #sampledNs}. */
+    /** The commit index at {@code sampledNs}. The next sample is taken once this index is applied. */
     private long sampledIndex;
     private long sampledNs;
 
@@ -18,8 +18,9 @@ final class Readiness {
     }
 
     /**
-     * Samples the state machine's progress, and returns whether this server could lead now. Call it in every cycle
-     * while this server has a priority.
+     * Samples the state machine's progress, and returns whether this server could lead now. It could if the last sample
+     * is younger than {@code timeoutNs}, and {@code OwnDisk} would not delay its campaign for a full or stuck disk.
+     * Call this method in every cycle while this server has a priority.
      */
     boolean isReady(long nowNs) {
         if (effects.hasApplied(sampledIndex)) {

@@ -38,7 +38,10 @@ final class Readmission implements Rows.Table {
         termOf[row] = 0;
     }
 
-    /** Records the term of a member that knows this server's present incarnation. */
+    /**
+     * Records the term of a member that knows this server's present incarnation. The highest term that each member has
+     * reported is kept.
+     */
     void onTerm(int row, long term) {
         heardRows |= 1L << row;
         termOf[row] = Math.max(termOf[row], term);
@@ -58,8 +61,8 @@ final class Readmission implements Rows.Table {
     }
 
     /**
-     * Returns whether this waiting server may vote again. If it lost its vote, it must also have heard and reached the
-     * terms of all other voters.
+     * Returns whether this server waits and may vote again, for which {@code heldIndex} must reach
+     * {@code confirmedIndex}. If it lost its vote, it must also have heard and reached the terms of all other voters.
      *
      * @param confirmedIndex the index up to which, by the leader's word, a majority without this server holds the log
      * @param heldIndex the index up to which this server durably holds the leader's log
@@ -71,7 +74,7 @@ final class Readmission implements Rows.Table {
 
     /**
      * Returns whether a voter whose storage id differs from the listed one may ask to replace that id. The conditions
-     * are those of {@link #isDue} after a lost vote.
+     * are those of {@link #isDue} after a lost vote, except that {@code isPending} need not hold.
      */
     boolean isDueToReplace(long confirmedIndex, long heldIndex) {
         return heldIndex >= confirmedIndex && unheardRows() == 0
@@ -106,9 +109,10 @@ final class Readmission implements Rows.Table {
 
     /**
      * Makes this server a voter in memory only, once {@link UnsafeRecovery} has heard all others. Unlike
-     * {@code complete}, it leaves {@code isPending} unchanged.
+     * {@code complete}, it leaves {@code isPending} unchanged. A server that lost its vote enters the highest term that
+     * any member has reported, if that is newer, and its vote in the resulting term counts as spent.
      *
-     * @return whether term and vote may have changed: it enters the latest term in which it may have voted
+     * @return whether this server lost its vote, so that the caller must persist term and vote
      */
     boolean voteUnsafely() {
         final long highestTerm = highestTerm(heardRows);

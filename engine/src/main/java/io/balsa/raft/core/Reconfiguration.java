@@ -36,6 +36,7 @@ final class Reconfiguration implements Rows.Table {
     /** A removed server that echoes a later round than this one has been told that it is removed. */
     private final long[] toldAfterRound = new long[Rows.MAX];
     private long firstIndexOfTerm;
+    /** Whether the last call of {@code append} found no room in the log. */
     private boolean hadNoRoom;
 
     Reconfiguration(RaftState state, LogTerms log, Rows rows, Peers peers, Electorate electorate, Group group,
@@ -129,6 +130,7 @@ final class Reconfiguration implements Rows.Table {
         };
     }
 
+    /** Returns whether some peer is a future voter of {@code wanted} and no present one. */
     private boolean bringsNewcomers(Configuration wanted) {
         for (final int server : wanted.next()) {
             if (server != state.selfId && !Configurations.contains(wanted.voters(), server)) {
@@ -166,7 +168,12 @@ final class Reconfiguration implements Rows.Table {
         quorumProbe.onTime();
     }
 
-    /** Appends the joint or the settled configuration, once the conditions for that step hold. */
+    /**
+     * Appends the next phase of the unsettled configuration {@code newest}, once {@code isNextPossible} holds. The
+     * settled phase then follows the joint one at once. The joint phase also waits for {@code areClose} and a
+     * successful quorum probe; a failed probe is repeated. In the learning phase, each call samples the newcomers'
+     * progress.
+     */
     private void appendNextStep(Configuration newest, long nowNs) {
         if (newest.next().length > 0) {
             final long newcomers = newcomers(newest);
@@ -203,7 +210,9 @@ final class Reconfiguration implements Rows.Table {
     }
 
     /**
-     * Returns whether all {@code newcomers} could vote, hold the newest configuration and keep pace with the leader.
+     * Returns whether all {@code newcomers} could vote, hold the newest configuration and keep pace with the leader. A
+     * newcomer could vote if {@code configuration} lists a storage id for it. That id must match {@code newStore};
+     * where that is 0, the peer must count as a voter instead.
      */
     private boolean areClose(long newcomers, Configuration configuration, long nowNs) {
         for (long rest = newcomers; rest != 0; rest &= rest - 1) {
@@ -220,7 +229,9 @@ final class Reconfiguration implements Rows.Table {
     }
 
     /**
-     * Stops replicating to each peer in the mask {@code leaving} that knows its removal to be committed, or is silent.
+     * Stops replicating to each peer in the mask {@code leaving} that knows its removal to be committed, or has been
+     * silent for an election timeout. The call sends nothing: it sets {@code toldAfterRound} once the peer holds the
+     * committed configuration, and later rounds carry the commit index.
      */
     private void releaseRemoved(long leaving, long nowNs) {
         for (long rest = leaving; rest != 0; rest &= rest - 1) {
@@ -241,7 +252,10 @@ final class Reconfiguration implements Rows.Table {
         toldAfterRound[row] = Long.MAX_VALUE; // it may be added and removed again
     }
 
-    /** Returns whether this leader has removed itself, and that is committed: it has no more to do. */
+    /**
+     * Returns whether the newest configuration no longer lists this leader as a voter, and {@code isNextPossible}
+     * holds, so that its removal is committed.
+     */
     boolean isRemoved() {
         return !electorate.namesSelf() && isNextPossible();
     }

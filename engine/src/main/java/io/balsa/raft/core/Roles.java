@@ -58,7 +58,7 @@ final class Roles {
      * Follows {@code leaderId}, restarts the election timer and renews the vote promise. Each AppendEntries and
      * InstallSnapshot of the leader leads here. Throws {@code SafetyViolation} if this server leads the same term. If
      * it did not follow that leader already, it also forgets how far its log was verified, and withdraws a notice of
-     * its removal through {@code Group.onCalled}.
+     * its removal through {@code Group.onCalled}. Every call is reported to {@code Priorities}.
      */
     void becomeFollowerOf(int leaderId, long nowNs) {
         if (state.is(Role.LEADER)) {
@@ -75,14 +75,17 @@ final class Roles {
         leadership.onLeaderHeard(nowNs);
     }
 
-    /** Becomes a follower without a leader, in the same term. The missing heartbeats cause the next election. */
+    /**
+     * Becomes a follower without a leader, in the same term, and restarts the election timer. The missing heartbeats
+     * cause the next election.
+     */
     void stepDown(long nowNs) {
         state.leaderId = RaftState.NOBODY;
         election.restartTimer(nowNs);
         become(Role.FOLLOWER);
     }
 
-    /** Forgets a silent leader, on a server that cannot campaign. */
+    /** Forgets a silent leader and reports that by {@code Effects.roleChanged}, on a follower that cannot campaign. */
     void forgetLeader() {
         state.leaderId = RaftState.NOBODY;
         become(Role.FOLLOWER);
@@ -91,7 +94,7 @@ final class Roles {
     /**
      * Starts a pre-vote or an election after the election timeout, if the vote promise and the voting rights allow it.
      * Hearing a leader ends a campaign, so the promise is checked only here. A refusal by the voting rights restarts
-     * the election timer.
+     * the election timer. A pre-vote forgets the leader; a sole voter wins it and the election within this call.
      */
     void campaign(long nowNs) {
         if (promise.holds()) {

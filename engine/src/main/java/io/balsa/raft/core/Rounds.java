@@ -22,6 +22,7 @@ final class Rounds implements Rows.Table {
     private long current;
     private long lastTicket;
     private long confirmed;
+    /** CheckQuorum is suspended until this time. */
     private long graceEndNs;
 
     Rounds(Rows rows, Peers peers, Electorate electorate, long electionTimeoutNs) {
@@ -37,7 +38,9 @@ final class Rounds implements Rows.Table {
     }
 
     /**
-     * Counts the election as an echo from all peers, which satisfies CheckQuorum for one timeout and confirms no read.
+     * Starts a new round and counts the election as its echo from all peers, which satisfies CheckQuorum for one
+     * timeout. Earlier tickets are forgotten. {@code confirmed} becomes that round, which is below all tickets of the
+     * new term.
      */
     void resetForNewTerm(long nowNs) {
         current = Math.max(current + 1, nowNs);
@@ -135,7 +138,7 @@ final class Rounds implements Rows.Table {
 
     /**
      * Returns whether no majority has echoed a round of the last election timeout, allowing for round trips. It is
-     * false during the timeout that {@code awaitNewVoters} grants.
+     * false during the time that {@code awaitNewVoters} or {@code onLateHeartbeat} grants.
      */
     boolean quorumIsLost(long nowNs) {
         if (nowNs < graceEndNs) {

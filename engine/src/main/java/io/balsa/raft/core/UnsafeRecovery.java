@@ -72,7 +72,8 @@ final class UnsafeRecovery implements Rows.Table {
     }
 
     /**
-     * Returns the mask of the voters that have reported neither that they vote nor that they wait for this recovery.
+     * Returns the mask of the voters that have reported neither that they vote nor that they wait for this recovery. It
+     * covers the other voters of this server's configuration, and {@code namedRows}.
      */
     private long silentRows() {
         return (electorate.others() | namedRows) & ~votingRows & ~recoveringRows;
@@ -116,7 +117,10 @@ final class UnsafeRecovery implements Rows.Table {
         return open;
     }
 
-    /** Ends the recovery: the disk records that this server is a voter, and its log covers the best one. */
+    /**
+     * Ends the recovery, so that {@code admits} accepts every log again. The caller has checked that this server's log
+     * covers the best one, and records on disk that this server is a voter.
+     */
     void close() {
         open = false;
         bestIndex = 0;

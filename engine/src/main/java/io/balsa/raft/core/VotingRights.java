@@ -21,6 +21,7 @@ final class VotingRights {
     private boolean joining;
     private boolean asksToBeNamed;
 
+    /** Creates the rights. A requested unsafe recovery begins at once if there is no other voter to hear. */
     VotingRights(RaftState state, LogTerms log, Rows rows, Electorate electorate, Group group, Effects effects,
                  Settings settings) {
         this.state = state;
@@ -53,7 +54,10 @@ final class VotingRights {
         effects.promote(state.currentTerm, state.votedFor);
     }
 
-    /** Makes a newcomer a voter once its own log lists it. Its vote in this term counts as spent. */
+    /**
+     * Durably makes a newcomer a voter if the newest configuration lists its storage id as a voter's. If it has not
+     * voted in this term, it spends that vote on itself.
+     */
     private void joinIfNamed() {
         if (group.isVoter() && group.knowsOwnStore() && group.isOwnStore(storeId)) {
             if (state.votedFor == RaftState.NOBODY) {
@@ -74,9 +78,9 @@ final class VotingRights {
     }
 
     /**
-     * Returns whether this server, if it is a voter, may campaign with its log. Its own vote too counts only with the
-     * listed storage id. A server that was started for an unsafe recovery is exempt from that, but its log must cover
-     * the best reported one.
+     * Returns whether this server's storage id and log allow a campaign; the caller checks that it is a voter. The
+     * configuration must accept the storage id, or its own vote would not count. A server that was started for an
+     * unsafe recovery is exempt from that, but during the recovery its log must cover the best reported one.
      */
     boolean mayCampaign() {
         if (!recovers && !group.isOwnStore(storeId)) {
@@ -163,7 +167,8 @@ final class VotingRights {
 
     /**
      * Handles the leader's readmission. Once {@link Readmission} allows it, this server becomes a voter, or first asks
-     * to have its storage id listed. A notice whose index lies before the newest configuration is ignored.
+     * to have its storage id listed. A server that votes already, but whose storage id was never listed, may ask too;
+     * see {@code askToBeNamed}. A notice whose index lies before the newest configuration is ignored.
      *
      * @param confirmedIndex the index that this server must hold to vote again
      * @param heldIndex the index up to which this server durably holds the leader's log
@@ -183,9 +188,10 @@ final class VotingRights {
     }
 
     /**
-     * Asks to be named in place of the listed directory. Its own naming was truncated, or it was formatted as a
-     * voter's; the listed one may have voted in this term. A replaced directory never asks. If this server has not
-     * voted in this term, it spends that vote on itself and persists it.
+     * Sets {@code asksToBeNamed}, the request to list this voter's storage id in place of another. The entry that
+     * listed its id was truncated, or its storage was formatted as a voter's; storage that was replaced never asks. The
+     * listed storage may have voted in this term. So if this server has not, it spends that vote on itself and persists
+     * it.
      */
     private void askToBeNamed() {
         if (state.votedFor == RaftState.NOBODY) {

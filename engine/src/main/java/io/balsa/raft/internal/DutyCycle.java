@@ -68,15 +68,22 @@ public final class DutyCycle {
     private final boolean countsInMemory;
     private final RaftLog.PersistedConsumer onPersisted;
 
+    /** The log's first index as the core knows it. */
     private long firstIndex;
+    /** The feature level that was last passed to the log. */
     private int level;
     private boolean isSecondFoundingMarked;
+    /** Whether the storage records that the entry which lists its storage id is committed; see {@code keepNaming}. */
     private boolean isNamingKept;
     /** The time from which the interval to the next {@link #onTick} counts. */
     private long lastTickNs;
     private boolean closed;
     private Optional<String> failure = Optional.empty();
 
+    /**
+     * Creates the cycle. It tells the log its expected size and the feature level, and gives the core the stored value
+     * of {@code isNamingKept}.
+     */
     public DutyCycle(Wiring<?> parts) {
         this.parts = parts;
         core = parts.core;
@@ -123,7 +130,7 @@ public final class DutyCycle {
 
     /**
      * Runs one cycle at the monotonic time {@code nowNs}. Returns the number of work items, which is 0 for an idle
-     * cycle, or {@link #LOOP_IS_GONE}.
+     * cycle, or {@link #LOOP_IS_GONE}. A hosted member polls its {@code MemberMemory} after the last step.
      */
     public int doWork(long nowNs) {
         int work = beginCycle(nowNs);
@@ -166,7 +173,10 @@ public final class DutyCycle {
         return parts.transport.doWork();
     }
 
-    /** Collects finished log writes and snapshot work, and compacts the log if it may. Returns the work count. */
+    /**
+     * Collects finished log writes and snapshot work, polls {@code Snapshots}, and compacts the log if it may. Returns
+     * the work count.
+     */
     private int pollStorage(long nowNs) {
         int work = log.pollPersisted(onPersisted);
         work += parts.state.offLoop.deliver();
@@ -176,7 +186,11 @@ public final class DutyCycle {
         return work;
     }
 
-    /** Runs the checks that are due once in a heartbeat interval. The core times the heartbeats itself. */
+    /**
+     * Runs the checks that are due once in a heartbeat interval. They cover the disk, the snapshots, the peers, the
+     * submissions' timers, and the warnings about a missing quorum or a removal. It also rolls the latency histograms.
+     * The core times the heartbeats itself.
+     */
     private void onTick(long nowNs) {
         lastTickNs = nowNs;
         parts.stages.roll(nowNs);
@@ -193,7 +207,10 @@ public final class DutyCycle {
         }
     }
 
-    /** Reports whether the disk is full or lags, and asks for a snapshot if it is full. */
+    /**
+     * Tells the core, the outbox and the event listeners whether the disk is full, and asks for a snapshot if it is.
+     * Under a memory quorum it also tells the core whether the log refuses entries until the disk catches up.
+     */
     private void checkDisk(long nowNs) {
         final RaftLog.Room room = log.roomFor(0);
         final boolean full = room == RaftLog.Room.DISK_FULL;
@@ -237,8 +254,8 @@ public final class DutyCycle {
     }
 
     /**
-     * Passes deferred and new frames to the inbox, and stores what they proved about this directory's identity.
-     * Returns the number of frames.
+     * Passes deferred and new frames to the inbox, and then runs {@code markSecondFounding} and {@code keepNaming}. The
+     * transport is polled repeatedly during a burst of forwarded commands. Returns the number of frames.
      */
     private int receiveMessages(long nowNs) {
         // Replaying more frames than arrive in a cycle lets the deferred queue empty.
@@ -279,7 +296,9 @@ public final class DutyCycle {
 
     /**
      * Lets the core start an election, or send heartbeats and entries, and flushes the transport. The messages of
-     * ReadIndex leave with them. Returns the work count.
+     * ReadIndex leave with them. Before that, {@code interval} holds or releases the batch. It also publishes the
+     * contact meters, and runs {@code checkFollowersAfterTick}. Returns the work count, to which a forced term or vote
+     * adds 1.
      */
     private int sendMessages(long nowNs) {
         parts.reads.poll();
@@ -310,7 +329,8 @@ public final class DutyCycle {
 
     /**
      * Hands the batch to the log's thread, unless {@code interval} holds it or the loop will force it after the cycle.
-     * This step follows the messages, since waking the log's thread takes time and may preempt the loop.
+     * It first passes the feature level to the log, and lets {@code forces} plan that force. This step follows the
+     * messages, since waking the log's thread takes time and may preempt the loop.
      */
     private void endLogBatch(long nowNs) {
         passLevelToLog();
@@ -346,7 +366,10 @@ public final class DutyCycle {
         return forces;
     }
 
-    /** Stores that this directory founded a group that already existed. Its log cannot show that, so a file does. */
+    /**
+     * Stores that this directory founded a group that already existed, if the core has found that out. Its log cannot
+     * show that, so a file does. It acts only once, and first leaves a host's shared loop, since the write blocks.
+     */
     private void markSecondFounding() {
         if (!isSecondFoundingMarked && core.belonging().isSecondFounding()) {
             isSecondFoundingMarked = true;
@@ -360,7 +383,7 @@ public final class DutyCycle {
     /**
      * Stores whether the configuration entry that names this directory's storage id is committed. A crash loses the
      * commit index, so without this record a replaced directory could conclude that the entry was truncated. It also
-     * tells the core what is stored.
+     * tells the core what is stored. Only a change is written, for which the thread first leaves a host's shared loop.
      */
     private void keepNaming() {
         final boolean isToBeKept = core.belonging().isNamingToBeKept();
@@ -405,7 +428,10 @@ public final class DutyCycle {
         core.administration().hastenHeartbeats();
     }
 
-    /** Returns how long the loop may sleep after an idle cycle. */
+    /**
+     * Returns how long the loop may sleep after an idle cycle. That is at most {@code BUSY_NS} while proposals or
+     * forwarded commands wait, and otherwise {@code restWithoutCommandsNs}.
+     */
     public long restNs() {
         return parts.proposals.isWaitedFor() || (sessions != null && sessions.forwarded.areWaiting())
             ? Math.min(interval.restNs(parts.nowNs), BUSY_NS) : restWithoutCommandsNs();
@@ -450,8 +476,9 @@ public final class DutyCycle {
     }
 
     /**
-     * Answers all callers, and closes the transport, the state and the storage on the calling thread. Later calls do
-     * nothing. It also calls {@code keepCommitted}.
+     * Runs {@code resign} and {@code answerAll}, closes the transport, runs {@code keepCommitted} and
+     * {@code closeState}, and closes the storage, all on the calling thread. It does nothing after an earlier
+     * {@code close} or {@code resign}.
      */
     public void close() {
         if (closed) {

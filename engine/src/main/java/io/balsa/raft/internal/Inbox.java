@@ -166,7 +166,8 @@ public final class Inbox implements Transport.FrameHandler {
     /**
      * Checks one frame and passes it to the part that handles it. A handshake may add an unknown sender as a peer. A
      * frame that is dropped for its sender's incarnation, storage or founding is answered with a handshake, within a
-     * rate limit.
+     * rate limit. Unknown senders and rival founders may be reported to {@code trouble}. An accepted frame marks its
+     * sender as heard.
      */
     @Override
     public void onFrame(DirectBuffer buffer, int offset, int length) {
@@ -218,7 +219,8 @@ public final class Inbox implements Transport.FrameHandler {
 
     /**
      * Returns whether only a candidate or a leader sends the current frame, and {@code fence} bars its sender from
-     * leading.
+     * leading. As an exception, it is false for an AppendEntries that may show a sole voter that its group was founded
+     * twice.
      */
     private boolean leadsWithoutRight(StorageFence fence) {
         return switch (header.templateId()) {
@@ -231,7 +233,8 @@ public final class Inbox implements Transport.FrameHandler {
 
     /**
      * Returns whether the current frame passes the {@link FoundingFence}, which keeps separately founded groups of one
-     * name apart. Only the frames of leaders and candidates are checked.
+     * name apart. Only the frames of leaders and candidates are checked. Admitting one may change the founders that
+     * this member stores: an undecided member joins the sender's founding.
      */
     private boolean admitByFounding() {
         return switch (header.templateId()) {
@@ -289,7 +292,7 @@ public final class Inbox implements Transport.FrameHandler {
 
     /**
      * Wraps the decoder of a message that has {@link FieldRanges}, and returns whether its fields are in range. Returns
-     * true for other messages.
+     * true for other messages, whose decoders {@code dispatch} wraps. {@code at} is the offset of the frame's header.
      */
     private boolean wrapAndCheck(DirectBuffer buffer, int at) {
         return switch (header.templateId()) {
@@ -311,8 +314,8 @@ public final class Inbox implements Transport.FrameHandler {
 
     /**
      * Hands the current frame, which has passed {@code wrapAndCheck}, to its part. {@code end} is the offset just past
-     * the frame. A granted vote is ignored unless the sender's credentials count. The term of a real vote, or of a
-     * request for one, is recorded in {@code links} as the sender's promise.
+     * the frame. A granted vote is ignored unless {@code credentials} accepts the sender's storage id and feature
+     * level. The term of a real vote, or of a request for one, is recorded in {@code links} as the sender's promise.
      */
     private void dispatch(DirectBuffer buffer, int offset, int end) {
         switch (header.templateId()) {
@@ -424,7 +427,9 @@ public final class Inbox implements Transport.FrameHandler {
 
     /**
      * Validates and decodes an AppendEntries, and then defers it or passes it to the core. One malformed entry drops
-     * the whole frame. Before the core sees it, the leader's durable index and the agreed state hash are recorded.
+     * the whole frame. Entries are deferred while the log is busy or earlier frames wait. An empty message is deferred
+     * only if frames wait and its {@code prevLogIndex} is past the log's end. Just before the core sees the message,
+     * the leader's term and durable index and the agreed state hash are recorded.
      */
     private void onAppendEntries(DirectBuffer buffer, int offset, int end) {
         received.clear(buffer);
@@ -475,7 +480,11 @@ public final class Inbox implements Transport.FrameHandler {
             appendEntries.leaderCommit());
     }
 
-    /** Defers or adds one fragment of a long entry, and passes the entry to the core once it is complete. */
+    /**
+     * Adds one fragment of a long entry to {@code assembly}, and passes the entry to the core once it is complete. The
+     * fragment is deferred while the log is busy or earlier frames wait. It is dropped if it reaches past {@code end},
+     * or the entry is too long for the log.
+     */
     private void onAppendPart(DirectBuffer buffer, int offset, int end) {
         final int partOffset = appendPart.limit() + AppendPartDecoder.partHeaderLength();
         final int partLength = partOffset <= end ? appendPart.partLength() : -1;
@@ -498,7 +507,8 @@ public final class Inbox implements Transport.FrameHandler {
     }
 
     /**
-     * Passes an AppendEntries with the entries in {@code received} to the core; without them if the log has no room.
+     * Passes an AppendEntries with the entries in {@code received} to the core; without them if the log has no room. It
+     * also updates {@code heartbeats} and the meters.
      */
     private void append(long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         EntryBatch entries = received;
