@@ -76,6 +76,11 @@ public record Plan(List<Contender> systems, List<Integer> outstanding, List<Inte
         return layout == Layout.JVM ? warmNs : 3 * warmNs;
     }
 
+    /** Returns whether the open loops are to measure a young JVM, right after its first answer. */
+    public boolean startsCold() {
+        return warmCapNs == 0;
+    }
+
     public long warmCapNs(Layout layout) {
         return layout == Layout.JVM ? warmCapNs : 3 * warmCapNs;
     }

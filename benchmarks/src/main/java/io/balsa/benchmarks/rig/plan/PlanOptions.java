@@ -79,7 +79,8 @@ public final class PlanOptions {
         "the shortest warm-up; three times that for processes" + DEFAULT,
         "hosts: for each of two small loads, twice that for a large one"})
     double warm = 4;
-    @Option(names = "--warmup-cap", paramLabel = "S", description = "the longest warm-up; likewise" + DEFAULT)
+    @Option(names = "--warmup-cap", paramLabel = "S", description = {"the longest warm-up; likewise" + DEFAULT,
+        "with 0, the open loops come first, and measure a young JVM"})
     double warmCap = 60;
     @Option(names = "--dir", paramLabel = "DIR", description = "the nodes' data (default: in benchmarks/target/rig)")
     Path dir = Path.of(System.getProperty("rig.dir", "."));

@@ -126,6 +126,9 @@ final class Measure {
         final Subject subject = contender.subject(plan.layout(), setting);
         final Caller caller = new Caller(subject);
         start(subject, caller);
+        if (plan.startsCold()) {
+            openLoops(subject, caller, caller.writes(Command.all(plan.sizes().getFirst())));
+        }
         if (setting.trims()) {
             SnapshotRequests.make(setting, setting.trimNs());
             age(subject, caller);
@@ -183,7 +186,7 @@ final class Measure {
         final boolean first = bytes == plan.sizes().getFirst();
         warmUp(closed, subject.writesAtLeader(bytes), first ? 1 : LATER_WARM_UPS_SHORTER);
         closedLoops(subject, Cell.Kind.WRITE, bytes, closed);
-        if (first) {
+        if (first && !plan.startsCold()) {
             openLoops(subject, caller, caller.writes(commands));
         }
     }
@@ -191,11 +194,15 @@ final class Measure {
     private void openLoops(Subject subject, Caller caller, Caller.Operation write) throws Exception {
         for (int rate : plan.rates()) {
             System.out.println(Watch.REQUEST);
-            System.gc(); // moves what the start left behind out of the young generation, as a long life would
+            if (!plan.startsCold()) {
+                System.gc(); // moves what the start left behind out of the young generation, as a long life would
+            }
             if (plan.snapshotNs() > 0) {
                 SnapshotRequests.make(setting, plan.snapshotNs());
             }
-            caller.openLoop(write, new Timeline(System.nanoTime(), rate, plan.rateSettleNs()));
+            if (!plan.startsCold()) {
+                caller.openLoop(write, new Timeline(System.nanoTime(), rate, plan.rateSettleNs()));
+            }
             final Machine before = Machine.now();
             final long otherNs = subject.otherCpuNs();
             final Timeline timeline = new Timeline(System.nanoTime() + Timeline.LEAD_NS, rate, plan.rateNs());
