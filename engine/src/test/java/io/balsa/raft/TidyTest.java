@@ -47,9 +47,9 @@ final class TidyTest {
     private static final List<String> LAYERS = List.of(API + ".spi", API + ".core", API + ".wire",
         INTERNAL + ".time", API, INTERNAL + ".thread", INTERNAL + ".status", INTERNAL + ".peer",
         INTERNAL + ".identity", INTERNAL + ".call", INTERNAL + ".session", INTERNAL + ".snapshot", INTERNAL + ".apply",
-        INTERNAL + ".host", INTERNAL);
-    private static final Pattern FACADES =
-        Pattern.compile(API + "\\.(RaftNode|RaftHost|RaftAgent|ExactlyOnce|GuardedNode|FuturePool)\\b.*");
+        INTERNAL + ".host", INTERNAL, INTERNAL + ".scratch");
+    private static final Pattern FACADES = Pattern.compile(
+        API + "\\.(RaftNode|RaftHost|RaftAgent|ExactlyOnce|GuardedNode|FuturePool|WarmUp|ScratchGroup)\\b.*");
     private static final JavaClasses ENGINE = new ClassFileImporter()
         .importUrl(RaftNode.class.getProtectionDomain().getCodeSource().getLocation());
     private static final Set<String> IMPURE_TYPES = Set.of(

@@ -26,6 +26,7 @@ import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.WarmUp;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GroupId;
@@ -322,11 +323,19 @@ public final class BalsaNode {
      * Opens the directory and the ports, and starts the member. The member takes part when this returns. Closing the
      * node releases the directory, and the ports unless they are a host's.
      *
+     * <p>The JVM's first start of a state machine with sessions also warms up the engine's code, on a second thread.
+     * {@code -Dbalsa.warmUp=false} turns that off.
+     *
      * @throws IllegalArgumentException when the configuration cannot work: nothing was changed
      * @throws RaftException when the member cannot start: one line that says what to do
      */
     public <R> RaftNode<R> start(StateMachine<R> machine) {
         Objects.requireNonNull(machine, "machine");
+        return WarmUp.during(() -> openAndStart(machine), machine);
+    }
+
+    /** Opens and starts the member, and warns if its directory leaves it without a vote. */
+    private <R> RaftNode<R> openAndStart(StateMachine<R> machine) {
         try (OpenNode node = open(machine.onDisk())) {
             if (node.preparation() == OpenNode.Preparation.FORMATTED && !bootstrap && !joining) {
                 warn("directory " + dir + " was empty: node " + id + " follows but does not vote, since it may have "

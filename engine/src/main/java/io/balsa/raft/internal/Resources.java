@@ -26,4 +26,9 @@ public record Resources(long heapBytes, int firstRingBytes, int firstSlots, int 
     static Resources onHost(long heapBytes, Alarm alarm) {
         return new Resources(heapBytes / 8, 16 << 10, 64, 1, Optional.of(alarm));
     }
+
+    /** Returns the resources of a member of the warm-up's group, which has a few short commands in flight. */
+    public static Resources ofScratch() {
+        return new Resources(Long.MAX_VALUE, 16 << 10, 64, 1, Optional.empty());
+    }
 }

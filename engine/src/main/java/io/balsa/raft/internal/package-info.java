@@ -21,6 +21,7 @@
  * <tr><th>package <th>job
  * <tr><td>{@code RaftNode}, {@code RaftAgent}, {@code ExactlyOnce} in {@code io.balsa.raft} <td>document the calls and
  * delegate them
+ * <tr><td>{@code internal.scratch} <td>a log and a transport on the heap, for the JVM's {@code WarmUp}
  * <tr><td>{@code internal} <td>{@code Wiring} builds the parts, {@code DutyCycle} runs them in turn, the runners
  * own the threads
  * <tr><td>{@code internal.host} <td>shares one transport and one loop among many groups

@@ -19,6 +19,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.WarmUp;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
@@ -66,7 +67,10 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
     public static <C, R, S> TypedNode<C, R> start(BalsaNode member, TypedMachine<C, R, S> machine,
                                                   SessionLimits limits) {
         final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine, true);
-        return new TypedNode<>(member, member.start(ExactlyOnce.of(encoded, encoded.replies(), limits)), encoded);
+        final StateMachine<R> withSessions = ExactlyOnce.of(encoded, encoded.replies(), limits);
+        final RaftNode<R> node =
+            WarmUp.during(() -> member.start(withSessions), SampleMachine::withSessions, SampleMachine::command);
+        return new TypedNode<>(member, node, encoded);
     }
 
     /**

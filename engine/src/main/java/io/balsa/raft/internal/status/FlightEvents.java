@@ -12,14 +12,19 @@ import jdk.jfr.Timespan;
 
 /** Defines the engine's events for JDK Flight Recorder. The name of an event's thread tells the node. */
 public final class FlightEvents {
+    /** The name of the thread that runs the warm-up's throw-away group, whose election must not be recorded. */
+    public static final String WARM_UP_THREAD = "balsa-warm-up";
     private static final boolean AVAILABLE = ModuleLayer.boot().findModule("jdk.jfr").isPresent();
 
     private FlightEvents() {
     }
 
-    /** Tells whether a recording was ever started. Until then the event classes stay unloaded and cost nothing. */
+    /**
+     * Returns whether a recording was ever started, and the caller is not the warm-up. Without a recording the event
+     * classes stay unloaded and cost nothing.
+     */
     public static boolean areWanted() {
-        return AVAILABLE && FlightRecorder.isInitialized();
+        return AVAILABLE && FlightRecorder.isInitialized() && !Thread.currentThread().getName().equals(WARM_UP_THREAD);
     }
 
     @Name("io.balsa.Election")

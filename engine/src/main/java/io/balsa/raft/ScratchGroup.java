@@ -1,0 +1,98 @@
+package io.balsa.raft;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+import io.balsa.raft.internal.Resources;
+import io.balsa.raft.internal.Wiring;
+import io.balsa.raft.internal.call.Promise;
+import io.balsa.raft.internal.scratch.ScratchStorage;
+import io.balsa.raft.internal.scratch.ScratchTransport;
+import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Transport;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Runs three members on the calling thread, in virtual time and without files or sockets, for the {@link WarmUp}. The
+ * members hold only memory, so the group needs no closing.
+ */
+@NullMarked
+final class ScratchGroup {
+    private static final Set<Integer> IDS = Set.of(0, 1, 2);
+    private static final int MAX_COMMAND_BYTES = 4 << 10;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final long ELECTION_CYCLE_NS = 10_000_000;
+    private static final long COMMAND_CYCLE_NS = 100_000;
+    private static final int MAX_CYCLES = 1000;
+
+    private final List<RaftAgent<Long>> members = new ArrayList<>();
+    private final List<CommandStream<byte[], Long>> streams = new ArrayList<>();
+    private final IntFunction<byte[]> commands;
+    private long nowNs;
+    private int submitted;
+    private int applied;
+
+    /** Founds a group with three of {@code machines}, and runs it until a leader has raised it to the newest level. */
+    ScratchGroup(Supplier<StateMachine<Long>> machines, IntFunction<byte[]> commands) {
+        this.commands = commands;
+        for (final Transport transport : ScratchTransport.connect(IDS.size())) {
+            final int id = members.size();
+            final Storage storage = new ScratchStorage(id);
+            members.add(new RaftAgent<>(new Wiring<>(
+                RaftConfig.builder(id, IDS).maxCommandBytes(MAX_COMMAND_BYTES).build(), storage, storage.votes(),
+                transport, machines.get(), Runnable::run, new SplittableRandom(id), nowNs, () -> nowNs,
+                Resources.ofScratch())));
+            streams.add(members.getLast().stream());
+        }
+        runUntil(() -> members.getFirst().leadership().level() == Levels.newest(), ELECTION_CYCLE_NS);
+    }
+
+    /**
+     * Submits {@code pairs} commands singly and as many by a stream, at the leader or at a follower, and
+     * runs the group until all are applied.
+     */
+    void commit(boolean isAtLeader, int pairs) {
+        int id = 0;
+        while (members.get(id).leadership().leads() != isAtLeader) {
+            id++;
+        }
+        for (int i = 0; i < pairs; i++) {
+            countWhenApplied(Promise.of(members.get(id).submit(commands.apply(submitted++), TIMEOUT), Runnable::run));
+            countWhenApplied(streams.get(id).submitAsync(commands.apply(submitted++), TIMEOUT));
+        }
+        runUntil(() -> applied == submitted, COMMAND_CYCLE_NS);
+    }
+
+    /** Returns how many commands were answered as applied. */
+    int applied() {
+        return applied;
+    }
+
+    private void countWhenApplied(CompletableFuture<SubmitOutcome<Long>> future) {
+        final CompletableFuture<Void> unused =
+            future.thenAccept(outcome -> applied += outcome instanceof SubmitOutcome.Applied ? 1 : 0);
+    }
+
+    /** Runs a cycle of each member every {@code cycleNs} of virtual time, and throws after {@code MAX_CYCLES}. */
+    private void runUntil(BooleanSupplier isDone, long cycleNs) {
+        for (int cycles = 0; !isDone.getAsBoolean(); cycles++) {
+            if (cycles == MAX_CYCLES) {
+                throw new IllegalStateException("the scratch group made no progress in " + MAX_CYCLES + " cycles");
+            }
+            nowNs += cycleNs;
+            for (final RaftAgent<Long> member : members) {
+                member.doWork(nowNs);
+                member.restNs(); // A real loop asks this between its cycles.
+            }
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.balsa.raft;
+
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+import io.balsa.raft.internal.session.SessionMachine;
+import io.balsa.raft.internal.status.FlightEvents;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.GuardedLogger;
+import io.balsa.raft.spi.StateMachine;
+import io.balsa.raft.spi.Threads;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the JIT compile a command's code while the JVM's first member with sessions starts. A second thread commits
+ * sample commands in a {@link ScratchGroup}; it calls no code of the program, and shares no state with the member.
+ *
+ * <p>A command of a session passes several hundred methods. Under load the interpreter falls behind, and the busy
+ * threads then take the CPU from the compiler that would relieve them.
+ *
+ * @hidden
+ */
+@NullMarked
+public final class WarmUp {
+    /** The system property that turns the warm-up off if its value is {@code false}. */
+    static final String PROPERTY = "balsa.warmUp";
+    /** HotSpot first compiles a method after some 200 calls. Three times as many rounds gain nothing more. */
+    private static final int ROUNDS = 400;
+    private static final int ROUNDS_PER_FOLLOWER_ROUND = 4;
+    private static final int MAX_PAIRS_PER_ROUND = 7;
+    private static final int SAMPLE_BYTES = 64;
+    private static final long MAX_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_STOP_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final System.Logger LOGGER = GuardedLogger.of(WarmUp.class);
+    private static final WarmUp OF_JVM =
+        new WarmUp(Thread.ofPlatform().name(FlightEvents.WARM_UP_THREAD).daemon().factory(), MAX_DELAY_NS);
+
+    private final ThreadFactory threads;
+    private final long maxDelayNs;
+    private final AtomicBoolean hasBegun = new AtomicBoolean();
+    private volatile boolean isCancelled;
+
+    /** Creates a warm-up that may go on for {@code maxDelayNs} after the member has started. */
+    WarmUp(ThreadFactory threads, long maxDelayNs) {
+        this.threads = threads;
+        this.maxDelayNs = maxDelayNs;
+    }
+
+    /**
+     * Returns the result of {@code start}. If {@code machine} has sessions, the JVM's one warm-up runs meanwhile, with
+     * commands of plain bytes. It never calls {@code machine}.
+     */
+    public static <T> T during(Supplier<T> start, StateMachine<?> machine) {
+        return machine instanceof SessionMachine
+            ? during(start, () -> ExactlyOnce.of((index, term, command, offset, length) -> index, Codec.LONG),
+                number -> new byte[SAMPLE_BYTES])
+            : start.get();
+    }
+
+    /**
+     * Returns the result of {@code start}, and runs the warm-up meanwhile, unless it is turned off or this JVM has
+     * begun it before. A failure of the warm-up is only logged.
+     *
+     * @param machines makes throw-away state machines with sessions
+     * @param commands encodes a sample command for each number from 0 on
+     */
+    public static <T> T during(Supplier<T> start, Supplier<StateMachine<Long>> machines, IntFunction<byte[]> commands) {
+        return OF_JVM.runOnceBeside(start, machines, commands);
+    }
+
+    /**
+     * Implements {@link #during(Supplier, Supplier, IntFunction)}. The warm-up is cancelled {@code maxDelayNs} after
+     * {@code start} has returned, or as soon as it throws. The caller then waits up to {@code MAX_STOP_NS} for the
+     * current round to end.
+     */
+    <T> T runOnceBeside(Supplier<T> start, Supplier<StateMachine<Long>> machines, IntFunction<byte[]> commands) {
+        if ("false".equalsIgnoreCase(System.getProperty(PROPERTY)) || hasBegun.getAndSet(true)) {
+            return start.get();
+        }
+        final Thread thread = tryToStart(() -> commitSamples(machines, commands));
+        if (thread == null) {
+            return start.get();
+        }
+        try {
+            final T started = start.get();
+            Threads.join(thread, maxDelayNs);
+            return started;
+        } finally {
+            isCancelled = true;
+            Threads.join(thread, MAX_STOP_NS);
+        }
+    }
+
+    boolean isCancelled() {
+        return isCancelled;
+    }
+
+    /** Starts a thread that runs {@code task} and logs its failure. Returns null if the process can start no thread. */
+    private @Nullable Thread tryToStart(Runnable task) {
+        try {
+            final Thread thread = threads.newThread(task);
+            thread.setUncaughtExceptionHandler((ended, failure) -> LOGGER.log(System.Logger.Level.DEBUG,
+                "the warm-up failed, so the first commands may be slow: " + failure));
+            thread.start();
+            return thread;
+        } catch (OutOfMemoryError noThread) {
+            return null;
+        }
+    }
+
+    /** Commits {@code ROUNDS} batches of varying size in a new scratch group, or fewer if it is cancelled. */
+    private void commitSamples(Supplier<StateMachine<Long>> machines, IntFunction<byte[]> commands) {
+        final ScratchGroup group = new ScratchGroup(machines, commands);
+        for (int round = 1; round <= ROUNDS && !isCancelled; round++) {
+            group.commit(round % ROUNDS_PER_FOLLOWER_ROUND != 0, 1 + round % MAX_PAIRS_PER_ROUND);
+        }
+        LOGGER.log(System.Logger.Level.DEBUG, "the warm-up has committed " + group.applied() + " sample commands");
+    }
+}

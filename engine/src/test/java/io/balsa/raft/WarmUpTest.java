@@ -1,0 +1,121 @@
+package io.balsa.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.StateMachine;
+import org.junit.jupiter.api.Test;
+
+/** Checks that the warm-up commits its samples once, and never fails or outlasts a member's start. */
+class WarmUpTest {
+    private static final String STARTED = "started";
+
+    private final List<Thread> threads = new ArrayList<>();
+    private final List<AtomicInteger> appliedByMember = new ArrayList<>();
+    private final AtomicInteger samples = new AtomicInteger();
+
+    @Test
+    void allThreeMembersApplyTheSamples() {
+        assertEquals(STARTED, run(warmUp(Long.MAX_VALUE), this::machine));
+
+        assertEquals(3196, samples.get());
+        assertEquals(3, appliedByMember.size());
+        // A follower may not yet know that the last round is committed.
+        appliedByMember.forEach(applied -> assertTrue(applied.get() > 3000, applied::toString));
+        assertFalse(threads.getFirst().isAlive());
+    }
+
+    @Test
+    void aFailureNeitherReachesTheCallerNorIsRepeated() {
+        final WarmUp warmUp = warmUp(Long.MAX_VALUE);
+
+        assertEquals(STARTED, run(warmUp, () -> {
+            throw new OutOfMemoryError("Java heap space");
+        }));
+        assertEquals(STARTED, run(warmUp, this::machine));
+
+        assertEquals(1, threads.size());
+    }
+
+    @Test
+    void aMemberStartsWithoutAThreadForTheWarmUp() {
+        final WarmUp warmUp = new WarmUp(task -> {
+            throw new OutOfMemoryError("unable to create native thread");
+        }, Long.MAX_VALUE);
+
+        assertEquals(STARTED, run(warmUp, this::machine));
+    }
+
+    @Test
+    void aLateWarmUpIsCancelled() throws InterruptedException {
+        final WarmUp warmUp = warmUp(0);
+
+        assertEquals(STARTED, run(warmUp, () -> machineOnceCancelled(warmUp)));
+
+        threads.getFirst().join();
+        assertEquals(0, samples.get());
+    }
+
+    @Test
+    void aFailedStartCancelsTheWarmUp() throws InterruptedException {
+        final WarmUp warmUp = warmUp(Long.MAX_VALUE);
+        final IllegalStateException failure = new IllegalStateException("the directory is locked");
+
+        assertSame(failure, assertThrows(IllegalStateException.class, () -> warmUp.runOnceBeside(() -> {
+            throw failure;
+        }, () -> machineOnceCancelled(warmUp), this::sample)));
+
+        threads.getFirst().join();
+        assertEquals(0, samples.get());
+    }
+
+    @Test
+    void thePropertyTurnsItOff() {
+        System.setProperty(WarmUp.PROPERTY, "false");
+        try {
+            assertEquals(STARTED, run(warmUp(Long.MAX_VALUE), this::machine));
+        } finally {
+            System.clearProperty(WarmUp.PROPERTY);
+        }
+
+        assertEquals(List.of(), threads);
+    }
+
+    private WarmUp warmUp(long maxDelayNs) {
+        return new WarmUp(task -> {
+            threads.add(Thread.ofPlatform().daemon().unstarted(task));
+            return threads.getLast();
+        }, maxDelayNs);
+    }
+
+    private String run(WarmUp warmUp, Supplier<StateMachine<Long>> machines) {
+        return warmUp.runOnceBeside(() -> STARTED, machines, this::sample);
+    }
+
+    private byte[] sample(int number) {
+        assertEquals(samples.getAndIncrement(), number);
+        return new byte[8];
+    }
+
+    private StateMachine<Long> machine() {
+        final AtomicInteger applied = new AtomicInteger();
+        appliedByMember.add(applied);
+        return ExactlyOnce.of((index, term, command, offset, length) -> (long) applied.incrementAndGet(), Codec.LONG);
+    }
+
+    private StateMachine<Long> machineOnceCancelled(WarmUp warmUp) {
+        while (!warmUp.isCancelled()) {
+            Thread.yield();
+        }
+        return machine();
+    }
+}
