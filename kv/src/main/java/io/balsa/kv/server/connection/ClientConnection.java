@@ -185,7 +185,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
             socket.onStall(room::stalled);
             socket.register(this);
         } catch (IOException e) {
-            end(); // the client is gone already
+            end(); // The client is gone already, or the loop has ended.
         }
     }
 

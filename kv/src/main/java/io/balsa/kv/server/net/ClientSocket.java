@@ -6,6 +6,7 @@ import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
+import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,11 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         this.loop = loop;
     }
 
-    /** Sets the socket's options and registers it with the selector for reading. For the loop's thread. */
+    /**
+     * Sets the socket's options and registers it with the selector for reading. For the loop's thread.
+     *
+     * @throws IOException if the socket is closed or the loop has ended
+     */
     public void register(SocketLoop.Handler connection) throws IOException {
         handler = connection;
         channel.configureBlocking(false);
@@ -80,7 +85,11 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
             channel.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, PROBE_SECONDS);
             channel.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, PROBES);
         }
-        key = channel.register(loop.selector(), SelectionKey.OP_READ, connection);
+        try {
+            key = channel.register(loop.selector(), SelectionKey.OP_READ, connection);
+        } catch (ClosedSelectorException e) {
+            throw new IOException("the socket loop has ended", e);
+        }
     }
 
     /** Sets the action that a blocked write runs periodically while the client is stalled. */

@@ -103,26 +103,33 @@ public final class SocketLoop implements AutoCloseable {
     }
 
     /**
-     * Serves until {@code close}, then abandons all connections and runs the remaining tasks. An unchecked failure of a
-     * turn goes to the uncaught exception handler, and the loop goes on. An I/O error of the selector is logged, and
-     * ends the loop without abandoning the connections.
+     * Serves until {@code close} or an I/O error of the selector, which is logged. Then it abandons all connections,
+     * closes the selector, and runs the remaining tasks.
      */
     private void run() {
         try (selector) {
-            while (!closed) {
-                try {
-                    turn();
-                } catch (RuntimeException | Error e) { // the handler decides, as after an OutOfMemoryError
-                    thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
-                }
+            try {
+                serveUntilClosed();
+            } finally {
+                selector.keys().forEach(key -> handlerOf(key).abandon());
             }
-            selector.keys().forEach(key -> handlerOf(key).abandon());
         } catch (IOException e) {
             LOG.log(System.Logger.Level.ERROR, "cannot wait for the sockets of clients any more; restart this node", e);
         }
         ended = true; // from now on, either the drain below or execute() runs each task
         while (!tasks.isEmpty()) {
             runTasks();
+        }
+    }
+
+    /** Runs turns until {@code close}. It passes an unchecked failure to the thread's handler, and goes on. */
+    private void serveUntilClosed() throws IOException {
+        while (!closed) {
+            try {
+                turn();
+            } catch (RuntimeException | Error e) { // the handler decides, as after an OutOfMemoryError
+                thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+            }
         }
     }
 
