@@ -108,7 +108,9 @@ final class ReadAhead {
         final ByteBuffer first = chunks.getFirst();
         final int length = Math.min(first.remaining(), into.remaining());
         into.put(first.slice(first.position(), length));
-        if (!first.position(first.position() + length).hasRemaining()) {
+        first.position(first.position() + length);
+        // If the input ended with a full chunk, fill() has left an empty one behind it.
+        while (!chunks.isEmpty() && !chunks.getFirst().hasRemaining()) {
             free(chunks.removeFirst());
         }
         return length;
