@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -228,5 +229,23 @@ class ApplierTest {
         assertEquals(upTo(200), applied);
         assertEquals(new RaftStatus.SlowApplies(1, 30), applier.status());
         assertEquals(100, applier.warningToLog().index());
+    }
+
+    @Test
+    void eachStuckCallIsReportedOnce() {
+        final LoopOwner loopOwner = new LoopOwner();
+        watched(loopOwner, 2, index -> {
+            assertTrue(loopOwner.take(loopOwner.call()));
+            nowNs += 3_000 * MILLI_NS;
+            applier.doWork();
+            final Applier.Slow warning = applier.warningToLog();
+            assertEquals(index, warning.index());
+            applier.doWork();
+            assertSame(warning, applier.warningToLog());
+        });
+        for (int call = 0; call < 2; call++) {
+            assertEquals(Applier.LOOP_IS_GONE, applier.doWork());
+            assertEquals(1, applier.doWork());
+        }
     }
 }

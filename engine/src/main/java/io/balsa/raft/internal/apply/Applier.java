@@ -69,6 +69,8 @@ public final class Applier<R> implements Shrinkable {
     /** This stays set after a call that failed, which may have left half a command in the state. */
     private boolean isInCall;
     private boolean isJustBack;
+    /** Whether {@code checkStuck} has published the call that is away. */
+    private boolean isReportedStuck;
     private long overrunNs;
     private LongToIntFunction levelAt = index -> Levels.FIRST;
     private long commitIndex;
@@ -236,6 +238,7 @@ public final class Applier<R> implements Shrinkable {
                 checkStuck();
                 return 0;
             }
+            isReportedStuck = false;
             loopOwner.pickUp();
             loopOwner.endBatch();
             finish(true);
@@ -548,13 +551,13 @@ public final class Applier<R> implements Shrinkable {
     }
 
     /**
-     * Publishes the call that is away as a slow call, once it has lasted {@code STUCK * slowNs}. A restore is exempt,
-     * and so is any call while the last warning is still that of a stuck one.
+     * Publishes the call that is away as a slow call, once it has lasted {@code STUCK * slowNs}. It does so once for
+     * each call. A restore is exempt.
      */
     private void checkStuck() {
         final long soFarNs = clock.getAsLong() - call.startedNs;
-        if (soFarNs > STUCK * slowNs && call.kind != ApplyCall.Kind.RESTORE
-            && (warningToLog == null || warningToLog.over())) {
+        if (soFarNs > STUCK * slowNs && call.kind != ApplyCall.Kind.RESTORE && !isReportedStuck) {
+            isReportedStuck = true;
             warningToLog = new Slow(call.kind, call.index, soFarNs, false);
         }
     }
