@@ -20,7 +20,10 @@ public final class ListenerThread {
     private boolean isRunning;
     private boolean isEnding;
 
-    /** Starts no thread yet. Each run of {@code deliver} must deliver all pending events, and then return. */
+    /**
+     * Starts no thread yet. Each run of {@code deliver} must deliver all pending events, and then return. It may throw
+     * only {@code OutOfMemoryError}, and only after it has consumed an event.
+     */
     public ListenerThread(String name, Optional<Executor> pool, Runnable deliver) {
         this.name = name;
         this.pool = pool;
@@ -45,13 +48,17 @@ public final class ListenerThread {
     }
 
     /**
-     * Runs {@code deliver} after each signal. If {@code deliver} throws, {@code isRunning} stays set and nothing more
-     * is delivered.
+     * Runs {@code deliver} after each signal. If it runs out of memory, as it may while it logs a listener's failure,
+     * it runs again for the remaining events.
      */
     private void run() {
         thread = Thread.currentThread();
         while (awaitSignal()) {
-            deliver.run();
+            try {
+                deliver.run();
+            } catch (OutOfMemoryError e) {
+                signal();
+            }
         }
     }
 
