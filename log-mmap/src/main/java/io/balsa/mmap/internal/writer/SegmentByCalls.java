@@ -100,13 +100,10 @@ final class SegmentByCalls implements ActiveSegment {
 
     /** Closes both channels without forcing them. A later {@code begin} may open another segment. */
     @Override
+    @SuppressWarnings("try") // The statement only closes the channels: both, even if one of them fails.
     public void close() throws IOException {
-        if (channel != null) {
-            channel.close();
+        try (FileChannel second = forced; FileChannel first = channel) {
             channel = null;
-        }
-        if (forced != null) {
-            forced.close();
             forced = null;
         }
     }
