@@ -16,8 +16,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param nodeId            this node, one of {@code members}
  * @param members           the ids of all voters, 1 to 63 of them, 3, 5 or 7 in practice
- * @param electionTimeout   T: a follower that hears nothing campaigns after a time drawn from [T, 2T). 10 ms to 10
- *                          min, 300 ms by default; keep it above the longest pause of collector and network
+ * @param electionTimeout   T: a follower that hears nothing campaigns after a time drawn from [T, 2T). 10 ms to under
+ *                          10 min, 300 ms by default; keep it above the longest pause of collector and network
  * @param heartbeatInterval how often an idle leader sends heartbeats; 1 ms to a third of T, 50 ms by
  *                          default, so that two may be lost
  * @param preVote           ask before campaigning (thesis §9.6); off only in tests
@@ -51,7 +51,7 @@ import org.jspecify.annotations.NullMarked;
  * @param snapshotBytesPerSecond the pace at which a follower is sent a snapshot; 1 MiB to 1 TiB, 128 MiB by default,
  *                          which fills 1 Gbit/s and leaves the rest of a faster network to the log
  * @param diskStallTimeout  a leader whose own disk has made nothing durable for this long steps down; until then
- *                          commits go on through the followers; 10 ms to a day, 5 s by default
+ *                          commits go on through the followers; 10 ms to under a day, 5 s by default
  * @param advertise         a short text shown to peers in their {@link RaftStatus}, such as this node's client address
  * @param unsafeRecovery    all members were told to go on with the longest log that is left, though entries that were
  *                          acknowledged may be lost; only under {@link io.balsa.raft.spi.Durability#MEMORY_QUORUM},
@@ -80,7 +80,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         require(members.contains(nodeId), "nodeId " + nodeId + " is not among the members " + members);
         require(members.first() >= 0 && members.last() <= 0xFFFF, "member ids are 0 to 65535, not " + members);
         require(!electionTimeout.isNegative() && electionTimeout.toMillis() >= 10 && electionTimeout.toMinutes() < 10,
-            "electionTimeout: 10 ms to 10 min, not " + electionTimeout);
+            "electionTimeout: at least 10 ms and less than 10 min, not " + electionTimeout);
         require(heartbeatInterval.toMillis() >= 1, "heartbeatInterval: at least 1 ms, not " + heartbeatInterval);
         require(heartbeatInterval.compareTo(electionTimeout) <= 0
             && 3 * heartbeatInterval.toNanos() <= electionTimeout.toNanos(),
@@ -98,7 +98,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         require(snapshotBytesPerSecond >= 1 << 20 && snapshotBytesPerSecond <= 1L << 40,
             "snapshotBytesPerSecond: 1 MiB to 1 TiB, not " + snapshotBytesPerSecond);
         require(diskStallTimeout.toMillis() >= 10 && diskStallTimeout.toHours() < 24,
-            "diskStallTimeout: 10 ms to a day, not " + diskStallTimeout);
+            "diskStallTimeout: at least 10 ms and less than a day, not " + diskStallTimeout);
         require(advertise.length() <= 255, "advertise: at most 255 characters");
         require(!batchInterval.isNegative() && batchInterval.compareTo(heartbeatInterval) <= 0,
             "batchInterval: 0 to the heartbeatInterval of " + heartbeatInterval + ", not " + batchInterval);

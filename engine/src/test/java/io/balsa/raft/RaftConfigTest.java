@@ -84,4 +84,14 @@ class RaftConfigTest {
         assertThrows(IllegalArgumentException.class, slower::build);
         assertEquals(Duration.ofMillis(500), slower.electionTimeout(Duration.ofSeconds(2)).build().heartbeatInterval());
     }
+
+    @Test
+    void aRefusalSaysThatTheUpperBoundIsExclusive() {
+        final RaftConfig.Builder election = DEFAULTS.toBuilder().electionTimeout(Duration.ofMinutes(10));
+        assertEquals("electionTimeout: at least 10 ms and less than 10 min, not PT10M",
+            assertThrows(IllegalArgumentException.class, election::build).getMessage());
+        final RaftConfig.Builder stall = DEFAULTS.toBuilder().diskStallTimeout(Duration.ofDays(1));
+        assertEquals("diskStallTimeout: at least 10 ms and less than a day, not PT24H",
+            assertThrows(IllegalArgumentException.class, stall::build).getMessage());
+    }
 }
