@@ -114,7 +114,7 @@ class WarmUpTest {
 
     private StateMachine<Long> machineOnceCancelled(WarmUp warmUp) {
         while (!warmUp.isCancelled()) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
         return machine();
     }

@@ -7,8 +7,7 @@ import io.balsa.raft.spi.StateMachine;
 final class SampleMachine implements TypedMachine<SampleMachine.Command, Long, Long> {
     private long count;
 
-    sealed interface Command {
-    }
+    sealed interface Command {}
 
     record Sample(long number, int amount, String text) implements Command {
     }
