@@ -413,8 +413,8 @@ public final class Applier<R> implements Shrinkable {
     }
 
     /**
-     * Records the entry as applied, reports its state hash if one was due, and answers its caller. Throws
-     * {@code RaftException} if the call failed.
+     * Records the entry as applied, reports its state hash if one was due, and answers its caller. It then lets go of
+     * the reply, which an idle member would hold outside any budget. Throws {@code RaftException} if the call failed.
      */
     private void finishApply() {
         if (call.failure != null) {
@@ -434,8 +434,10 @@ public final class Applier<R> implements Shrinkable {
             proposals.passedOver(appliedIndex);
         } else if (call.appliesCommand) {
             proposals.applied(appliedIndex, call.reply);
+            call.reply = null;
         } else if (call.answer != null) {
             submissions.applied(appliedIndex, call.answer);
+            call.answer.forgetReply();
         }
     }
 

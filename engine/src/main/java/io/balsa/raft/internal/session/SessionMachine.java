@@ -80,6 +80,12 @@ public class SessionMachine<R> implements StateMachine<R> {
             return outcome;
         }
 
+        /** Lets go of the reply once the callers have it. {@link #outcome} is then invalid until the next entry. */
+        public void forgetReply() {
+            outcome = null;
+            reply = null;
+        }
+
         /** Returns the length of the state machine's reply in its encoded form, or 0 where there is none. */
         int replyBytes() {
             return replyBytes;
