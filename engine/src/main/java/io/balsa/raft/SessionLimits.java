@@ -9,9 +9,11 @@ import org.jspecify.annotations.NullMarked;
  * the entry that opens a session: those of the last opener count on all members.
  *
  * <p>Each member bounds the bytes of replies by its own limit, from its start on. Beyond it the member drops the bytes
- * of large and old replies, and their sessions stay open. A caller that waits in the member's process still gets its
- * reply; a repetition is not applied again, and ends as {@link SubmitOutcome.Cause#REPLY_GONE}. A remote client repeats
- * a command whose answer was lost or exceeded the port's memory for that client, so its call can end that way too.
+ * of large and old replies, and their sessions stay open. A caller that waits at the member or at its client port still
+ * gets its reply; a repetition is not applied again, and ends as {@link SubmitOutcome.Cause#REPLY_GONE}. A waiting call
+ * becomes a repetition if its member receives the command within a snapshot, or if its remote answer is lost. That
+ * can happen when the connection fails, the client stalls, the client turns to another member as in a change of
+ * leader, or replies are so much longer than expected that they exceed a message or the port's memory.
  *
  * <p>The members of a host whose {@code replyBytes} equals the default share that amount. Any other value is the
  * member's own.

@@ -20,6 +20,14 @@ public interface ClientHandler {
     }
 
     /**
+     * Lets the handler use the room that sent answers have freed. The link's thread calls it in each of its cycles.
+     *
+     * @hidden
+     */
+    default void afterSending() {
+    }
+
+    /**
      * Lets the handler give its last answers when the port is closed. Called once, on the link's thread. Requests still
      * come while those answers are on their way.
      *

@@ -1,5 +1,6 @@
 package io.balsa.aeron;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import org.jspecify.annotations.NullMarked;
@@ -40,6 +41,25 @@ public interface RequestHandler {
         default void send(byte[] answer, CompletableFuture<?> departure) {
             send(answer);
             departure.complete(null);
+        }
+
+        /**
+         * Returns a value that is equal for all requests whose answers share a queue, or empty if there is no queue.
+         *
+         * @hidden
+         */
+        default Optional<?> connection() {
+            return Optional.empty();
+        }
+
+        /**
+         * Returns this reply for an answer that cannot be made again. A client port queues it beyond its usual limits,
+         * up to a quarter of the heap within 64 to 256 MiB, and half of that for one client.
+         *
+         * @hidden
+         */
+        default Reply withReserve() {
+            return this;
         }
     }
 }

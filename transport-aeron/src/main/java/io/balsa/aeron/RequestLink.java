@@ -407,6 +407,7 @@ public final class RequestLink implements AutoCloseable {
             final long nowNs = System.nanoTime();
             int work = sendAll(nowNs);
             work += aeron.invoke(work > 0);
+            role.handler().afterSending();
             work += streams.poll();
             if (nowNs - timeoutsNs >= TIMEOUT_CHECK_NS) {
                 timeoutsNs = nowNs;
@@ -414,7 +415,7 @@ public final class RequestLink implements AutoCloseable {
                 followKeys();
                 releaseGone();
                 peerCount = peers.size();
-                queuedBytes = heldByPeers();
+                queuedBytes = heldByPeers(Long.MAX_VALUE);
                 role.handler().onTime();
                 aeron.logWarnings(nowNs);
             }
@@ -511,6 +512,7 @@ public final class RequestLink implements AutoCloseable {
         return work;
     }
 
+    /** Queues an answer for its peer, or drops it if it is unwanted or exceeds its limits. */
     private void enqueue(Answer answer, long nowNs) {
         // A closing port makes no buffers for clients that have left.
         if (answer.route.stream.isClosed() || answer.departure.isDone()
@@ -519,15 +521,18 @@ public final class RequestLink implements AutoCloseable {
             return;
         }
         final LinkPeer peer = peer(answer.route);
-        if (role.limits().allows(peer.heldBytes(), answer.bytes.length, this::heldByPeers)) {
+        final LinkLimits limits = answer.limits;
+        // One client's use of the reserve must leave the others their usual room.
+        if (limits.allows(peer.heldBytes(), answer.bytes.length, () -> heldByPeers(limits.bytesOfOne()))) {
             peer.addAnswer(answer.id, address.port(), answer.bytes, answer.departure, nowNs);
         } else {
             answer.departure.complete(null);
         }
     }
 
-    private long heldByPeers() {
-        return peers.values().stream().mapToLong(LinkPeer::heldBytes).sum();
+    /** Returns the bytes that wait for all peers, of which each counts with {@code maxBytesOfOne} at most. */
+    private long heldByPeers(long maxBytesOfOne) {
+        return peers.values().stream().mapToLong(peer -> Math.min(peer.heldBytes(), maxBytesOfOne)).sum();
     }
 
     private LinkPeer peer(Route route) {
@@ -606,7 +611,7 @@ public final class RequestLink implements AutoCloseable {
             if ((flags & LinkFrame.ANSWER) == 0) {
                 final Route route = new Route(stream, sender);
                 gone.remove(route); // it has connected again
-                role.handler().onRequest(stream.grant(), message, new RouteReply(route, id));
+                role.handler().onRequest(stream.grant(), message, new RouteReply(route, id, role.limits()));
                 return;
             }
             final Question question = questions.remove(id);
@@ -624,10 +629,22 @@ public final class RequestLink implements AutoCloseable {
     private final class RouteReply implements RequestHandler.Reply {
         private final Route route;
         private final long id;
+        private final LinkLimits limits;
 
-        RouteReply(Route route, long id) {
+        RouteReply(Route route, long id, LinkLimits limits) {
             this.route = route;
             this.id = id;
+            this.limits = limits;
+        }
+
+        @Override
+        public Optional<?> connection() {
+            return Optional.of(route);
+        }
+
+        @Override
+        public RequestHandler.Reply withReserve() {
+            return new RouteReply(route, id, limits.withReserve());
         }
 
         @Override
@@ -638,7 +655,7 @@ public final class RequestLink implements AutoCloseable {
         @Override
         public void send(byte[] answer, CompletableFuture<?> departure) {
             requireLength(answer);
-            RequestLink.this.send(new Answer(route, id, answer, departure));
+            RequestLink.this.send(new Answer(route, id, answer, limits, departure));
         }
     }
 
@@ -656,6 +673,7 @@ public final class RequestLink implements AutoCloseable {
         implements Outgoing {
     }
 
-    private record Answer(Route route, long id, byte[] bytes, CompletableFuture<?> departure) implements Outgoing {
+    private record Answer(Route route, long id, byte[] bytes, LinkLimits limits, CompletableFuture<?> departure)
+        implements Outgoing {
     }
 }

@@ -346,6 +346,21 @@ final class ClientLinkTest {
     }
 
     @Test
+    void answersWithTheReserveExceedTheBoundOfTheirClientAndLeaveOthersTheirRoom() {
+        final List<RequestHandler.Reply> replies = new ArrayList<>();
+        final RequestLink port = limitedPort(new LinkLimits(8, 1_000, 50_000, 100_000), (grant, request, reply) -> {
+            replies.add(reply);
+            if (replies.size() == 2) { // both are queued before the first leaves
+                replies.get(0).withReserve().send(new byte[200_000]);
+                replies.get(1).send(new byte[40_000]);
+            }
+        });
+        final List<CompletableFuture<byte[]>> answers =
+            Stream.of(ADA, BOB).map(key -> send(client(key), port, "?")).toList();
+        assertEquals(240_000, answers.stream().mapToInt(answer -> answer.join().length).sum());
+    }
+
+    @Test
     void aLongRequestIsDroppedWhileMemoryIsShortAndShortOnesGoOn() {
         final RequestLink port = limitedPort(new LinkLimits(8, 20_000, 1 << 20, 50_000), ECHO);
         final RequestLink client = client(ADA);

@@ -11,10 +11,12 @@ import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.balsa.client.Tally.Add;
 import io.balsa.harness.Poll;
@@ -24,8 +26,10 @@ import io.balsa.monitor.Monitor;
 import io.balsa.monitor.MonitorServer;
 import io.balsa.node.BalsaHost;
 import io.balsa.raft.CommandStream;
+import io.balsa.raft.ExactlyOnce;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Reading;
+import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
@@ -97,6 +101,35 @@ final class HostedGroupsTest {
             .contains("its member of group a has stopped"), TIMEOUT, "the port does not say why");
         start("a", false);
         assertEquals(7, waiting.join().orElseThrow());
+    }
+
+    /** The members keep no replies, so a call fails if the port drops its answer. */
+    @Test
+    void aBurstOfRepliesBeyondThePortsLimitForAClientArrives() {
+        final String reply = "x".repeat(1_000_000);
+        final List<CommandStream<String, String>> streams = new ArrayList<>();
+        for (final String group : List.of("a", "b")) {
+            final RaftNode<String> node = host.group(group).bootstrap(true)
+                .raft(raft -> raft.electionTimeout(TIMEOUT.dividedBy(10))) // a stall must not count as silence
+                .start(ExactlyOnce.of((index, term, command, offset, length) -> reply, Codec.STRING,
+                    SessionLimits.DEFAULT.withReplyBytes(0)));
+            port.add(more -> more.serve(node, Codec.STRING, Codec.STRING));
+            Stream.generate(() -> client.group(group).stream(Codec.STRING, Codec.STRING, TIMEOUT)).limit(20)
+                .forEach(streams::add);
+        }
+        streams.stream().map(stream -> stream.submitAsync("c", TIMEOUT).thenApply(done -> done.orElseThrow().length()))
+            .toList().forEach(length -> assertEquals(reply.length(), length.join()));
+    }
+
+    @Test
+    void anIdleMemberLetsGoOfItsLastReply() {
+        final RaftNode<String> node = host.group("a").bootstrap(true)
+            .start(ExactlyOnce.of((index, term, command, offset, length) -> "x".repeat(length), Codec.STRING));
+        final WeakReference<String> reply = new WeakReference<>(node.submit(new byte[100], TIMEOUT).orElseThrow());
+        POLL.until(() -> {
+            System.gc();
+            return reply.refersTo(null);
+        }, TIMEOUT, "the reply is still held");
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 import io.balsa.aeron.ClientGrant;
 import io.balsa.aeron.ClientHandler;
@@ -43,6 +44,7 @@ public final class Dispatcher implements ClientHandler {
     /** Of groups that were replaced. Their clients fall silent there, so each empties in a few election timeouts. */
     private final Set<WatchedRequests> replaced = ConcurrentHashMap.newKeySet();
     private final RequestBytes bytesOfAll = new RequestBytes();
+    private final AnswerRoom answerRoom = new AnswerRoom();
     private final RequestCounts strays = new RequestCounts();
     private final CloseNotices notices = new CloseNotices();
     private volatile boolean isClosing;
@@ -140,10 +142,15 @@ public final class Dispatcher implements ClientHandler {
             // The answer names no cluster id, since older clients pin any that they hear.
             reply.send(PortAnswer.anonymous(counts.counted(displaced.get())).encode());
         } else {
-            final PortList lastList = request.lastList();
-            serve(group, offer, grant, request, bytes.length, (result, thrown, departure) -> reply.send(
-                group.answer(lastList, counts.counted(resultOf(result, thrown))).encode(), departure));
+            serve(group, offer, grant, request, bytes.length,
+                offer.operation().carriesCommands() ? reply.withReserve() : reply);
         }
+    }
+
+    /** Begins the waiting commands whose answers have room now. */
+    @Override
+    public void afterSending() {
+        answerRoom.beginWaiting();
     }
 
     /** Cancels the work for callers whose time is over or who are silent. */
@@ -165,9 +172,16 @@ public final class Dispatcher implements ClientHandler {
         replaced.forEach(WatchedRequests::cancelAll);
     }
 
+    /**
+     * Joins a request of {@code length} bytes to its original, refuses it or takes it, and answers through
+     * {@code reply}. Commands may wait in {@code answerRoom} if the port can tell when their caller has left.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the ending answers both kinds of result
     private void serve(ServedGroup group, ServedGroup.Offer offer, ClientGrant grant, PortRequest request, int length,
-                       WatchedRequests.Ending ending) {
+                       RequestHandler.Reply reply) {
+        final PortList lastList = request.lastList();
+        final WatchedRequests.Ending ending = (result, thrown, departure) -> reply.send(
+            group.answer(lastList, group.counts().counted(resultOf(result, thrown))).encode(), departure);
         if (request.isWatched() && group.watched().join(grant, request, ending)) {
             return;
         }
@@ -178,10 +192,18 @@ public final class Dispatcher implements ClientHandler {
         } else if (!all.hasRoomFor(own, groups.size())) {
             ending.accept(Result.overloaded("too many requests are under way at its port"), null);
         } else {
-            final CompletableFuture<Result> work = all.hold(BYTES_BESIDE + length,
-                () -> own.hold(BYTES_BESIDE + length, () -> begin(group, offer.handler(), grant, request)));
+            final CompletableFuture<?> departure = new CompletableFuture<>();
+            final Optional<?> connection = reply.connection();
+            final boolean mayWait =
+                offer.operation().carriesCommands() && request.isWatched() && connection.isPresent();
+            final Supplier<CompletableFuture<Result>> atOnce = () -> begin(group, offer.handler(), grant, request);
+            final Supplier<CompletableFuture<Result>> start = !mayWait ? atOnce
+                : () -> answerRoom.beginInTurn(connection.orElseThrow(), group,
+                    StreamMessages.countCommands(request.body()), atOnce, departure);
+            final CompletableFuture<Result> work =
+                all.hold(BYTES_BESIDE + length, () -> own.hold(BYTES_BESIDE + length, start));
             if (request.isWatched()) {
-                group.watched().watch(grant, request, work, ending);
+                group.watched().watch(grant, request, work, departure, ending);
             } else {
                 work.whenComplete(ending::accept);
             }

@@ -27,6 +27,10 @@ public record PortOperation(int number, Right right) {
         return number >= FIRST_OF_ADMINISTRATION;
     }
 
+    boolean carriesCommands() {
+        return number == SUBMIT.number || number == SUBMIT_ONCE.number;
+    }
+
     boolean closesSession() {
         return equals(CLOSE_STREAM) || equals(CLOSE_SESSION);
     }

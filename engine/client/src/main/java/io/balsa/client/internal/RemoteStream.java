@@ -36,6 +36,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
     private final StreamAgent<R> agent;
     private final Queue<Attempt<R>> unsent = new ArrayDeque<>();
     private final List<Sent<R>> underWay = new ArrayList<>(MAX_BATCHES);
+    private final ReplyEstimate estimate = new ReplyEstimate();
     private Endpoint lastMember;
 
     private static final class Attempt<R extends @Nullable Object> implements StreamAgent.Attempt {
@@ -153,11 +154,21 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
         return isOver;
     }
 
+    /**
+     * Returns whether a batch of this many commands and bytes takes another command. Its expected replies stay well
+     * within one message, since a port drops those that do not fit.
+     */
+    private boolean takesMore(int commands, int bytes) {
+        return commands == 0
+            || (bytes < BATCH_BYTES && estimate.answerBytes(commands + 1) <= ReplyEstimate.BATCH_ANSWER_BYTES);
+    }
+
+    /** Sends the first consecutive attempts of {@code unsent} in one request, and discards cancelled ones. */
     @SuppressWarnings("FutureReturnValueIgnored") // the action answers the attempts
     private void sendBatch() {
         final List<Attempt<R>> attempts = new ArrayList<>();
         final List<byte[]> commands = new ArrayList<>();
-        for (int bytes = 0; bytes < BATCH_BYTES && !unsent.isEmpty();) {
+        for (int bytes = 0; takesMore(commands.size(), bytes) && !unsent.isEmpty();) {
             final Attempt<R> attempt = unsent.element();
             if (!attempt.isDone) {
                 if (!attempts.isEmpty() && attempt.id.sequence() != attempts.getLast().id.sequence() + 1) {
@@ -193,6 +204,7 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
         }
         final int count = answered.applied().size();
         lastMember = response.member();
+        estimate.learnFrom(response.result().body());
         for (int i = 0; i < count; i++) {
             final Reply reply = answered.applied().get(i);
             attempts.get(i).answer(reader.outcome(reply, replies), reply.value().length);

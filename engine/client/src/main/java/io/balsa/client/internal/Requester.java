@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.client.ClientException.Kind;
+import io.balsa.client.internal.StreamMessages.Reply;
 import io.balsa.client.shared.Failover;
 import io.balsa.raft.Reading;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,8 @@ public final class Requester {
     private static final int MAX_DOUBLINGS = 3;
     /** A batch has no timeout, and goes to one more member after so many election timeouts. */
     private static final int TIMEOUTS_OF_A_BATCH = 20;
+    /** A call that waits for the end of a transfer checks it this many times in an election timeout. */
+    private static final int CHECKS_IN_TIMEOUT = 16;
 
     private final KnownPorts ports;
     private final String group;
@@ -249,6 +252,9 @@ public final class Requester {
         /** How often a port was silent and then another unable, since a member last said that it may serve later. */
         private int silences;
         private @Nullable Response lastRefusal;
+        /** The answer with the most replies so far, while the call waits for a better one. It then sends no copies. */
+        private @Nullable Response best;
+        private long firstAnswerNs;
 
         Call(PortOperation operation, byte[] body, Optional<Endpoint> only, long timeoutNs) {
             this.operation = operation;
@@ -308,11 +314,15 @@ public final class Requester {
 
         private void onDue() {
             final long nowNs = timers.nowNs();
+            if (best != null) {
+                finishOrHold(best, nowNs);
+                return;
+            }
             if (nowNs - startNs >= timeoutNs) {
                 onTimeout(nowNs);
                 return;
             }
-            // The answer to a batch of commands is mostly short, and its failover must not wait for other traffic.
+            // A batch waits for other traffic only while that holds up its roll calls, see trustedNs.
             final boolean mayBeLong = body.length > SHORT_BYTES || !operation.equals(PortOperation.SUBMIT);
             if (mayBeLong && wire.isTransferring(asked) && ++waits <= MAX_WAITS) {
                 failover.prolong(ports.electionTimeoutNs(), nowNs);
@@ -341,6 +351,11 @@ public final class Requester {
             for (int place = 0; place < owed.size(); place++) {
                 vouchedNs = Math.max(vouchedNs, owed.get(place).vouchedNs(nowNs));
                 vouchedNs = Math.max(vouchedNs, owed.get(place).queuedNs(nowNs));
+                // A roll call queues behind long answers too, and another member may have dropped the replies.
+                if (operation.equals(PortOperation.SUBMIT) && owed.get(place).awaitsRollCall(nowNs)
+                    && mayBeQueued(owed.get(place))) {
+                    vouchedNs = Math.max(vouchedNs, ports.electionTimeoutNs() / CHECKS_IN_TIMEOUT);
+                }
             }
             final long limitNs = operation.equals(PortOperation.SUBMIT)
                 ? TIMEOUTS_OF_A_BATCH * ports.electionTimeoutNs() : timeoutNs - (timeoutNs - waitedNs) / 4;
@@ -459,11 +474,15 @@ public final class Requester {
             closeWatch.onAnswer(member, answer, nowNs);
             silences += unanswered > 1 ? 1 : 0;
             unanswered = 0;
-            tellWindow(member, result, nowNs);
+            if (best == null) {
+                tellWindow(member, result, nowNs);
+            } else if (result.status() != Result.Status.DONE) {
+                return;
+            }
             switch (result.status()) {
                 case DONE -> {
                     seenIndex = Math.max(seenIndex, result.index());
-                    finish(member, result);
+                    onDone(new Response(member, result), nowNs);
                 }
                 case REFUSED -> finish(member,
                     Result.refused(member + " refuses for group " + group + ": " + result.why()), result.kind());
@@ -493,6 +512,72 @@ public final class Requester {
                         goOn(attempt, only.isPresent() ? Optional.empty() : hint, nowNs);
                     }
                 }
+            }
+        }
+
+        /** Makes {@code done} the {@code best} answer unless that has more replies, and ends the call if it may. */
+        private void onDone(Response done, long nowNs) {
+            if (best == null) {
+                firstAnswerNs = nowNs;
+                best = done;
+            } else if (keptReplies(done) >= keptReplies(best)) {
+                best = done;
+            }
+            finishOrHold(best, nowNs);
+        }
+
+        /**
+         * Ends the call with {@code done}, or sets the timer to try again if that {@link #wouldLoseReplies}. The wait
+         * lasts {@code TIMEOUTS_OF_A_BATCH} election timeouts at most, and ends with the caller's time.
+         */
+        private void finishOrHold(Response done, long nowNs) {
+            if (operation.carriesCommands() && leftNs(nowNs) > 0
+                && nowNs - firstAnswerNs < TIMEOUTS_OF_A_BATCH * ports.electionTimeoutNs()
+                && wouldLoseReplies(done, nowNs)) {
+                timer.setAfter(Math.min(ports.electionTimeoutNs() / CHECKS_IN_TIMEOUT, leftNs(nowNs)));
+            } else {
+                finish(done.member(), done.result());
+            }
+        }
+
+        /**
+         * Returns whether ending with {@code done} would give up replies that a port may have queued: those that
+         * {@code done} lacks, or those of earlier batches, which a stream cancels after an empty answer. A lost
+         * reply is final, so for that each port that owes an answer gets an election timeout to begin its transfer.
+         */
+        private boolean wouldLoseReplies(Response done, long nowNs) {
+            if (!owed.isEmpty() && replyKinds(done).anyMatch(Reply.Kind.LOST::equals)) {
+                return nowNs - firstAnswerNs < ports.electionTimeoutNs()
+                    || owed.stream().anyMatch(wait -> wire.isTransferring(wait.port()));
+            }
+            if (mayBeQueued()) {
+                return keptReplies(done) < StreamMessages.countCommands(body);
+            }
+            return operation.equals(PortOperation.SUBMIT)
+                && done.result().body().length == StreamMessages.REPLIES_HEADER
+                && calls.stream().takeWhile(call -> call.number < number)
+                    .anyMatch(call -> call.operation.equals(PortOperation.SUBMIT) && call.mayBeQueued());
+        }
+
+        /** Returns whether a port with a leader owes an answer, which may be queued behind a long message. */
+        private boolean mayBeQueued() {
+            return !owed.isEmpty() && owed.stream().anyMatch(this::mayBeQueued);
+        }
+
+        private boolean mayBeQueued(RollCaller.Wait wait) {
+            return !wait.lacksLeader() && wire.isTransferring(wait.port());
+        }
+
+        private static long keptReplies(Response done) {
+            return replyKinds(done).filter(kind -> kind != Reply.Kind.LOST).count();
+        }
+
+        /** Returns the kind of each reply in an answer to commands, or none if the answer is malformed. */
+        private static Stream<Reply.Kind> replyKinds(Response done) {
+            try {
+                return StreamMessages.readReplies(done.result().body()).applied().stream().map(Reply::kind);
+            } catch (MalformedException unreadable) { // the caller reports it
+                return Stream.empty();
             }
         }
 

@@ -113,6 +113,20 @@ final class RollCaller {
             return roll.servedOrder < order ? roll.servingUntilNs - nowNs : 0;
         }
 
+        /** Returns whether the port's member was out of touch with a leader at its last roll call. */
+        boolean lacksLeader() {
+            return roll.lacksLeader;
+        }
+
+        /**
+         * Returns whether the port's word on this request is outstanding: it has answered no roll call from after the
+         * sending, or none for half an election timeout. It is false after {@code MAX_TIMEOUTS}.
+         */
+        boolean awaitsRollCall(long nowNs) {
+            return (roll.answeredOrder < order || nowNs - roll.answeredNs >= ports.electionTimeoutNs() / 2)
+                && nowNs - sentNs < timeouts(MAX_TIMEOUTS);
+        }
+
         /** Notes that the port has served this request. */
         void onServed(long nowNs) {
             roll.servedOrder = order;
@@ -170,8 +184,12 @@ final class RollCaller {
         private final Timers.Timer timer = timers.newTimer(this::onDue);
         /** Whether a caller has left since the last roll call. */
         private boolean hasNews;
+        private boolean lacksLeader;
         private long calledNs;
         private long lastOrder;
+        /** The {@code lastOrder} at the sending of the roll call that was answered last, at {@code answeredNs}. */
+        private long answeredOrder;
+        private long answeredNs;
         private long servedOrder;
         private long servingUntilNs;
         private long vouchingUntilNs;
@@ -201,11 +219,15 @@ final class RollCaller {
             if (open.size() == OPEN_CALLS) {
                 open.remove().giveUp();
             }
-            open.add(sender.send(port, RollCall.of(0, waits.keySet()).encode(), this::onResult));
+            final long order = lastOrder;
+            open.add(sender.send(port, RollCall.of(0, waits.keySet()).encode(), result -> onResult(result, order)));
         }
 
-        private void onResult(Result result) {
+        /** Passes the port's answer to all waits. The roll call listed those up to {@code order}. */
+        private void onResult(Result result, long order) {
             final long nowNs = timers.nowNs();
+            answeredOrder = order;
+            answeredNs = nowNs;
             if (result.status() != Result.Status.DONE) {
                 waits.values().forEach(wait -> wait.onAlive(nowNs));
                 return;
@@ -216,6 +238,7 @@ final class RollCaller {
             } catch (MalformedException unreadable) { // counts as silence, so the requests go on to other members
                 return;
             }
+            lacksLeader = underWay.vouchNs() <= 0;
             List.copyOf(waits.values()).forEach(wait -> wait.onRollCall(underWay, nowNs));
         }
 

@@ -27,6 +27,7 @@ public final class ServedGroup {
     private final WatchedRequests watched;
     private final RequestBytes bytes = new RequestBytes();
     private final RequestCounts counts = new RequestCounts();
+    private final ReplyEstimate replyEstimate = new ReplyEstimate();
     private final Map<Integer, Offer> offers = new HashMap<>();
     private GroupFate fate = GroupFate.UNKNOWN;
     private @Nullable AdvertisedPorts ports;
@@ -133,6 +134,10 @@ public final class ServedGroup {
 
     RequestBytes bytes() {
         return bytes;
+    }
+
+    ReplyEstimate replyEstimate() {
+        return replyEstimate;
     }
 
     Collection<Offer> offers() {

@@ -88,6 +88,11 @@ final class StreamMessages {
         return bytes;
     }
 
+    /** Returns the number of commands in an encoded {@link Batch}, without reading them. */
+    static int countCommands(byte[] batch) {
+        return new MessageReader(batch, CommandsDecoder.TEMPLATE_ID, CommandsDecoder.BLOCK_LENGTH).group(0);
+    }
+
     static Batch readBatch(byte[] bytes) {
         final MessageReader in = new MessageReader(bytes, CommandsDecoder.TEMPLATE_ID, CommandsDecoder.BLOCK_LENGTH);
         final CommandsDecoder fields =
@@ -119,6 +124,11 @@ final class StreamMessages {
                 .putValue(reply.value, 0, reply.value.length);
         }
         return bytes;
+    }
+
+    /** Returns the number of replies in encoded {@link Replies}, lost ones included, without reading them. */
+    static int countReplies(byte[] replies) {
+        return new MessageReader(replies, RepliesDecoder.TEMPLATE_ID, RepliesDecoder.BLOCK_LENGTH).group(0);
     }
 
     static Replies readReplies(byte[] bytes) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.function.LongSupplier;
 
 import io.balsa.aeron.ClientGrant;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class WatchedRequests {
     /** A client has left once it has been silent for so many election timeouts. */
     static final int SILENT_TIMEOUTS = 4;
+
+    private static final Future<?> ENDED = CompletableFuture.completedFuture(null);
 
     private final long timeoutNs;
     private final LongSupplier clock;
@@ -47,16 +50,18 @@ final class WatchedRequests {
 
     private static final class Request {
         final int operation;
-        final CompletableFuture<Result> work;
-        final CompletableFuture<?> departure = new CompletableFuture<>();
+        final CompletableFuture<?> departure;
         final long begunNs;
         final long leftNs;
         /** That of the latest copy: the client may have stopped waiting for the earlier ones. */
         volatile Ending ending;
+        /** Becomes {@code ENDED} with a result, so that a queued answer is on the heap only once. */
+        volatile Future<?> work;
 
-        Request(PortRequest request, CompletableFuture<Result> work, Ending ending, long nowNs) {
+        Request(PortRequest request, Future<?> work, CompletableFuture<?> departure, Ending ending, long nowNs) {
             operation = request.operation();
             this.work = work;
+            this.departure = departure;
             begunNs = nowNs;
             leftNs = request.ticket().leftNs();
             this.ending = ending;
@@ -84,18 +89,24 @@ final class WatchedRequests {
         return true;
     }
 
-    /** Watches a request that {@link #join} has found to be new. */
+    /** Watches a request that {@link #join} has found to be new, until {@code departure} is done. */
     @SuppressWarnings("FutureReturnValueIgnored") // the action takes both kinds of result
-    void watch(ClientGrant grant, PortRequest first, CompletableFuture<Result> work, Ending ending) {
+    void watch(ClientGrant grant, PortRequest first, CompletableFuture<Result> work, CompletableFuture<?> departure,
+               Ending ending) {
         final Client client = heard(grant, first);
         final Long number = first.ticket().number();
-        final Request request = new Request(first, work, ending, client.heardNs);
+        final Request request = new Request(first, work, departure, ending, client.heardNs);
         final Request displaced = client.requests.put(number, request);
         if (displaced != null) {
             displaced.work.cancel(false);
         }
         request.departure.thenRun(() -> client.requests.remove(number, request));
-        work.whenComplete((result, thrown) -> request.ending.accept(result, thrown, request.departure));
+        work.whenComplete((result, thrown) -> {
+            if (thrown == null) {
+                request.work = ENDED;
+            }
+            request.ending.accept(result, thrown, request.departure);
+        });
     }
 
     /** Cancels the earlier requests that a roll call leaves out, and returns the numbers of those under way. */

@@ -21,7 +21,8 @@
  * A remote client runs the {@code StreamAgent} of the members, and a port keeps nothing of a stream, so any member can
  * take any batch. Up to four batches are under way: a command leaves at once on a quiet stream, and in the next batch
  * on a busy one. The client's core has no thread to wake. A caller or the link's thread runs it, or leaves its task to
- * the thread that runs it already. A port takes as many commands of a stream as have replies of 8 MiB together.
+ * the thread that runs it already. A port takes as many commands of a stream as have replies of 8 MiB together, and
+ * {@code AnswerRoom} holds batches back while the answers of all streams would exceed its memory.
  *
  * <p>Aeron finds a connection by the ids in a datagram and ignores its sender. So each client key has a stream id of
  * its own, the seal drops every other id under that key, and the subscription tells the port who asks.

@@ -37,6 +37,8 @@ import io.balsa.raft.spi.GroupFate;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.testkit.Schedule;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Plays a client against the ports a, b and c in virtual time. At first a leads, and the others name it. */
 @SuppressWarnings("FutureReturnValueIgnored") // a later outcome, or what the ports saw, tells of the earlier ones
@@ -433,6 +435,73 @@ class ClientAgentTest {
         await(IntStream.range(0, 60).mapToObj(i -> submit(stream, "c")).toList().getLast()).join().orElseThrow();
         assertEquals(60, a.submitted.size());
         assertEquals(9, a.submitted.stream().mapToLong(id -> id.sequence() - id.firstUnanswered()).max().orElseThrow());
+    }
+
+    @Test
+    void repliesThatTripleStillFitTheirAnswersAndNoCommandIsSentTwice() {
+        final StreamAgent<String> stream = stream();
+        a.outcomes = (id, command) -> new SubmitOutcome.Applied<>(1, "x".repeat(command.length * 400_000));
+        await(submit(stream, "c"));
+        await(IntStream.range(0, 6).mapToObj(i -> submit(stream, "ccc")).toList().getLast()).join().orElseThrow();
+        assertEquals(7, a.submitted.size());
+    }
+
+    /** Submits a command whose answer a holds back during a transfer, and whose reply the other members lack. */
+    private CompletableFuture<SubmitOutcome<String>> submitBehindATransfer(StreamAgent<String> stream) {
+        a.commandsHang = true;
+        transferring = "a";
+        b.outcomes = (id, command) -> new SubmitOutcome.Unknown<>(Cause.REPLY_GONE);
+        c.outcomes = b.outcomes;
+        return stream.submit(new byte[1], Duration.ofHours(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, a", "25, ab"})
+    void aReplyIsAwaitedFromThePortThatIsSendingEvenIfItIsGoneElsewhere(int timeouts, String askedPorts) {
+        final CompletableFuture<SubmitOutcome<String>> outcome = submitBehindATransfer(stream());
+        schedule.after(2 * HOP_NS, () -> ports.remove("a")); // its roll calls are queued too
+        schedule.after(timeouts * TIMEOUT_NS,
+            () -> a.futures.getFirst().complete(new SubmitOutcome.Applied<>(1, "late")));
+        assertEquals("late", await(outcome).join().orElseThrow());
+        assertEquals(askedPorts, String.join("", asked));
+    }
+
+    @Test
+    void aPortThatSendsWithoutEndIsAwaitedForFortyTimeouts() {
+        final CompletableFuture<SubmitOutcome<String>> outcome = submitBehindATransfer(stream());
+        ports.remove("a");
+        assertEquals(new SubmitOutcome.Unknown<>(Cause.REPLY_GONE), await(outcome).join());
+        assertEquals(20 + 20, schedule.now() / TIMEOUT_NS);
+    }
+
+    @Test
+    void aBatchThatASendingPortHasMissedIsRepeatedAfterOneTimeout() {
+        final CompletableFuture<SubmitOutcome<String>> outcome = submitBehindATransfer(stream());
+        b.outcomes = a.outcomes;
+        ports.remove("a");
+        schedule.after(2 * HOP_NS, () -> ports.put("a", a));
+        await(outcome).join().orElseThrow();
+        assertEquals(1, schedule.now() / TIMEOUT_NS);
+    }
+
+    @Test
+    void aSendingPortWithoutALeaderIsLeftAfterOneTimeoutAndStillSuppliesALostReply() {
+        a.leaderSilenceNs = () -> TIMEOUT_NS;
+        final CompletableFuture<SubmitOutcome<String>> outcome = submitBehindATransfer(stream());
+        schedule.after(2 * TIMEOUT_NS, () -> assertEquals(List.of("a", "b"), asked));
+        schedule.after(5 * TIMEOUT_NS, () -> a.futures.getFirst().complete(new SubmitOutcome.Applied<>(1, "late")));
+        assertEquals("late", await(outcome).join().orElseThrow());
+    }
+
+    @Test
+    void anEmptyAnswerCancelsNoEarlierBatchAtAPortThatIsSending() {
+        final StreamAgent<String> stream = stream();
+        final CompletableFuture<SubmitOutcome<String>> first = submitBehindATransfer(stream);
+        agent.doWork();
+        submit(stream, "second");
+        schedule.after(2 * HOP_NS, () -> a.futures.get(1).complete(new SubmitOutcome.Unknown<>(Cause.TIMEOUT)));
+        schedule.after(TIMEOUT_NS, () -> a.futures.getFirst().complete(new SubmitOutcome.Applied<>(1, "late")));
+        assertEquals("late", await(first).join().orElseThrow());
     }
 
     @Test

@@ -22,6 +22,9 @@ public record LinkLimits(int connections, long assuredBytes, long bytesOfOne, lo
         new LinkLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
     public static final LinkLimits OF_CLIENTS = new LinkLimits(256, 64 << 10, 3L * MAX_MESSAGE, 64 << 20);
 
+    private static final long BYTES_WITH_RESERVE =
+        Math.clamp(Runtime.getRuntime().maxMemory() / 4, 64L << 20, 256L << 20);
+
     public LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll) {
         this(connections, assuredBytes, bytesOfOne, bytesOfAll, DEFAULT_BUFFER_BYTES);
     }
@@ -32,6 +35,12 @@ public record LinkLimits(int connections, long assuredBytes, long bytesOfOne, lo
             throw new IllegalArgumentException("maxBufferBytes: at least " + least + " for one client, not " + bytes);
         }
         return new LinkLimits(connections, assuredBytes, bytesOfOne, bytesOfAll, bytes);
+    }
+
+    /** Returns the wider limits for answers that cannot be made again. One sender may take half of their bytes. */
+    public LinkLimits withReserve() {
+        return new LinkLimits(connections, assuredBytes, Math.max(bytesOfOne, BYTES_WITH_RESERVE / 2),
+            Math.max(bytesOfAll, BYTES_WITH_RESERVE), bufferBytes);
     }
 
     /** Returns whether one sender, which holds so many bytes, may take more. */
