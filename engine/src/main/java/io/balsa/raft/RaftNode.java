@@ -132,11 +132,11 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * Passes a copy of {@code command} through the guard, if there is one, and returns the bytes to log. An oversized
      * command skips the guard, so that it is rejected later as {@code TOO_LARGE}.
      *
-     * @param leastLevel the feature level that the group is certain to have when the command is logged
+     * @param minLevel the feature level that the group is certain to have when the command is logged
      */
-    private byte[] admitted(byte[] command, int leastLevel) {
+    private byte[] applyGuard(byte[] command, int minLevel) {
         return guard == null || command.length > config().maxCommandBytes() ? command
-            : guard.admit(command.clone(), Math.max(leastLevel, leadership().level()));
+            : guard.admit(command.clone(), Math.max(minLevel, leadership().level()));
     }
 
     /**
@@ -195,7 +195,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         buffer.boundsCheck(offset, length);
         final byte[] command = new byte[length];
         buffer.getBytes(offset, command);
-        final byte[] bytes = admitted(command, Levels.FIRST);
+        final byte[] bytes = applyGuard(command, Levels.FIRST);
         return agent.offer(new UnsafeBuffer(bytes), 0, bytes.length, completion);
     }
 
@@ -210,7 +210,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      */
     public SubmitOutcome<R> submit(byte[] command, Duration timeout) {
         runner.refuseToWaitForItself("submit", "submitAsync");
-        return awaitOutcome(Submission.of(admitted(command, Levels.SESSIONS), timeout));
+        return awaitOutcome(Submission.of(applyGuard(command, Levels.SESSIONS), timeout));
     }
 
     /**
@@ -219,7 +219,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      */
     public SubmitOutcome<R> submit(CommandId id, byte[] command, Duration timeout) {
         runner.refuseToWaitForItself("submit", "submitAsync");
-        return awaitOutcome(Submission.of(id, admitted(command, Levels.SESSIONS), timeout));
+        return awaitOutcome(Submission.of(id, applyGuard(command, Levels.SESSIONS), timeout));
     }
 
     /**
@@ -228,7 +228,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * completes like that of {@link #proposeAsync}, and a heartbeat interval after {@code timeout} at the latest.
      */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(byte[] command, Duration timeout) {
-        return runner.promise(agent.submit(admitted(command, Levels.SESSIONS), timeout));
+        return runner.promise(agent.submit(applyGuard(command, Levels.SESSIONS), timeout));
     }
 
     /**
@@ -236,7 +236,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * {@link #submitAsync(byte[], Duration)} does.
      */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(CommandId id, byte[] command, Duration timeout) {
-        return runner.promise(agent.submit(id, admitted(command, Levels.SESSIONS), timeout));
+        return runner.promise(agent.submit(id, applyGuard(command, Levels.SESSIONS), timeout));
     }
 
     /**
@@ -294,7 +294,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      */
     public <C> CommandStream<C, R> stream(Function<? super C, byte[]> encoder) {
         Objects.requireNonNull(encoder, "encoder");
-        final Function<C, byte[]> guarded = command -> admitted(encoder.apply(command), Levels.ORDERED_COMMANDS);
+        final Function<C, byte[]> guarded = command -> applyGuard(encoder.apply(command), Levels.ORDERED_COMMANDS);
         return runner.parts().openStream().forCallers(guarded, runner::wake, runner.futures(), runner::mayWait);
     }
 
@@ -312,7 +312,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
                                                                    Duration timeout) {
         final List<byte[]> checked = guard == null ? commands
-            : commands.stream().map(command -> admitted(command, Levels.ORDERED_COMMANDS)).toList();
+            : commands.stream().map(command -> applyGuard(command, Levels.ORDERED_COMMANDS)).toList();
         final List<CompletableFuture<SubmitOutcome<R>>> outcomes = agent.submitInOrder(first, checked, timeout);
         runner.wake();
         return outcomes;
@@ -326,7 +326,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      */
     public CompletableFuture<SubmitOutcome<R>> submitForPort(CommandId id, byte[] command, Duration timeout) {
         final CompletableFuture<SubmitOutcome<R>> outcome =
-            agent.submit(id, admitted(command, Levels.SESSIONS), timeout);
+            agent.submit(id, applyGuard(command, Levels.SESSIONS), timeout);
         runner.wake();
         return outcome;
     }

@@ -41,8 +41,8 @@ public final class StreamAgent<R extends @Nullable Object> {
     /** The maximum number of commands that a stream has in flight. */
     public static final int WINDOW = 1024;
 
-    private static final long LEAST_PAUSE_NS = 1_000_000;
-    private static final long MAX_PAUSE_NS = 64 * LEAST_PAUSE_NS;
+    private static final long MIN_PAUSE_NS = 1_000_000;
+    private static final long MAX_PAUSE_NS = 64 * MIN_PAUSE_NS;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Route<R> route;
@@ -52,7 +52,8 @@ public final class StreamAgent<R extends @Nullable Object> {
     private final StreamSession session;
     private final Queue<Command> arrivals = new ConcurrentLinkedQueue<>();
     /**
-     * A ring buffer of the commands with sequences from {@link #firstUnanswered} up to, but excluding, {@link #next}.
+     * A ring buffer of the commands with sequences from {@link #firstUnanswered} up to, but excluding,
+     * {@code nextSequence}.
      */
     private final @Nullable Command[] numbered;
     private volatile boolean closed;
@@ -61,7 +62,7 @@ public final class StreamAgent<R extends @Nullable Object> {
 
     private long firstUnanswered = 1;
     private long firstUnsent = 1;
-    private long next = 1;
+    private long nextSequence = 1;
     private long cycleNs;
     private long pauseNs;
     private long resumeNs;
@@ -402,19 +403,19 @@ public final class StreamAgent<R extends @Nullable Object> {
      */
     public int doWork(long nowNs) {
         cycleNs = nowNs;
-        int work = session.doWork(nowNs, firstUnanswered == next); // before a command that follows an idle time
+        int work = session.doWork(nowNs, firstUnanswered == nextSequence); // before a command that follows an idle time
         if (ended) {
             return work;
         }
         final boolean wasClosed = closed; // read first, so that all commands from before the close are taken
-        work += number() + limits.adjust(nowNs);
-        if (nowNs >= resumeNs && firstUnsent < next) {
+        work += numberArrivals() + limits.adjust(nowNs);
+        if (nowNs >= resumeNs && firstUnsent < nextSequence) {
             work += session.isReady() ? send() : prepareSession();
         }
         if (nowNs >= timeoutDueNs) {
             work += answerOverdue();
         }
-        if (wasClosed && !ended && !isWaitedFor()) {
+        if (wasClosed && !ended && !hasWaitingCaller()) {
             end(failure, new SubmitOutcome.Unknown<>(Cause.STOPPED));
             work++;
         }
@@ -423,7 +424,7 @@ public final class StreamAgent<R extends @Nullable Object> {
 
     /** Returns when {@link #doWork} is due without a new command or answer, or {@link Long#MAX_VALUE}. */
     public long dueNs() {
-        if (ended || firstUnanswered == next) {
+        if (ended || firstUnanswered == nextSequence) {
             return session.dueNs();
         }
         final long dueNs = session.isBusy() ? Math.min(session.dueNs(), timeoutDueNs) : timeoutDueNs;
@@ -454,12 +455,12 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /** Moves {@code arrivals} into the ring buffer under the next sequences, and returns how many it moved. */
-    private int number() {
+    private int numberArrivals() {
         int taken = 0;
         for (Command command = arrivals.poll(); command != null; command = arrivals.poll()) {
             command.takenNs = cycleNs;
             timeoutDueNs = Math.min(timeoutDueNs, command.deadlineNs());
-            numbered[slotOf(next++)] = command;
+            numbered[slotOf(nextSequence++)] = command;
             taken++;
         }
         return taken;
@@ -490,7 +491,7 @@ public final class StreamAgent<R extends @Nullable Object> {
                     + " members, then ask for Change.upgrade() or `member upgrade`"),
                     new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
             } else {
-                pause();
+                backOff();
             }
         });
         return 1;
@@ -502,12 +503,13 @@ public final class StreamAgent<R extends @Nullable Object> {
      */
     private int send() {
         int sent = 0;
-        while (!ended && cycleNs >= resumeNs && firstUnsent < Math.min(next, firstUnanswered + limits.mostSent())) {
+        while (!ended && cycleNs >= resumeNs
+            && firstUnsent < Math.min(nextSequence, firstUnanswered + limits.mostSent())) {
             final long sequence = firstUnsent++;
             final Command command = at(sequence);
             if (!command.isApplied) {
                 command.lacksAnswer = true;
-                final Attempt attempt = attempt(session.name(sequence, firstUnanswered), command);
+                final Attempt attempt = startAttempt(session.name(sequence, firstUnanswered), command);
                 command.attempt = command.lacksAnswer ? attempt : null; // the answer may have come at once
                 sent++;
             }
@@ -519,7 +521,7 @@ public final class StreamAgent<R extends @Nullable Object> {
      * Sends {@code command} once, and returns the handle that cancels it. The answer may be handled before this
      * returns.
      */
-    private Attempt attempt(CommandId id, Command command) {
+    private Attempt startAttempt(CommandId id, Command command) {
         if (route instanceof DirectRoute<R> direct) {
             return direct.send(id, command.bytes, command);
         }
@@ -605,7 +607,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         command.isApplied = true;
         pauseNs = 0;
         limits.onReply(replyBytes, !(outcome instanceof SubmitOutcome.Applied));
-        while (firstUnanswered < next && at(firstUnanswered).isApplied) {
+        while (firstUnanswered < nextSequence && at(firstUnanswered).isApplied) {
             final Command first = at(firstUnanswered);
             session.onApplied(firstUnanswered, first.bytes);
             numbered[slotOf(firstUnanswered++)] = null;
@@ -622,7 +624,7 @@ public final class StreamAgent<R extends @Nullable Object> {
     private void goBack() {
         repeatFrom(firstUnanswered);
         limits.onFailure();
-        pause();
+        backOff();
     }
 
     private void cancelAttempts(long first) {
@@ -636,8 +638,8 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /** Doubles the backoff, within its bounds, and delays sending until {@code resumeNs}. It does not block. */
-    private void pause() {
-        pauseNs = Math.clamp(2 * pauseNs, LEAST_PAUSE_NS, MAX_PAUSE_NS);
+    private void backOff() {
+        pauseNs = Math.clamp(2 * pauseNs, MIN_PAUSE_NS, MAX_PAUSE_NS);
         resumeNs = cycleNs + pauseNs;
     }
 
@@ -648,7 +650,7 @@ public final class StreamAgent<R extends @Nullable Object> {
     private int answerOverdue() {
         int answered = 0;
         timeoutDueNs = NEVER;
-        for (long sequence = firstUnanswered; sequence < next && !ended; sequence++) {
+        for (long sequence = firstUnanswered; sequence < nextSequence && !ended; sequence++) {
             final Command command = at(sequence);
             if (command.deadlineNs() > cycleNs) {
                 timeoutDueNs = Math.min(timeoutDueNs, command.deadlineNs());
@@ -660,8 +662,8 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /** Returns whether a caller still awaits the outcome of a command in {@code numbered}. */
-    private boolean isWaitedFor() {
-        for (long sequence = firstUnanswered; sequence < next; sequence++) {
+    private boolean hasWaitingCaller() {
+        for (long sequence = firstUnanswered; sequence < nextSequence; sequence++) {
             if (at(sequence).isWaitedFor()) {
                 return true;
             }
@@ -687,7 +689,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         cancelAttempts(firstUnanswered);
         session.end(cycleNs);
         limits.releaseFreed();
-        while (firstUnanswered < next) {
+        while (firstUnanswered < nextSequence) {
             final Command command = at(firstUnanswered);
             numbered[slotOf(firstUnanswered++)] = null;
             limits.release(command.places);
