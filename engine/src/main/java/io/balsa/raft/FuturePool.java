@@ -12,6 +12,7 @@ import io.balsa.raft.internal.thread.PoolShare;
  * @hidden
  */
 public final class FuturePool implements Executor {
+    /** How long the queue must make no progress, at least, before the pool grows beyond its width. */
     private static final long STALL_NS = 1_000_000;
 
     private final FutureThreads threads;
@@ -30,6 +31,10 @@ public final class FuturePool implements Executor {
             tasks = new PoolShare(pool);
         }
 
+        /**
+         * Queues {@code task} for the pool, as {@code FuturePool.execute} does. Tasks of one share may run
+         * concurrently.
+         */
         @Override
         public void execute(Runnable task) {
             tasks.execute(task);
@@ -41,6 +46,10 @@ public final class FuturePool implements Executor {
         }
     }
 
+    /**
+     * Queues {@code task} for a pooled thread. It runs on the calling thread only if no memory is left to queue it, or
+     * if the pool has no thread and cannot start one.
+     */
     @Override
     public void execute(Runnable task) {
         threads.execute(task);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record OpenSnapshot(long clusterId, Snapshot snapshot, Membership.Entry members, InputStream state)
     implements AutoCloseable {
-    /** Closes {@code state}, so that the member may delete the snapshot. */
+    /** Closes {@code state}, so that the member may delete the snapshot. An {@code IOException} is ignored. */
     @Override
     public void close() {
         try {

@@ -56,6 +56,7 @@ public final class RaftAgent<R> {
             offLoop instanceof VirtualStandby standby ? standby::nowNs : null, Resources.ofOwn(Long.MAX_VALUE)));
     }
 
+    /** Wraps the existing {@code parts} of a member, and creates a duty cycle for them. */
     RaftAgent(Wiring<R> parts) {
         this(parts, new DutyCycle(parts));
     }
@@ -82,7 +83,11 @@ public final class RaftAgent<R> {
         return cycle.doWork(cycleNowNs);
     }
 
-    /** Proposes a command at the leader without allocating. See {@link RaftNode#offer}. Any thread. */
+    /**
+     * Proposes a command at the leader without allocating. See {@link RaftNode#offer}. Any thread. Returns
+     * {@code RaftNode.ACCEPTED}, {@code OVERLOADED}, {@code TOO_LARGE} or {@code STOPPED}; {@code completion} is called
+     * only for an accepted command.
+     */
     public int offer(DirectBuffer buffer, int offset, int length, Completion<R> completion) {
         return proposals.offer(buffer, offset, length, completion);
     }
@@ -187,7 +192,8 @@ public final class RaftAgent<R> {
 
     /**
      * Requests a call of {@code completion} once this member's state is as fresh as {@code reading} requires. See
-     * {@link RaftNode#offerRead(Reading, ReadCompletion)}. Any thread.
+     * {@link RaftNode#offerRead(Reading, ReadCompletion)}. Any thread. Returns {@code RaftNode.ACCEPTED},
+     * {@code OVERLOADED} or {@code STOPPED}.
      */
     public int offerRead(Reading reading, ReadCompletion completion) {
         return proposals.offerRead(reading, completion);
@@ -378,7 +384,10 @@ public final class RaftAgent<R> {
         return cycle.status();
     }
 
-    /** Closes the agent after a failure, and keeps {@code reason} for {@link RaftStatus#failure()}. */
+    /**
+     * Closes the agent after a failure, and keeps {@code reason} for {@link RaftStatus#failure()}. Only the first
+     * reason is kept.
+     */
     public void fail(String reason) {
         cycle.keepReason(reason);
         close();

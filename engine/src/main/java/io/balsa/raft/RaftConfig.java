@@ -45,7 +45,8 @@ import org.jspecify.annotations.NullMarked;
  *                          1,024 by default
  * @param snapshotEveryBytes a snapshot is taken when the entries applied since the last one have this many bytes, as
  *                          they travel; 0: only when asked for; 256 MiB by default; a restart replays that much.
- *                          A state on disk takes none, and a checkpoint after this much or 16 MiB, whichever is less
+ *                          A state machine on disk takes a checkpoint instead, after this much or 16 MiB, whichever
+ *                          is less
  * @param keepLogBytes      how much of the log before the newest snapshot is kept, for followers and feeds that lag;
  *                          64 MiB by default
  * @param snapshotBytesPerSecond the pace at which a follower is sent a snapshot; 1 MiB to 1 TiB, 128 MiB by default,
@@ -59,7 +60,7 @@ import org.jspecify.annotations.NullMarked;
  * @param thrifty           where the transport or the log cannot wake the node, it polls for work less often: that
  *                          leaves the processor to others, and a commit takes some milliseconds more
  * @param passedOver        the entries whose commands the state machine is never given; equal on all members, or their
- *                          states differ. A name has no effect where the entry has another term or holds no command
+ *                          states differ. An id has no effect where the entry has another term or holds no command
  * @param batchInterval     the least time between two batches that a leader writes and sends, for disks that limit
  *                          their operations; a command waits up to that long. Zero, the default, turns it off. At most
  *                          the heartbeat interval and half of {@code diskStallTimeout}. It has no effect under
@@ -170,7 +171,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
     }
 
     /**
-     * Returns this configuration with other rules of Raft.
+     * Returns this configuration with PreVote, CheckQuorum and the no-op of a new leader switched on or off.
      *
      * @deprecated Use {@link #toBuilder()} with {@link Builder#preVote}, {@link Builder#checkQuorum} and
      *             {@link Builder#noOpPerTerm}.
@@ -262,13 +263,17 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         return toBuilder().thrifty(thrifty).build();
     }
 
+    /** Throws an {@code IllegalArgumentException} with {@code message} unless {@code holds}. */
     private static void require(boolean holds, String message) {
         if (!holds) {
             throw new IllegalArgumentException(message);
         }
     }
 
-    /** Builds a configuration. Each setter sets the component of its name; {@link RaftConfig} describes them all. */
+    /**
+     * Builds a configuration. Each setter sets the component of its name; {@link RaftConfig} describes them all. The
+     * bounds are checked by {@code build}, not by the setters.
+     */
     public static final class Builder {
         private int nodeId;
         private SortedSet<Integer> members = new TreeSet<>();

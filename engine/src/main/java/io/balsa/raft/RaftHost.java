@@ -51,17 +51,24 @@ public final class RaftHost {
         }
     }
 
-    /** Registers another host, so that it stays known even while no group has a member there. */
+    /**
+     * Registers another host, so that it stays known even while no group has a member there. A host that only a group
+     * has introduced gets {@code address}, and a retirement is undone. Throws {@code IllegalArgumentException} if the
+     * host is registered at another address.
+     */
     public void addHost(int id, String address) {
         runner.hosts().add(id, address);
     }
 
-    /** Gives a known host another address. */
+    /**
+     * Gives a known host another address, even while its old one answers. Throws {@code IllegalArgumentException} if
+     * the host is unknown or the address is malformed.
+     */
     public void moveHost(int id, String address) {
         runner.hosts().move(id, address);
     }
 
-    /** Unregisters a host. Groups that have a member there keep it. */
+    /** Unregisters a host. Groups that have a member there keep it. An unknown id has no effect. */
     public void retireHost(int id) {
         runner.hosts().retire(id);
     }
@@ -71,7 +78,10 @@ public final class RaftHost {
         return runner.hosts().named();
     }
 
-    /** Returns the addresses of the registered hosts and of those that groups have introduced, in a new map. */
+    /**
+     * Returns the addresses of the registered hosts and of those that groups have introduced, in a new map. Retired
+     * hosts are left out.
+     */
     public SortedMap<Integer, String> knownHosts() {
         return runner.hosts().known();
     }
@@ -91,7 +101,10 @@ public final class RaftHost {
         raft.followsSnapshotLength = true;
     }
 
-    /** Returns whether {@link #setDefaultSnapshotDistance} still holds, since the program has set no distance. */
+    /**
+     * Returns whether {@code setDefaultSnapshotDistance} was called on {@code raft}, and {@code snapshotEveryBytes} has
+     * not been set since.
+     */
     public static boolean followsSnapshotLength(RaftConfig.Builder raft) {
         return raft.followsSnapshotLength;
     }
@@ -126,7 +139,10 @@ public final class RaftHost {
         return start(config, false, storage, addresses, stateMachine);
     }
 
-    /** Starts a member, with the answer of {@link #followsSnapshotLength} for the builder of {@code config}. */
+    /**
+     * Starts a member as the other {@code start} does, optionally with a growing distance between snapshots. If
+     * {@code followsSnapshotLength} is true, the log between two snapshots is at least as long as the earlier snapshot.
+     */
     public <R> RaftNode<R> start(RaftConfig config, boolean followsSnapshotLength, Storage storage,
                                  Map<Integer, String> addresses, StateMachine<R> stateMachine) {
         return Threads.uninterrupted(() -> {
@@ -140,8 +156,9 @@ public final class RaftHost {
     }
 
     /**
-     * Stops the group's member if its generation is at most that of {@code id}. Throws if the member's files are still
-     * open afterwards.
+     * Closes the group's member, if one runs here with the generation of {@code id} or an earlier one, and waits until
+     * its files are closed. Deletes no file. Throws if the host is closed, if the caller would wait for itself, or if
+     * the member does not end in time.
      */
     public void endForDeletion(GroupId id) {
         runner.endForDeletion(id);
@@ -149,13 +166,17 @@ public final class RaftHost {
 
     /**
      * Records that the generation of {@code id} and all earlier ones are deleted, so that other hosts and clients can
-     * be told.
+     * be told. The record is kept in memory only.
      */
     public void addDeleted(GroupId id) {
         runner.addDeleted(id);
     }
 
-    /** Stops all members in parallel, as {@link RaftNode#stop} does, and then the host. The call is idempotent. */
+    /**
+     * Stops all members in parallel, as {@link RaftNode#stop} does, and then the host. The call is idempotent. It
+     * blocks until the host has stopped, except on a thread that runs this host's members. Only the first call's
+     * {@code timeout} counts, and closing may take longer than that.
+     */
     public void stop(Duration timeout) {
         runner.stop(timeout);
     }

@@ -74,6 +74,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     private final NodeRunner<R> runner;
     private final RaftAgent<R> agent;
+    /** Validates each command; null unless this object is a view from {@code guardedBy}. */
     private final @Nullable CommandGuard guard;
 
     RaftNode(NodeRunner<R> runner) {
@@ -130,7 +131,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Passes a copy of {@code command} through the guard, if there is one, and returns the bytes to log. An oversized
-     * command skips the guard, so that it is rejected later as {@code TOO_LARGE}.
+     * command skips the guard, so that it is rejected later as {@code TOO_LARGE}. The guard throws if it refuses the
+     * command. It is given the higher of {@code minLevel} and the feature level that is known to be committed.
      *
      * @param minLevel the feature level that the group is certain to have when the command is logged
      */
@@ -381,7 +383,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         return runner.cancellable(agent.feed(position, maxBytes, timeout));
     }
 
-    /** Queues {@code submission} for the loop, wakes the loop, and blocks until there is an outcome. */
+    /**
+     * Queues {@code submission} for the loop, wakes the loop, and blocks until there is an outcome. Its timeout or an
+     * interrupt abandons the submission, which also yields an outcome.
+     */
     private <T extends @Nullable Object> SubmitOutcome<T> awaitOutcome(Submission<T> submission) {
         final Submissions submissions = runner.parts().submissions();
         submissions.offer(submission);
@@ -403,7 +408,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Waits until this member's state is as fresh as {@code reading} requires, so that the caller may read it on its
      * own thread. With {@link Reading#LEADER} or {@link Reading#ANYWHERE}, what it reads after
-     * {@link ReadOutcome.Readable} is linearizable (ReadIndex, thesis §6.4).
+     * {@link ReadOutcome.Readable} is linearizable (ReadIndex, thesis §6.4). The result is {@code TimedOut} after
+     * {@code timeout} or an interrupt.
      *
      * <p>Later commands go on being applied meanwhile, on another thread. So the caller must read what is safe to
      * share, and all that belongs together in one step, such as an immutable map in a volatile field. A member that
@@ -624,7 +630,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Gives the group a read lease, so that its leader answers {@link Reading#LEASE} without a round trip. The length
      * is stored with the members; any member may be asked, as for {@link #change}. Other kinds of reads, and commands,
-     * never rely on the lease. A group of an older version needs an {@linkplain Change#upgrade upgrade} first.
+     * never rely on the lease. A group of an older version needs an {@linkplain Change#upgrade upgrade} first. The call
+     * waits for the outcome, and returns {@code Unknown} after {@code timeout} or an interrupt.
      *
      * @param length whole milliseconds, up to the election timeout; zero ends the lease. Nine tenths of it should
      *     exceed a heartbeat interval and a round trip, or some reads need a round of heartbeats
@@ -638,8 +645,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Sets the priorities that say which members should lead. A leader hands over to the voter of the highest priority
      * above its own, once that one has been ready for ten election timeouts. Elections ignore priorities. They are
-     * stored with the members; any member may be asked, as for {@link #change}. A group of an older version needs
-     * an {@linkplain Change#upgrade upgrade} first.
+     * stored with the members; any member may be asked, as for {@link #change}. A group of an older version needs an
+     * {@linkplain Change#upgrade upgrade} first. The call waits for the outcome, and returns {@code Unknown} after
+     * {@code timeout} or an interrupt.
      *
      * @param priorities 0 to 255, by member id; members that are left out, and those that join later, have 0
      * @throws IllegalArgumentException when an id or a priority is out of range
@@ -786,7 +794,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Returns what this member's host knows of its group.
+     * Returns a view that tells whether this member's group was deleted, or has another cluster id on another host. A
+     * standalone node returns {@code GroupFate.UNKNOWN}.
      *
      * @hidden
      */
@@ -854,7 +863,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         close(NodeRunner.CLOSE_TIMEOUT_NS);
     }
 
-    /** Closes with a shorter timeout, for tests. */
+    /** Closes the node as {@code close()} does, with {@code timeoutNs} in place of each wait of ten seconds. */
     void close(long timeoutNs) {
         runner.close(timeoutNs);
     }

@@ -15,9 +15,10 @@ import org.jspecify.annotations.NullMarked;
  * @param leaderId       who leads as far as this node knows, or {@link Outcome.Rejected#NO_LEADER}; that also once the
  *                       node has ended
  * @param durableIndex   the last index forced to this node's disk
- * @param voter          false while this node neither votes nor counts
+ * @param voter          false while this node neither votes nor counts towards a quorum
  * @param durability     when an entry is acknowledged
  * @param quorumTrouble  why no quorum can be formed as far as this node knows, and what an operator must do
+ * @param elections      how many elections this node has won since it started
  * @param peers          the other members; progress fields are 0 unless this node leads
  * @param framesDropped  received frames that did not fit: other cluster, other node, former incarnation, malformed
  * @param sendsRefused   frames the transport did not take
@@ -70,7 +71,7 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
      * @param installed  how many it has received from leaders since it started
      * @param writing    whether one is being written now
      * @param received   bytes written here of the one that a leader is sending now, 0 if none is on its way
-     * @param receiving  how long that one is; once all is received it is checked, then it is installed
+     * @param receiving  the total bytes of that snapshot; once all are received it is checked, then installed
      * @param failure    why the last attempt to take one failed, until one succeeds
      */
     public record Snapshots(long index, long firstIndex, long taken, long installed, boolean writing, long received,
@@ -106,7 +107,7 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
      * How the members' states compare, see {@link RaftConfig#stateHashEvery()}.
      *
      * @param index       the newest index at which this node digested its state; 0 if none
-     * @param hash        what it found there
+     * @param hash        the digest of its state at {@code index}
      * @param agreedIndex the newest index at which a majority of voters found one digest, as far as known here; 0 if
      *                    none
      * @param agreedHash  that digest

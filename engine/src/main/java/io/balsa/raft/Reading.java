@@ -83,6 +83,9 @@ public final class Reading {
         return maxAgeNs;
     }
 
+    /**
+     * Returns whether {@code other} is the same constant, or a result of {@code atMost} with the same {@code maxAge}.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Reading reading && maxAgeNs == reading.maxAgeNs;
@@ -93,6 +96,7 @@ public final class Reading {
         return Long.hashCode(maxAgeNs);
     }
 
+    /** Returns the constant's name, or a text such as {@code atMost(PT1S)}. */
     @Override
     public String toString() {
         return name;

@@ -34,7 +34,7 @@ public record SessionLimits(int sessions, int replies, long replyBytes) {
      */
     public static final SessionLimits DEFAULT = new SessionLimits(1 << 14, 1 << 18);
 
-    /** Checks each limit against its bounds. */
+    /** Checks each limit against its bounds. {@code replyBytes} must be at least 0. */
     public SessionLimits {
         if (!areInRange(sessions, replies)) {
             throw new IllegalArgumentException("session limits: 1 to 1048576 sessions and 1 to 16777216 replies, not "

@@ -48,23 +48,31 @@ public final class StreamAgent<R extends @Nullable Object> {
     private final Route<R> route;
     private final int headerBytes;
     private final int maxCommandBytes;
+    /** The flow control: it bounds how many commands are accepted, and how many of them are in flight. */
     private final StreamWindow limits;
     private final StreamSession session;
+    /** The accepted commands that have no sequence yet. Any thread adds to it. */
     private final Queue<Command> arrivals = new ConcurrentLinkedQueue<>();
     /**
      * A ring buffer of the commands with sequences from {@link #firstUnanswered} up to, but excluding,
      * {@code nextSequence}.
      */
     private final @Nullable Command[] numbered;
+    /** Whether new commands are rejected. Earlier ones are still sent until {@code ended} is set. */
     private volatile boolean closed;
     private volatile boolean ended;
     private volatile Optional<RaftException> failure = Optional.empty();
 
+    /** The lowest sequence that is not known to be applied, even if its caller has timed out. */
     private long firstUnanswered = 1;
+    /** The next sequence to send. A retry moves it back. */
     private long firstUnsent = 1;
     private long nextSequence = 1;
+    /** The time that the latest {@code doWork} was given. */
     private long cycleNs;
+    /** The length of the latest backoff; 0 after a success. */
     private long pauseNs;
+    /** The time at which the backoff ends and sending may resume. */
     private long resumeNs;
     /** A lower bound on the deadlines of all waiting callers. */
     private long timeoutDueNs = NEVER;
@@ -81,7 +89,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         /** Asks for a session, as {@link RaftNode#openSession} does. {@code NOT_UPGRADED} ends the stream. */
         CompletableFuture<SubmitOutcome<Long>> openSession();
 
-        /** Returns {@link RaftNode#foundingTrouble}, which explains a {@code NOT_UPGRADED}. */
+        /** Returns {@link RaftNode#foundingTrouble}, which explains a {@code NOT_UPGRADED}. The default is empty. */
         default Optional<String> foundingTrouble() {
             return Optional.empty();
         }
@@ -157,7 +165,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         /** How much of the window the command occupies; a long one takes several places. */
         final int places;
         final long timeoutNs;
-        /** The timeout less the wait for room. */
+        /** What remains of the caller's {@code timeoutNs} after its wait for places in the window. */
         final long leftNs;
         final CompletableFuture<SubmitOutcome<R>> future = new CompletableFuture<>();
         /** The executor that completes {@code future}, or null to complete it on the thread that has the outcome. */
@@ -167,6 +175,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         /** Whether the latest attempt is unanswered. It tells {@code send} whether the answer came at once. */
         boolean lacksAnswer;
         boolean isApplied;
+        /** The attempt in flight, or null. */
         private @Nullable Attempt attempt;
         /** The caller's outcome, which may still be on its way to the future. */
         private @Nullable SubmitOutcome<R> told;
@@ -185,8 +194,8 @@ public final class StreamAgent<R extends @Nullable Object> {
         }
 
         /**
-         * Returns whether the caller still awaits an outcome. Cancelling a future of a {@link CommandStream} does not
-         * change that, so a closed stream still sends the command.
+         * Returns whether the caller still awaits an outcome. Cancelling {@code future} ends the wait only if
+         * {@code futures} is null. So a closed {@code CommandStream} still sends a command whose future was cancelled.
          */
         boolean isWaitedFor() {
             return told == null && (futures != null || !future.isDone());
@@ -226,6 +235,7 @@ public final class StreamAgent<R extends @Nullable Object> {
             return true;
         }
 
+        /** Completes {@code future} with the outcome that {@code tell} has stored in {@code told}. */
         @Override
         public void run() {
             future.complete(Objects.requireNonNull(told));
@@ -259,7 +269,8 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /**
-     * Returns the stream that programs use.
+     * Returns a {@code CommandStream} that encodes commands and submits them to this agent. While the window is full, a
+     * caller blocks for up to its timeout if {@code mayWait} is true, and is otherwise rejected as {@code OVERLOADED}.
      *
      * @param wake    makes the owner call {@link #doWork} soon
      * @param futures completes the callers' futures
@@ -348,6 +359,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         return command.future;
     }
 
+    /** Returns a future that is already completed with a rejection for {@code reason}. */
     private CompletableFuture<SubmitOutcome<R>> rejected(Reason reason) {
         return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(reason));
     }
@@ -358,7 +370,8 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /**
-     * Closes the stream, if it is open, and records {@code reason} as its failure. Only the owner's thread calls it.
+     * Closes the stream as {@code close()} does, and records {@code reason} as its failure. If the stream is closed
+     * already, the call does nothing. Only the owner's thread calls it.
      */
     public void close(String reason) {
         if (!closed) {
@@ -445,8 +458,9 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /**
-     * Cancels the attempts from {@code sequence} on, and repeats them without a pause. A route calls it when a member
-     * has answered the commands before it, and has taken no more for now. Only the owner's thread calls it.
+     * Cancels the attempts from {@code sequence} on, so that {@code doWork} sends those commands again without a new
+     * backoff. A route calls it when a member has answered the commands before {@code sequence}, and has taken no more
+     * for now. Only the owner's thread calls it.
      */
     public void repeatFrom(long sequence) {
         final long first = Math.max(sequence, firstUnanswered);
@@ -454,7 +468,10 @@ public final class StreamAgent<R extends @Nullable Object> {
         firstUnsent = Math.min(firstUnsent, first);
     }
 
-    /** Moves {@code arrivals} into the ring buffer under the next sequences, and returns how many it moved. */
+    /**
+     * Moves {@code arrivals} into the ring buffer under the next sequences, and returns how many it moved. Their
+     * deadlines count from {@code cycleNs}, and may lower {@code timeoutDueNs}.
+     */
     private int numberArrivals() {
         int taken = 0;
         for (Command command = arrivals.poll(); command != null; command = arrivals.poll()) {
@@ -470,6 +487,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         return (int) sequence & (numbered.length - 1);
     }
 
+    /** Returns the command with this sequence, which must be in {@code numbered}. */
     private Command at(long sequence) {
         return Objects.requireNonNull(numbered[slotOf(sequence)]);
     }
@@ -600,8 +618,9 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /**
-     * Resets the backoff, advances {@code firstUnanswered} past the applied commands and frees their places. The caller
-     * gets {@code outcome} even if earlier commands are unanswered.
+     * Marks {@code command} as applied and gives its caller {@code outcome}, even if earlier commands are unanswered.
+     * It also resets {@code pauseNs}, reports the reply to {@code limits}, and advances {@code firstUnanswered} past
+     * the applied commands, which it reports to {@code session} and whose places it frees.
      */
     private void onApplied(Command command, SubmitOutcome<R> outcome, int replyBytes) {
         command.isApplied = true;
@@ -618,8 +637,9 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /**
-     * Cancels all attempts in flight, and retries from {@code firstUnanswered} after a backoff. The group skips every
-     * command that follows a missing one.
+     * Cancels all attempts in flight, and retries from {@code firstUnanswered} after a backoff, at first with one
+     * command in flight. The later commands must be sent again because the group skips every command that follows a
+     * missing one.
      */
     private void goBack() {
         repeatFrom(firstUnanswered);
@@ -627,6 +647,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         backOff();
     }
 
+    /** Cancels the attempts in flight from sequence {@code first} on, and leaves {@code firstUnsent} unchanged. */
     private void cancelAttempts(long first) {
         for (long sequence = first; sequence < firstUnsent; sequence++) {
             final Command command = at(sequence);
@@ -644,8 +665,8 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /**
-     * Answers the callers whose time is over. Their commands stay, since the later ones depend on them. Recomputes
-     * {@code timeoutDueNs}, and returns how many callers it answered.
+     * Gives {@code Unknown(TIMEOUT)} to the callers whose deadline has passed. Their commands are still sent, since the
+     * later ones depend on them. Recomputes {@code timeoutDueNs}, and returns how many callers it answered.
      */
     private int answerOverdue() {
         int answered = 0;
@@ -671,6 +692,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         return false;
     }
 
+    /** Ends the stream as {@code end} does, with a failure whose message is {@code reason}. */
     private void fail(String reason, SubmitOutcome<R> unanswered) {
         end(Optional.of(new RaftException(reason)), unanswered);
     }
