@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the values
  */
 public final class RecordCodec<T> implements Codec<T> {
-    private static final int STREAM_BYTES = 8 << 10;
+    private static final int STREAM_BUFFER_BYTES = 8 << 10;
     private static final int SAMPLE_DEPTH = 6;
     private static final int SAMPLE_ATTEMPTS = 100;
 
@@ -68,7 +68,7 @@ public final class RecordCodec<T> implements Codec<T> {
     private final boolean formerMayLoseValues;
     /** The codec of the former form. It is created lazily, since a new group never needs it. */
     private volatile @Nullable FormerCodec former;
-    private volatile @Nullable FormerCodec formerWithGaps;
+    private volatile @Nullable FormerCodec plainFormer;
 
     /** Reports a value that the former form would lose, and that only the exact form preserves. */
     static final class NeedsExactForm extends IllegalArgumentException {
@@ -259,7 +259,7 @@ public final class RecordCodec<T> implements Codec<T> {
             return encodeBy(former(), value, true);
         } catch (NeedsExactForm loss) {
             try { // the program's own deserializer may need the computed properties
-                return encodeBy(formerWithGaps(), value, true);
+                return encodeBy(plainFormer(), value, true);
             } catch (NeedsExactForm again) {
                 check(value, true); // an upgrade is no advice for what the exact form refuses too
                 throw loss;
@@ -310,7 +310,7 @@ public final class RecordCodec<T> implements Codec<T> {
             }
         }
         try {
-            writeExact(value, new CborOutput(stream, STREAM_BYTES));
+            writeExact(value, new CborOutput(stream, STREAM_BUFFER_BYTES));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -350,7 +350,7 @@ public final class RecordCodec<T> implements Codec<T> {
             return cast(former().read(in));
         }
         try {
-            return readExact(new CborInput(stream, STREAM_BYTES));
+            return readExact(new CborInput(stream, STREAM_BUFFER_BYTES));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -407,11 +407,11 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /** Returns the former codec without {@link FormerGaps}, for deserializers that need computed properties. */
-    private FormerCodec formerWithGaps() {
-        FormerCodec codec = formerWithGaps;
+    private FormerCodec plainFormer() {
+        FormerCodec codec = plainFormer;
         if (codec == null) {
             codec = new FormerCodec(type, types.sealed(), false);
-            formerWithGaps = codec;
+            plainFormer = codec;
         }
         return codec;
     }

@@ -135,13 +135,13 @@ final class RecordShape implements Shape {
      * Rebuilds {@code record} through its constructor, as decoding will, and throws {@link IllegalArgumentException} if
      * the constructor refuses or changes a component.
      *
-     * @param shield keeps the constructor from changing a collection that belongs to the program
+     * @param viewOrCopy keeps the constructor from changing a collection that belongs to the program
      */
-    private void requireSame(Object record, BiFunction<Shape, Object, Object> shield) {
+    private void requireSame(Object record, BiFunction<Shape, Object, Object> viewOrCopy) {
         final @Nullable Object[] values = new Object[shapes.length];
         for (int place = 0; place < shapes.length; place++) {
             final Object value = parts.get(record, place);
-            values[place] = value == null ? shapes[place].absent() : shield.apply(shapes[place], value);
+            values[place] = value == null ? shapes[place].absent() : viewOrCopy.apply(shapes[place], value);
         }
         final Object remade = parts.make(values);
         for (int place = 0; place < shapes.length; place++) {

@@ -21,10 +21,10 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
  * others write. The bare name then needs an alias: a choice by position would change with a reordering.
  */
 final class StoredNames {
-    private final String owner;
+    private final String typeName;
     private final String kind;
     /** The declared names of the members that have each stored name. */
-    private final Map<String, List<String>> bearers;
+    private final Map<String, List<String>> declaredNames;
     private final byte[][] names;
     /** Maps each of {@code names} to the index of its member. Aliases follow the names that are written. */
     private final int[] places;
@@ -69,14 +69,14 @@ final class StoredNames {
      * Indexes the members by their order in the list. {@code kind} is what errors call a member, such as "component".
      */
     StoredNames(Class<?> type, String kind, List<Member> members) {
-        owner = type.getSimpleName();
+        typeName = type.getSimpleName();
         this.kind = kind;
-        bearers = members.stream()
+        declaredNames = members.stream()
             .collect(Collectors.groupingBy(Member::stored, Collectors.mapping(Member::declared, Collectors.toList())));
         final List<Map.Entry<String, Integer>> all = new ArrayList<>();
         for (int place = 0; place < members.size(); place++) {
             final Member member = members.get(place);
-            all.add(Map.entry(bearersOf(member.stored()).size() > 1 ? member.qualified() : member.stored(), place));
+            all.add(Map.entry(declaredNamesOf(member.stored()).size() > 1 ? member.qualified() : member.stored(), place));
         }
         for (int place = 0; place < members.size(); place++) {
             final Member member = members.get(place);
@@ -88,8 +88,8 @@ final class StoredNames {
         places = all.stream().mapToInt(Map.Entry::getValue).toArray();
     }
 
-    private List<String> bearersOf(String name) {
-        return bearers.getOrDefault(name, List.of());
+    private List<String> declaredNamesOf(String name) {
+        return declaredNames.getOrDefault(name, List.of());
     }
 
     /**
@@ -117,9 +117,9 @@ final class StoredNames {
         final int found = in.name(names);
         if (found < 0) {
             final String name = in.lastName();
-            throw new UnknownName(bearersOf(name).isEmpty()
-                ? owner + " has no " + kind + " " + name + "; run the version of the program that wrote it"
-                : String.join(" and ", bearersOf(name)) + " of " + owner + " share the stored name " + name
+            throw new UnknownName(declaredNamesOf(name).isEmpty()
+                ? typeName + " has no " + kind + " " + name + "; run the version of the program that wrote it"
+                : String.join(" and ", declaredNamesOf(name)) + " of " + typeName + " share the stored name " + name
                     + "; add @JsonAlias(\"" + name + "\") to the one that had it first");
         }
         return places[found];
