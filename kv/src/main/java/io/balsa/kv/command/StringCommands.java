@@ -36,8 +36,8 @@ final class StringCommands {
         ofKey("GETEX", STORE_TYPES, -2, StringCommands::getAndExpire, WRITES, GROWS, SETS_EXPIRY),
         ofKey("APPEND", FIRST, 3, StringCommands::append, WRITES, GROWS),
         ofKey("SETRANGE", STORE_TYPES, 4, StringCommands::setRange, WRITES, GROWS, AMPLIFIES),
-        ofKey("CAS", FIRST, 4, (keys, arguments) -> swap(keys, arguments, arguments.get(1)), WRITES, GROWS),
-        ofKey("CASABSENT", FIRST, 3, (keys, arguments) -> swap(keys, arguments, null), WRITES, GROWS),
+        ofKey("CAS", FIRST, 4, (keys, arguments) -> compareAndSet(keys, arguments, arguments.get(1)), WRITES, GROWS),
+        ofKey("CASABSENT", FIRST, 3, (keys, arguments) -> compareAndSet(keys, arguments, null), WRITES, GROWS),
         ofPairs("MSET", FIRST, -3, StringCommands::setAll, WRITES, GROWS),
         ofPairs("MSETNX", STORE_TYPES, -3, StringCommands::setAllIfAbsent, WRITES, GROWS));
 
@@ -188,7 +188,7 @@ final class StringCommands {
      * Sets the key if its value equals {@code expected}, where null means absent. Replies 1 if it did, or else 0. The
      * new value is the last argument. Unlike SET, it keeps the key's expiry.
      */
-    private static KvReply swap(Keyspace keys, List<byte[]> arguments, byte[] expected) {
+    private static KvReply compareAndSet(Keyspace keys, List<byte[]> arguments, byte[] expected) {
         if (!Arrays.equals(TypedKeys.string(keys, arguments.getFirst()), expected)) {
             return KvReply.Int.ZERO;
         }

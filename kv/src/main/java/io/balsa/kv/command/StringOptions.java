@@ -5,7 +5,7 @@ import java.util.List;
 /** Holds the options of SET or GETEX. An option may be repeated, but excludes the others of its kind. */
 final class StringOptions {
     private String condition;
-    private String lifetime;
+    private String expiryOption;
     private byte[] amount;
     private boolean answersOld;
 
@@ -13,17 +13,17 @@ final class StringOptions {
         while (words.left() > 0) {
             final String option = words.option();
             switch (option) {
-                case "NX", "XX" -> condition = only(condition, option);
+                case "NX", "XX" -> condition = requireNoConflict(condition, option);
                 case "GET" -> answersOld = true;
-                case "KEEPTTL", "PERSIST" -> lifetime = only(lifetime, option);
+                case "KEEPTTL", "PERSIST" -> expiryOption = requireNoConflict(expiryOption, option);
                 case "EX", "PX", "EXAT", "PXAT" -> {
-                    lifetime = only(lifetime, option);
+                    expiryOption = requireNoConflict(expiryOption, option);
                     amount = words.next();
                 }
                 default -> throw Words.syntaxError();
             }
         }
-        Words.require(forSet ? !persists() : condition == null && !answersOld && !"KEEPTTL".equals(lifetime));
+        Words.require(forSet ? !persists() : condition == null && !answersOld && !"KEEPTTL".equals(expiryOption));
     }
 
     /** Parses the options behind the key and the value. PERSIST is a syntax error here. */
@@ -37,7 +37,7 @@ final class StringOptions {
     }
 
     /** Returns {@code option}, or throws a syntax error if it conflicts with an {@code earlier} option of its kind. */
-    private static String only(String earlier, String option) {
+    private static String requireNoConflict(String earlier, String option) {
         Words.require(earlier == null || earlier.equals(option));
         return option;
     }
@@ -53,7 +53,7 @@ final class StringOptions {
     }
 
     boolean persists() {
-        return "PERSIST".equals(lifetime);
+        return "PERSIST".equals(expiryOption);
     }
 
     /** Tells whether EX, PX, EXAT or PXAT was given. */
@@ -68,8 +68,8 @@ final class StringOptions {
      */
     long expiry(Keyspace keys, byte[] key, String command) {
         if (expires()) {
-            return ExpiryForm.valueOf(lifetime).positive(keys, amount, command);
+            return ExpiryForm.valueOf(expiryOption).positive(keys, amount, command);
         }
-        return "KEEPTTL".equals(lifetime) ? keys.expiresAt(key) : Keyspace.NEVER;
+        return "KEEPTTL".equals(expiryOption) ? keys.expiresAt(key) : Keyspace.NEVER;
     }
 }
