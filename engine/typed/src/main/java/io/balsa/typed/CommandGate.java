@@ -56,9 +56,9 @@ final class CommandGate<C, R> {
     }
 
     /**
-     * Does the same as {@link #submit} without blocking. The command is encoded before this method returns. If the
-     * command has to wait for the exact form, the future fails with any exception that
-     * {@code submit} would throw after that wait.
+     * Does the same as {@link #submit} without blocking. The command is encoded before this method returns, so a
+     * command that neither form can store throws at once. If the command has to wait for the exact form, the future
+     * fails with any exception that {@code submit} would throw after that wait.
      */
     CompletableFuture<SubmitOutcome<R>> submitAsync(@Nullable CommandId id, C command, Duration timeout) {
         try {
@@ -112,7 +112,8 @@ final class CommandGate<C, R> {
 
     /**
      * Returns a future that is empty once the group has {@link Levels#EXACT_RECORDS}, or holds the reason why the wait
-     * failed. The loop ends the wait after {@code timeout}; if the loop hangs, it ends one election timeout later.
+     * failed. The member's loop ends the wait after {@code timeout}. If the loop hangs, the future completes with
+     * {@code NO_LEADER} one election timeout later.
      */
     private CompletableFuture<Optional<Reason>> awaitExactLevelAsync(Duration timeout) {
         final long limitNs = Math.clamp(TimeUnit.NANOSECONDS.convert(timeout), 0, Long.MAX_VALUE / 2)
@@ -123,7 +124,8 @@ final class CommandGate<C, R> {
 
     /**
      * Returns a rejection for {@code obstacle}, or throws {@code refusal} if the command itself is at fault. That is
-     * the case when the group's level allows sessions but not the exact form, so that other commands would succeed.
+     * the case when {@code obstacle} is {@code NOT_UPGRADED} and the group's level allows sessions but not the exact
+     * form, so that other commands would succeed.
      */
     private SubmitOutcome<R> rejectOrThrow(Reason obstacle, RuntimeException refusal) {
         final int level = node.leadership().level();

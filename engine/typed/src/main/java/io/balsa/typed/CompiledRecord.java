@@ -100,7 +100,9 @@ final class CompiledRecord {
         return dropArguments(constant(boolean.class, isSame), 0, Object.class, Object.class);
     }
 
-    /** Writes the components into an open map. */
+    /**
+     * Writes the name and value of each component that is neither null nor absent. The caller opens and ends the map.
+     */
     void write(Object record, CborOutput out) {
         try {
             writer.invokeExact(record, out);

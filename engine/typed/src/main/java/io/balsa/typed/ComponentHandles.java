@@ -69,10 +69,15 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         return type == boolean.class || type == float.class || type == double.class ? type : long.class;
     }
 
+    /**
+     * Returns a handle {@code (Object record) result}, which reads {@code field} and converts its value to
+     * {@code result}.
+     */
     private MethodHandle getter(Class<?> result) throws IllegalAccessException {
         return lookup().unreflectGetter(field).asType(methodType(result, Object.class));
     }
 
+    /** Returns a handle that calls this object's method with the name {@code method} and the given signature. */
     private MethodHandle bound(String method, Class<?> result, Class<?>... parameters)
         throws ReflectiveOperationException {
         return lookup().bind(this, method, methodType(result, parameters));
@@ -108,7 +113,10 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
         }
     }
 
-    /** Writes the name and a floating-point value, unless {@code bits} is 0. So a negative zero is written. */
+    /**
+     * Writes the name and a floating-point value, unless {@code bits} is 0. So a negative zero is written.
+     * {@code first} is the value's initial byte in CBOR, and {@code count} is the width of {@code bits} in bytes.
+     */
     private void writeBits(int first, long bits, int count, CborOutput out) {
         if (bits != 0) {
             out.putAll(name);
@@ -118,7 +126,7 @@ record ComponentHandles(byte[] name, Shape shape, Field field, Class<?> type) {
 
     /**
      * Reads this component if its name comes next and is buffered already. Like the other readers, it otherwise returns
-     * the absent value.
+     * the absent value. An integer outside the range of {@code type} throws.
      */
     long readInteger(CborInput in) {
         if (!in.skipBuffered(name)) {

@@ -37,6 +37,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
 
     private final TypedMachine<C, R, S> machine;
     private final Codecs<C, R, S> codecs;
+    /** Whether a state or reply that needs the exact form is refused while the group's level is too low for it. */
     private final boolean keepsToLevel;
     private final CborInput commandReader = new CborInput();
     private final CborOutput replyScratch = new CborOutput();
@@ -115,6 +116,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         }
     }
 
+    /** Decodes a command in either form, and applies it to {@code machine}. Throws if the bytes do not decode. */
     @Override
     public R apply(long index, long term, DirectBuffer command, int offset, int length) {
         return machine.apply(index, decode(command, offset, length, commandReader));
@@ -167,6 +169,7 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return machine.stateHashVersion();
     }
 
+    /** Returns {@code machine} if it implements {@code OnDisk}, and otherwise empty. */
     @Override
     public Optional<OnDisk> onDisk() {
         return machine instanceof OnDisk disk ? Optional.of(disk) : Optional.empty();

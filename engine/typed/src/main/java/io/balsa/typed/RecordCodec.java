@@ -80,6 +80,7 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
+    /** Analyses {@code type} and builds its shapes. It throws as {@code of} does if the type cannot be stored. */
     RecordCodec(JavaType type) {
         this.type = type;
         name = type.getRawClass().getSimpleName();
@@ -233,7 +234,10 @@ public final class RecordCodec<T> implements Codec<T> {
         return scratch.toByteArray();
     }
 
-    /** Encodes a value that the exact form refused, or rethrows {@code refusal} if no annotation could help. */
+    /**
+     * Uses the former form, verified by decoding, for a value that the exact form refused. Rethrows {@code refusal} if
+     * the type has no Jackson annotations, and otherwise fails as {@code encodeFormer} does.
+     */
     private byte[] fallBackToFormer(T value, IllegalArgumentException refusal) {
         if (!types.isAnnotated()) {
             throw refusal;
@@ -244,6 +248,7 @@ public final class RecordCodec<T> implements Codec<T> {
     /**
      * Encodes {@code value} in the former form. A type with Jackson annotations, or with {@code doubts()}, is always
      * verified by decoding. A value that the exact form refuses too throws a plain {@code IllegalArgumentException}.
+     * For a type with annotations, {@code plainFormer()} is tried if {@code former()} loses the value.
      *
      * @param readsBack whether to verify the bytes by decoding them, even if the declared types are known to be
      *     lossless
@@ -358,7 +363,7 @@ public final class RecordCodec<T> implements Codec<T> {
 
     /**
      * Runs the checks that are part of writing the exact form, and drops the bytes. With {@code withConstructors}, each
-     * record must also come back equal from its constructor.
+     * record must also come back equal from its constructor. A failed check throws an {@code IllegalArgumentException}.
      */
     private void check(T value, boolean withConstructors) {
         final CborOutput nowhere = new CborOutput(OutputStream.nullOutputStream(), Long.BYTES);
@@ -397,6 +402,10 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     }
 
+    /**
+     * Returns the usual codec of the former form, which has the Jackson module {@code FormerGaps} and so leaves out
+     * computed properties. The first call creates it.
+     */
     private FormerCodec former() {
         FormerCodec codec = former;
         if (codec == null) { // two threads may each make one, and either will do
@@ -406,7 +415,10 @@ public final class RecordCodec<T> implements Codec<T> {
         return codec;
     }
 
-    /** Returns the former codec without {@link FormerGaps}, for deserializers that need computed properties. */
+    /**
+     * Returns a codec of the former form that lacks the Jackson module {@code FormerGaps}. So it writes computed
+     * properties, which a program's own deserializer may need. The first call creates it.
+     */
     private FormerCodec plainFormer() {
         FormerCodec codec = plainFormer;
         if (codec == null) {

@@ -42,6 +42,10 @@ final class RecordParts {
         return new RecordParts(type);
     }
 
+    /**
+     * Returns a cache of the result of {@code reflection} for each class. A look-up in it throws
+     * {@code IllegalArgumentException} in place of a {@code ReflectiveOperationException}.
+     */
     private static <T> ClassValue<T> cached(Reflection<T> reflection) {
         return new ClassValue<>() {
             @Override
@@ -55,6 +59,7 @@ final class RecordParts {
         };
     }
 
+    /** Returns the canonical constructor, made accessible. */
     private static Constructor<?> constructorOf(Class<?> type) throws NoSuchMethodException {
         final Constructor<?> constructor = type.getDeclaredConstructor(
             Stream.of(COMPONENTS.get(type)).map(RecordComponent::getType).toArray(Class<?>[]::new));
@@ -63,6 +68,7 @@ final class RecordParts {
         return constructor;
     }
 
+    /** Returns the fields in the order of the components, made accessible. */
     private static Field[] fieldsOf(Class<?> type) throws NoSuchFieldException {
         final RecordComponent[] components = COMPONENTS.get(type);
         final Field[] fields = new Field[components.length];

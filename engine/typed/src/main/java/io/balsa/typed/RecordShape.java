@@ -23,6 +23,7 @@ final class RecordShape implements Shape {
      * reflection, for which {@link Cbor#MAX_DEPTH} is chosen.
      */
     private static final int MAX_COMPILED_DEPTH = 12;
+    /** How many sets of random components {@code sample} offers to the constructor. */
     private static final int ATTEMPTS = 20;
 
     private final Class<?> type;
@@ -87,7 +88,11 @@ final class RecordShape implements Shape {
         return compiled != null;
     }
 
-    /** Writes {@code record}, and checks that its constructor preserves it unless {@code out} has that check off. */
+    /**
+     * Writes {@code record}, and checks that its constructor preserves it unless {@code out} has that check off. The
+     * check follows the write. It gives the constructor unmodifiable views of the components, and then copies if that
+     * fails. If both fail, it throws {@code IllegalArgumentException}.
+     */
     @Override
     public void writePresent(Object record, CborOutput out) {
         final CompiledRecord code = out.depth() < MAX_COMPILED_DEPTH && record.getClass() == type ? compiled : null;
@@ -172,7 +177,10 @@ final class RecordShape implements Shape {
         return record;
     }
 
-    /** Reads an open map to its end into {@code values}, and makes the record of them. */
+    /**
+     * Reads an open map to its end into {@code values}, and makes the record of them. An entry overwrites its
+     * component's element, also if its name is repeated. The other elements keep the caller's values.
+     */
     Object readRest(CborInput in, @Nullable Object[] values) {
         while (in.hasNext()) {
             final int place = names.read(in);

@@ -48,6 +48,7 @@ final class Scalars {
         return isTime(type) ? TimeScalars.isFormer(type) : FORMER.contains(type);
     }
 
+    /** Tells whether {@code type} is in the package {@code java.time}, whether or not it can be stored. */
     private static boolean isTime(Class<?> type) {
         return type.getPackageName().equals("java.time");
     }

@@ -24,6 +24,10 @@ final class SealedShape implements Shape {
         shapes[place] = shape;
     }
 
+    /**
+     * Writes a map with one entry, named after the case of {@code value}. Throws if {@code value} is of none of the
+     * {@code cases}.
+     */
     @Override
     public void writePresent(Object value, CborOutput out) {
         for (int place = 0; place < cases.length; place++) {
@@ -38,6 +42,7 @@ final class SealedShape implements Shape {
         throw new IllegalArgumentException(value.getClass().getName() + " is not of the declared type");
     }
 
+    /** Reads a map with exactly one entry, and returns its value. Throws if the entry names an unknown case. */
     @Override
     public Object readPresent(CborInput in) {
         in.begin(Cbor.OPEN_MAP);

@@ -39,7 +39,10 @@ interface Shape {
         return in.skip(Cbor.NULL) ? null : readPresent(in);
     }
 
-    /** Returns the value of a component that the bytes leave out. */
+    /**
+     * Returns the value of a component that the bytes leave out. It is null by default, zero or false for a primitive,
+     * and empty for an optional.
+     */
     default @Nullable Object absent() {
         return null;
     }

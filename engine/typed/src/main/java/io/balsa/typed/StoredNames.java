@@ -25,6 +25,7 @@ final class StoredNames {
     private final String kind;
     /** The declared names of the members that have each stored name. */
     private final Map<String, List<String>> declaredNames;
+    /** All readable names in UTF-8: first the written name of each member, then the aliases and qualified names. */
     private final byte[][] names;
     /** Maps each of {@code names} to the index of its member. Aliases follow the names that are written. */
     private final int[] places;
@@ -50,6 +51,7 @@ final class StoredNames {
             return stored() + "/" + declared;
         }
 
+        /** Returns the distinct names that {@code JsonAlias} gives on the carriers. */
         Stream<String> aliases() {
             return carriers.stream().flatMap(carrier -> Stream.ofNullable(carrier.getAnnotation(JsonAlias.class)))
                 .flatMap(alias -> Stream.of(alias.value())).distinct();
@@ -76,7 +78,8 @@ final class StoredNames {
         final List<Map.Entry<String, Integer>> all = new ArrayList<>();
         for (int place = 0; place < members.size(); place++) {
             final Member member = members.get(place);
-            all.add(Map.entry(declaredNamesOf(member.stored()).size() > 1 ? member.qualified() : member.stored(), place));
+            all.add(
+                Map.entry(declaredNamesOf(member.stored()).size() > 1 ? member.qualified() : member.stored(), place));
         }
         for (int place = 0; place < members.size(); place++) {
             final Member member = members.get(place);
@@ -88,6 +91,7 @@ final class StoredNames {
         places = all.stream().mapToInt(Map.Entry::getValue).toArray();
     }
 
+    /** Returns the declared names of the members whose stored name is {@code name}; empty if there are none. */
     private List<String> declaredNamesOf(String name) {
         return declaredNames.getOrDefault(name, List.of());
     }
@@ -112,7 +116,10 @@ final class StoredNames {
         out.string(Cbor.TEXT, names[place]);
     }
 
-    /** Reads a name and returns the index of its member, or throws {@link UnknownName}. */
+    /**
+     * Reads a name and returns the index of its member, or throws {@link UnknownName}. It also accepts aliases and
+     * qualified names. The first match in {@code names} wins.
+     */
     int read(CborInput in) {
         final int found = in.name(names);
         if (found < 0) {

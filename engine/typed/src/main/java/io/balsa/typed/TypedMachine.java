@@ -42,7 +42,8 @@ public interface TypedMachine<C, R, S> {
 
     /**
      * Returns a digest of the state, by which the members detect one that diverges. See
-     * {@link StateMachine#stateHash()}.
+     * {@link StateMachine#stateHash()}. The default is {@code StateMachine.NO_HASH}, with which the states are not
+     * compared.
      */
     default long stateHash() {
         return StateMachine.NO_HASH;
@@ -50,7 +51,7 @@ public interface TypedMachine<C, R, S> {
 
     /**
      * Returns the version of {@link #stateHash()}; raise it whenever the hash of a state changes. See
-     * {@link StateMachine#stateHashVersion()}.
+     * {@link StateMachine#stateHashVersion()}. The default is 0.
      */
     default int stateHashVersion() {
         return 0;

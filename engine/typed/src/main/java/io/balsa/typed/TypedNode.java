@@ -63,7 +63,10 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
         return start(member, machine, SessionLimits.DEFAULT);
     }
 
-    /** Starts a member that runs this state machine, with these limits for its sessions. */
+    /**
+     * Starts a member that runs this state machine, with these limits for its sessions. The first start in a JVM also
+     * warms up the code with throw-away state machines, unless the warm-up is turned off.
+     */
     public static <C, R, S> TypedNode<C, R> start(BalsaNode member, TypedMachine<C, R, S> machine,
                                                   SessionLimits limits) {
         final EncodedMachine<C, R, S> encoded = EncodedMachine.of(machine, true);
@@ -85,15 +88,17 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
 
     /**
      * Adapts {@code machine} to a {@link StateMachine} of bytes, for the simulator and the contract suites. The result
-     * takes commands that {@link RecordCodec} has encoded.
+     * takes commands that {@link RecordCodec} has encoded. It has no sessions. Unlike a started member, it uses the
+     * exact form for a state that the former form would lose, whatever the group's level.
      */
     public static <C, R, S> StateMachine<R> stateMachine(TypedMachine<C, R, S> machine) {
         return EncodedMachine.of(machine, false);
     }
 
     /**
-     * Applies a command exactly once, from any member, and waits for its outcome. See {@link RaftNode#submit(byte[],
-     * Duration)}.
+     * Applies a command exactly once, from any member, and waits for its outcome. A command that needs the exact form
+     * of {@code RecordCodec} first waits, within {@code timeout}, until this member knows whether the group's level
+     * allows that form. See {@link RaftNode#submit(byte[], Duration)}.
      *
      * @throws IllegalArgumentException if a component of {@code command} would not decode to an equal value. The
      *     message names the component, and nothing was sent

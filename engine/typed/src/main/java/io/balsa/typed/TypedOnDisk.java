@@ -25,7 +25,10 @@ public interface TypedOnDisk<C, R> extends TypedMachine<C, R, byte[]>, OnDisk {
     /** Fills the cleared state with what a view wrote. It may commit parts of it, without a checkpoint mark. */
     void restore(InputStream state) throws IOException;
 
-    /** Returns all that a view writes, in memory. The node streams the view instead. */
+    /**
+     * Returns the bytes of a new view from {@code freeze()}, and releases the view. The node streams the view instead
+     * of calling this method.
+     */
     @Override
     default byte[] snapshot() {
         final StateMachine.View view = freeze();
