@@ -136,7 +136,7 @@ public final class KvClient implements AutoCloseable {
 
     /**
      * Sets {@code key} only if its value equals {@code expected}, and returns true if it was set. An absent key never
-     * matches.
+     * matches. Unlike {@code set}, it keeps the key's expiry.
      */
     public boolean compareAndSet(byte[] key, byte[] expected, byte[] value) {
         return number(write(new Command(OpCode.CAS, List.of(key, expected, value)))) == 1;
@@ -155,7 +155,7 @@ public final class KvClient implements AutoCloseable {
         return number(write(new Command(OpCode.DEL, List.of(key)))) == 1;
     }
 
-    /** Removes several keys atomically, and returns how many of them existed. */
+    /** Removes several keys atomically, and returns how many of them existed. An empty list sends nothing. */
     public long deleteAll(List<byte[]> keys) {
         return keys.isEmpty() ? 0 : number(write(new Command(OpCode.DEL, List.copyOf(keys))));
     }
@@ -191,7 +191,10 @@ public final class KvClient implements AutoCloseable {
         return Optional.ofNullable(bytes(read(new Command(OpCode.GET, List.of(key)))));
     }
 
-    /** Reads several keys atomically. The values are in the order of {@code keys}, and empty for absent keys. */
+    /**
+     * Reads several keys atomically. The values are in the order of {@code keys}, and empty for absent keys. A key that
+     * holds another type than a string counts as absent. An empty list sends nothing.
+     */
     public List<Optional<byte[]>> getAll(List<byte[]> keys) {
         if (keys.isEmpty()) {
             return List.of();
@@ -239,6 +242,7 @@ public final class KvClient implements AutoCloseable {
         });
     }
 
+    /** Checks the size limits of a read, and executes it with the consistency that {@code reads(Reading)} has set. */
     private KvReply read(Command command) {
         return call(() -> reads.read(new Call.Point(checked(command))));
     }
@@ -261,8 +265,9 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * Returns {@code command}, or throws if it exceeds a size limit. The client checks too, so that a refusal never
-     * leaves open whether a sequence number was used.
+     * Returns {@code command}, or throws a {@code CallException} with the fate {@code REFUSED} if a key, a value or the
+     * whole command exceeds its size limit. The client checks too, so that a refusal never leaves open whether a
+     * sequence number was used.
      */
     private static Command checked(Command command) {
         for (int i = 0; i < command.arguments().size(); i++) {
@@ -292,6 +297,7 @@ public final class KvClient implements AutoCloseable {
         };
     }
 
+    /** Returns the value of an integer reply. Throws for any other reply. */
     private static long number(KvReply reply) {
         if (reply instanceof KvReply.Int number) {
             return number.value();
@@ -307,6 +313,7 @@ public final class KvClient implements AutoCloseable {
         throw unexpected(reply);
     }
 
+    /** Returns the elements of a {@code KvReply.Values}, with null for an absent key. Throws for any other reply. */
     private static List<byte[]> values(KvReply reply) {
         if (reply instanceof KvReply.Values values) {
             return values.values();
@@ -314,6 +321,7 @@ public final class KvClient implements AutoCloseable {
         throw unexpected(reply);
     }
 
+    /** Decodes a bulk reply, whose value must be present, as UTF-8. Throws for any other reply. */
     private static String text(KvReply reply) {
         return new String(bytes(reply), StandardCharsets.UTF_8);
     }

@@ -58,7 +58,7 @@ public record CommandSpec(String name, int level, int arity, int firstKey, int l
         return new CommandSpec(name, level, arity, 1, 1, 1, Set.of(traits), Effort.LOOKS_UP, body);
     }
 
-    /** Describes a command whose arguments are keys from the first up to a last one. */
+    /** Describes a command whose keys are at the positions 1 to {@code lastKey}, where -1 means the last argument. */
     static CommandSpec ofKeys(String name, int level, int arity, int lastKey, Body body, Trait... traits) {
         return new CommandSpec(name, level, arity, 1, lastKey, 1, Set.of(traits), Effort.LOOKS_UP, body);
     }

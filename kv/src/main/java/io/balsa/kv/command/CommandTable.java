@@ -32,7 +32,9 @@ public final class CommandTable {
         return find(name(word));
     }
 
-    /** Returns a word in upper case, cut where it is longer than any name. */
+    /**
+     * Returns at most the first 32 bytes of {@code word} as ASCII text in upper case. No command has so long a name.
+     */
     public static String name(byte[] word) {
         return new String(word, 0, Math.min(word.length, MAX_NAME_LENGTH), US_ASCII).toUpperCase(Locale.ROOT);
     }

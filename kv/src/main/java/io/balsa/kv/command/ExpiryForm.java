@@ -15,7 +15,10 @@ enum ExpiryForm {
         this.relative = relative;
     }
 
-    /** Parses a positive amount in this form, and returns its expiry; {@code command} is named in errors. */
+    /**
+     * Parses {@code text} as an amount in this form, and converts it as {@code expiry} does. Throws a
+     * {@code CommandException} if it is no positive integer or overflows; {@code command} is the name for that error.
+     */
     long positive(Keyspace keys, byte[] text, String command) {
         final long amount = Words.integer(text);
         if (amount <= 0) {
@@ -44,7 +47,7 @@ enum ExpiryForm {
 
     /**
      * Converts the date {@code expiresAt} to this form, a TTL or a date, rounded to the nearest unit. Both arguments
-     * are in milliseconds since 1970.
+     * are in milliseconds since 1970. The caller ensures that the date has not passed, since the division is unsigned.
      */
     long amount(long expiresAt, long now) {
         return Long.divideUnsigned((relative ? expiresAt - now : expiresAt) + unitMillis / 2, unitMillis);

@@ -55,12 +55,18 @@ public interface Keyspace {
      */
     long after(long millis);
 
-    /** Converts {@code date}, in milliseconds since 1970, to an expiry for {@link #put}. */
+    /**
+     * Converts {@code date}, in milliseconds since 1970, to an expiry for {@link #put}. The default returns
+     * {@code date} unchanged.
+     */
     default long on(long date) {
         return date;
     }
 
-    /** Converts {@code expiry} to the date at which it is due if no clock jumps. {@link #NEVER} stays as it is. */
+    /**
+     * Converts {@code expiry} to the date at which it is due if no clock jumps. {@link #NEVER} stays as it is. The
+     * default returns {@code expiry} unchanged.
+     */
     default long dateOf(long expiry) {
         return expiry;
     }

@@ -44,6 +44,7 @@ final class StringCommands {
     private StringCommands() {
     }
 
+    /** Returns the string at {@code key}, or an empty array if the key is absent. Throws if it holds another type. */
     private static byte[] orEmpty(Keyspace keys, byte[] key) {
         final byte[] value = TypedKeys.string(keys, key);
         return value == null ? new byte[0] : value;
@@ -53,6 +54,10 @@ final class StringCommands {
         return Replies.bulk(TypedKeys.string(keys, arguments.getFirst()));
     }
 
+    /**
+     * Executes GETRANGE and SUBSTR, and charges the bytes of the reply to {@code keys.work()}. Both offsets are
+     * inclusive, and a negative one counts from the end. An absent key counts as an empty string.
+     */
     private static KvReply getRange(Keyspace keys, List<byte[]> arguments) {
         final long start = Words.integer(arguments.get(1));
         final long stop = Words.integer(arguments.get(2));
@@ -84,6 +89,10 @@ final class StringCommands {
         return new KvReply.Values(values);
     }
 
+    /**
+     * Executes SET with its {@code StringOptions}. Replies OK, or null if NX or XX prevents the write. With GET, it
+     * replies with the old value in both cases.
+     */
     private static KvReply set(Keyspace keys, List<byte[]> arguments) {
         if (arguments.size() == 2) {
             return setAll(keys, arguments);
@@ -108,6 +117,7 @@ final class StringCommands {
         };
     }
 
+    /** Executes MSET, which also removes the expiries of its keys. Throws if the last key lacks a value. */
     private static KvReply setAll(Keyspace keys, List<byte[]> arguments) {
         Words.requireArity(arguments.size() % 2 == 0, "mset");
         for (int i = 0; i < arguments.size(); i += 2) {
@@ -116,6 +126,9 @@ final class StringCommands {
         return KvReply.Ok.OK;
     }
 
+    /**
+     * Executes MSETNX and SETNX. If any key exists, it sets none and replies 0; otherwise it sets all and replies 1.
+     */
     private static KvReply setAllIfAbsent(Keyspace keys, List<byte[]> arguments) {
         Words.requireArity(arguments.size() % 2 == 0, "msetnx");
         for (int i = 0; i < arguments.size(); i += 2) {
@@ -127,6 +140,7 @@ final class StringCommands {
         return KvReply.Int.ONE;
     }
 
+    /** Executes GETSET, which replies with the old value and removes the key's expiry. */
     private static KvReply getAndSet(Keyspace keys, List<byte[]> arguments) {
         final KvReply old = get(keys, arguments);
         setAll(keys, arguments);
@@ -139,6 +153,10 @@ final class StringCommands {
         return old;
     }
 
+    /**
+     * Executes GETEX, which replies with the value, and sets or removes the expiry if an option says so. For an absent
+     * key, the amount of the expiry is not checked.
+     */
     private static KvReply getAndExpire(Keyspace keys, List<byte[]> arguments) {
         final byte[] key = arguments.get(0);
         final StringOptions options = StringOptions.ofGetEx(arguments);
@@ -156,6 +174,10 @@ final class StringCommands {
         return write(keys, arguments.get(0), old, old.length, arguments.get(1));
     }
 
+    /**
+     * Executes SETRANGE, and replies with the resulting length. An empty patch changes nothing, and creates no key. A
+     * negative offset throws.
+     */
     private static KvReply setRange(Keyspace keys, List<byte[]> arguments) {
         final long offset = Words.integer(arguments.get(1));
         if (offset < 0) {

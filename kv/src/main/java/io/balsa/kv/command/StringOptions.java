@@ -4,11 +4,18 @@ import java.util.List;
 
 /** Holds the options of SET or GETEX. An option may be repeated, but excludes the others of its kind. */
 final class StringOptions {
+    /** NX or XX, or null if neither was given. */
     private String condition;
+    /** EX, PX, EXAT, PXAT, KEEPTTL or PERSIST, or null if none was given. */
     private String expiryOption;
+    /** The unparsed argument of the last EX, PX, EXAT or PXAT, or null. */
     private byte[] amount;
     private boolean answersOld;
 
+    /**
+     * Parses all remaining {@code words} as options of SET if {@code forSet}, or else of GETEX. An unknown, incomplete
+     * or conflicting option throws a syntax error.
+     */
     private StringOptions(Words words, boolean forSet) {
         while (words.left() > 0) {
             final String option = words.option();
@@ -52,6 +59,7 @@ final class StringOptions {
         return answersOld;
     }
 
+    /** Tells whether PERSIST was given. */
     boolean persists() {
         return "PERSIST".equals(expiryOption);
     }

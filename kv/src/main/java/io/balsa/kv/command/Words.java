@@ -15,7 +15,7 @@ final class Words {
     private final List<byte[]> arguments;
     private int next;
 
-    /** Starts to read options at this argument. */
+    /** Creates a cursor whose next word is the argument at index {@code first}. */
     Words(List<byte[]> arguments, int first) {
         this.arguments = arguments;
         this.next = first;
@@ -32,7 +32,7 @@ final class Words {
         return arguments.get(next++);
     }
 
-    /** Consumes the next word, and returns it in upper case, cut where it is longer than any name. */
+    /** Consumes the next word as {@code next()} does, and returns at most its first 32 bytes, in upper case. */
     String option() {
         return CommandTable.name(next());
     }
@@ -47,7 +47,10 @@ final class Words {
         return found;
     }
 
-    /** Reads the next {@code count} words, or throws a syntax error if fewer are left. */
+    /**
+     * Consumes the next {@code count} words, and returns a view of them. Throws a syntax error if fewer are left. The
+     * caller ensures that {@code count} is at least 0.
+     */
     List<byte[]> several(long count) {
         require(count <= left());
         final int from = next;
@@ -70,7 +73,10 @@ final class Words {
         return count;
     }
 
-    /** Reads one of two options, and tells whether it is the second. Any other word is a syntax error. */
+    /**
+     * Consumes the next word, and returns false for {@code first} and true for {@code second}, in any letter case. Any
+     * other word is a syntax error. The caller must give both options in upper case.
+     */
     boolean isSecondOf(String first, String second) {
         final String option = option();
         require(option.equals(first) || option.equals(second));
@@ -97,16 +103,22 @@ final class Words {
         return new CommandException("syntax error");
     }
 
+    /** Throws the error "wrong number of arguments" for {@code command}, unless {@code fits} is true. */
     static void requireArity(boolean fits, String command) {
         if (!fits) {
             throw new CommandException("wrong number of arguments for '" + command + "' command");
         }
     }
 
+    /** Parses an integer as the overload does, with the message {@code NO_INTEGER}. */
     static long integer(byte[] text) {
         return integer(text, NO_INTEGER);
     }
 
+    /**
+     * Parses a decimal {@code long} without a plus sign, spaces or leading zeros. Throws a {@code CommandException}
+     * with the message {@code complaint} for any other text.
+     */
     static long integer(byte[] text, String complaint) {
         if (!Decimal.isNumber(text)) {
             throw new CommandException(complaint);
@@ -151,7 +163,10 @@ final class Words {
         return score;
     }
 
-    /** Returns the beginning of a word as an error may quote it: printable, and on one line. */
+    /**
+     * Returns at most the first 128 bytes of {@code word} for an error message, with a space for each byte that is not
+     * printable ASCII. It adds no quotation marks.
+     */
     static String quoted(byte[] word) {
         return new String(word, 0, Math.min(word.length, 128), US_ASCII).replaceAll("[^ -~]", " ");
     }
