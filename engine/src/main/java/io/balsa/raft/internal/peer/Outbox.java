@@ -135,7 +135,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
     private int partsCode;
 
     private LongSupplier durableIndex = () -> 0;
-    private HandshakeWriter introduction = (to, row, advertised) -> {
+    private HandshakeWriter handshakeWriter = (to, row, advertised) -> {
         throw new IllegalStateException("this node has nothing to say of itself yet");
     };
     private boolean diskFull;
@@ -189,19 +189,19 @@ public final class Outbox implements Rows.Table, Shrinkable {
      */
     public void refusal(int row, long itsBoot, long itsStore, long flags) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(itsBoot)
-            .reserved(helloFlags | introduction.flags() | flags);
+            .reserved(helloFlags | handshakeWriter.flags() | flags);
         hello.knownBoot(itsBoot).knownStore(itsStore).storeId(storeId).answer(BooleanType.YES)
             .olderCopy(BooleanType.NO).votes(bool(voter));
-        introduction.writeTo(hello, row, advertise);
+        handshakeWriter.writeTo(hello, row, advertise);
         hello.standingHere(StandingHere.REMOVED);
         send(row, Transport.CONTROL, hello.limit());
     }
 
     private void sendHandshake(int row, boolean answer) {
-        hello.envelope().reserved(helloFlags | introduction.flags());
+        hello.envelope().reserved(helloFlags | handshakeWriter.flags());
         hello.knownBoot(links.boot(row)).knownStore(links.storeId(row)).storeId(storeId).answer(bool(answer))
             .olderCopy(bool(links.isOlderCopy(row))).votes(bool(voter));
-        introduction.writeTo(hello, row, advertise);
+        handshakeWriter.writeTo(hello, row, advertise);
         send(row, Transport.CONTROL, hello.limit());
     }
 
@@ -217,7 +217,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
 
     /** Sets the source of the handshakes' content, and that of the durable index. */
     public void introduceItself(HandshakeWriter writer, LongSupplier itsDurableIndex) {
-        introduction = writer;
+        handshakeWriter = writer;
         durableIndex = itsDurableIndex;
     }
 

@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * then stand for term and index.
  */
 public final class PartAssembly implements Shrinkable {
-    private static final int MAX_PATIENCE = 64;
+    private static final int MAX_IDLE_CHECKS_LIMIT = 64;
 
     /** Grows with the bytes that arrive, whatever length they announce. */
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[0]);
@@ -31,13 +31,13 @@ public final class PartAssembly implements Shrinkable {
      * An entry is abandoned after more than this many {@link #checks}. It grows after a late part, so a slow link gets
      * through.
      */
-    private int patience = 1;
+    private int maxIdleChecks = 1;
     private boolean isAbandoned;
 
     /**
      * Adds a part, or drops it. Returns true if that completes the entry, which is then in {@link #buffer()} at offset
      * 0. {@code commandLength} is the length of the whole entry, and a part that reaches beyond it is dropped. So is
-     * the next part of an abandoned entry, which may raise {@code patience}.
+     * the next part of an abandoned entry, which may raise {@code maxIdleChecks}.
      */
     public boolean add(int sender, long leaderTerm, long entryIndex, int commandLength, int partOffset,
                        DirectBuffer source, int offset, int partLength) {
@@ -52,7 +52,7 @@ public final class PartAssembly implements Shrinkable {
         } else if (another || partOffset != assembled) {
             return false;
         } else if (isAbandoned) {
-            patience = Math.clamp(2 * checks, patience, MAX_PATIENCE);
+            maxIdleChecks = Math.clamp(2 * checks, maxIdleChecks, MAX_IDLE_CHECKS_LIMIT);
             return false;
         }
         if (partLength > length - assembled) {
@@ -72,12 +72,12 @@ public final class PartAssembly implements Shrinkable {
     }
 
     /**
-     * Counts a check, and gives up the entry after more than {@code patience} checks without a new part. The effect is
-     * that of a lost part, and the buffer can then shrink.
+     * Counts a check, and gives up the entry after more than {@code maxIdleChecks} checks without a new part. The
+     * effect is that of a lost part, and the buffer can then shrink.
      */
     public void abandonIfStalled() {
         checks++;
-        isAbandoned |= checks > patience;
+        isAbandoned |= checks > maxIdleChecks;
     }
 
     /** Returns the buffer's whole capacity, since it starts empty. */

@@ -34,7 +34,7 @@ public final class PublishedLeadership {
         this.links = links;
         this.configurations = configurations;
         current = new Leadership(config.nodeId(), term, NO_LEADER, "", levelAt(commitIndex));
-        listAdvertised();
+        publishAdvertised();
     }
 
     /** Returns the newest value. Any thread may call this. */
@@ -64,7 +64,7 @@ public final class PublishedLeadership {
 
     /** Publishes the advertised addresses anew, since a peer's handshake may have changed one. */
     public void onHandshake() {
-        listAdvertised();
+        publishAdvertised();
         onLeader(current.term(), current.leaderId());
     }
 
@@ -75,7 +75,7 @@ public final class PublishedLeadership {
     @SuppressWarnings("ReferenceEquality") // each change of the members makes another object
     public void onCommit(long index) {
         if (configurations.newest() != listed) {
-            listAdvertised();
+            publishAdvertised();
         }
         if (((Members) configurations.newest()).level() > current.level()) {
             publish(current.term(), current.leaderId(), Math.max(current.level(), levelAt(index)));
@@ -104,7 +104,7 @@ public final class PublishedLeadership {
     }
 
     /** Publishes the non-empty addresses of the newest membership, if they differ from {@code advertised}. */
-    private void listAdvertised() {
+    private void publishAdvertised() {
         listed = (Members) configurations.newest();
         final List<String> texts = new ArrayList<>();
         for (final Membership.Member member : listed.membership().members()) {

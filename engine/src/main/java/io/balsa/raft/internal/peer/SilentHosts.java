@@ -16,9 +16,9 @@ public final class SilentHosts {
     static final long MIN_SILENCE_NS = 3_000_000_000L;
 
     /** A host that has returned gets this time to start its members. */
-    private static final long START_NS = 60_000_000_000L;
+    private static final long GRACE_NS = 60_000_000_000L;
     /** An outage is forgotten when no group has asked for this long, as after the host's retirement. */
-    private static final long FORGET_NS = 10 * START_NS;
+    private static final long FORGET_NS = 10 * GRACE_NS;
 
     private final IntPredicate isHeard;
     private final LongSupplier clock;
@@ -76,7 +76,7 @@ public final class SilentHosts {
 
     /**
      * Logs the outages that were found at least {@code heldNs} ago, and their ends. Call it at intervals. It also
-     * forgets an outage {@code START_NS} after its end, or {@code FORGET_NS} after a group last asked about it.
+     * forgets an outage {@code GRACE_NS} after its end, or {@code FORGET_NS} after a group last asked about it.
      */
     public synchronized void logNews(long heldNs) {
         if (outages.isEmpty()) {
@@ -96,6 +96,6 @@ public final class SilentHosts {
             }
         });
         outages.values()
-            .removeIf(outage -> outage.isOver ? nowNs - outage.overNs >= START_NS : nowNs - outage.askedNs > FORGET_NS);
+            .removeIf(outage -> outage.isOver ? nowNs - outage.overNs >= GRACE_NS : nowNs - outage.askedNs > FORGET_NS);
     }
 }

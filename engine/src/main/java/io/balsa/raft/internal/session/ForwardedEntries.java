@@ -36,7 +36,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class ForwardedEntries implements Rows.Table, Shrinkable {
     private static final int OWN = -1;
-    private static final int PER_CYCLE = 1024;
+    private static final int MAX_PER_CYCLE = 1024;
 
     private final RaftConfig config;
     private final RaftCore core;
@@ -268,7 +268,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
     public boolean expectsMore(int frames) {
         final boolean wasFull = arrived >= frames;
         arrived = 0;
-        return wasFull && queuedEntries + frames <= PER_CYCLE;
+        return wasFull && queuedEntries + frames <= MAX_PER_CYCLE;
     }
 
     /** Returns whether queued entries wait to be appended. */
@@ -277,16 +277,16 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Appends up to {@code PER_CYCLE} queued entries, until the log is busy, and drops those that cannot be appended.
-     * Returns how many left the queue. It must follow {@link Proposals#drain} in a cycle. An entry is dropped silently
-     * if {@code mayAppend} fails, the level is too low or the disk is full. For lack of memory it is refused.
+     * Appends up to {@code MAX_PER_CYCLE} queued entries, until the log is busy, and drops those that cannot be
+     * appended. Returns how many left the queue. It must follow {@link Proposals#drain} in a cycle. An entry is dropped
+     * silently if {@code mayAppend} fails, the level is too low or the disk is full. For lack of memory it is refused.
      */
     public int append() {
         int done = 0;
-        for (; done < PER_CYCLE && !queue.isEmpty(); done++) {
+        for (; done < MAX_PER_CYCLE && !queue.isEmpty(); done++) {
             final Batch batch = queue.element();
             final EntryRun entries = batch.entries;
-            if (mayAppend() && isKnownToAll(entries)) {
+            if (mayAppend() && levelAllowsFirst(entries)) {
                 final RaftLog.Room room = proposals.roomFor(entries.firstLength()); // writes the time, if due
                 if (room == RaftLog.Room.BUSY) {
                     break;
@@ -312,7 +312,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
      * Returns whether the group's level allows the first of {@code entries}. A member below that level would skip an
      * entry that the others apply.
      */
-    private boolean isKnownToAll(EntryRun entries) {
+    private boolean levelAllowsFirst(EntryRun entries) {
         return ((Members) configurations.newest()).level() >= SessionEntry.levelOf(entries.bytes(),
             entries.firstOffset());
     }

@@ -12,11 +12,11 @@ import org.agrona.collections.Long2ObjectHashMap;
  * each. A submission that {@link Submission#isNamed} is also found by its {@code CommandId}.
  */
 final class PendingSubmissions {
-    private static final int FIRST_BUCKETS = 16;
+    private static final int INITIAL_BUCKETS = 16;
 
     /** Maps the hash of a command id to the newest submission with that hash. */
     private final Long2ObjectHashMap<Submission<?>> named = new Long2ObjectHashMap<>();
-    private Submission<?>[] buckets = new Submission<?>[FIRST_BUCKETS];
+    private Submission<?>[] buckets = new Submission<?>[INITIAL_BUCKETS];
     private int size;
     private int sent;
     private Submission<?> first;

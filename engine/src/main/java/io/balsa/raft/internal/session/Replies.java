@@ -10,9 +10,9 @@ import java.util.List;
  * <p>A sequence is the number of a command within its session.
  */
 final class Replies {
-    private static final int LEAST_CAPACITY = 2;
+    private static final int MIN_CAPACITY = 2;
 
-    private Reply[] slots = new Reply[LEAST_CAPACITY];
+    private Reply[] slots = new Reply[MIN_CAPACITY];
     private int first;
     private int end;
 
@@ -46,7 +46,7 @@ final class Replies {
         }
         final Reply reply = slots[first];
         slots[first++] = null;
-        if (slots.length > LEAST_CAPACITY && size() < slots.length / 8) {
+        if (slots.length > MIN_CAPACITY && size() < slots.length / 8) {
             resize(); // the limits count replies, so idle sessions must give their slots back
         } else if (first == end) {
             first = 0;
@@ -94,7 +94,7 @@ final class Replies {
     /** Moves the replies to the front of a new array of twice their number, which may be smaller than the old one. */
     private void resize() {
         final int size = size();
-        final Reply[] resized = new Reply[Math.max(LEAST_CAPACITY, 2 * size)];
+        final Reply[] resized = new Reply[Math.max(MIN_CAPACITY, 2 * size)];
         System.arraycopy(slots, first, resized, 0, size);
         slots = resized;
         first = 0;

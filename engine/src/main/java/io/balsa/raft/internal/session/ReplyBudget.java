@@ -21,7 +21,7 @@ import io.balsa.raft.spi.MemoryBudget;
  */
 final class ReplyBudget {
     /** Replies up to this length are bounded by their number alone, since their bookkeeping outweighs them. */
-    private static final int FREE_BYTES = 16;
+    private static final int MAX_UNCOUNTED_BYTES = 16;
 
     private final long mostBytes;
     /** Holds the sentinel of each ring, a circular list. A sentinel's {@code newer} is the ring's oldest reply. */
@@ -79,12 +79,12 @@ final class ReplyBudget {
 
     /**
      * Counts the bytes of a reply that has entered the table. If they exceed the bound, it drops the bytes of some
-     * replies, possibly of this one. A reply of up to {@code FREE_BYTES} is ignored. One that exceeds the bound by
-     * itself loses its bytes, and displaces no other.
+     * replies, possibly of this one. A reply of up to {@code MAX_UNCOUNTED_BYTES} is ignored. One that exceeds the
+     * bound by itself loses its bytes, and displaces no other.
      */
     void add(Reply reply) {
         final int length = reply.bytes() == null ? 0 : reply.bytes().length;
-        if (length <= FREE_BYTES) {
+        if (length <= MAX_UNCOUNTED_BYTES) {
             return;
         }
         final long maxBytes = Math.min(mostBytes, share.allowance());

@@ -48,7 +48,7 @@ final class SessionTable {
     private static final int REPLIES_OF_A_STREAM = 1024;
     /** A member's own session limits itself to {@code limits.replies() / SHARES} replies. */
     private static final int SHARES = 16;
-    private static final int NULL = -1;
+    private static final int NULL_LENGTH = -1;
     private static final int LOST_LENGTH = -2;
 
     private final ReplyBudget budget;
@@ -354,7 +354,7 @@ final class SessionTable {
             final byte[] bytes = reply.bytes();
             out.writeLong(reply.sequence());
             out.writeLong(reply.index());
-            out.writeInt(bytes == null ? NULL : bytes == Reply.LOST ? LOST_LENGTH : bytes.length);
+            out.writeInt(bytes == null ? NULL_LENGTH : bytes == Reply.LOST ? LOST_LENGTH : bytes.length);
             if (bytes != null) {
                 out.write(bytes);
             }
@@ -389,10 +389,10 @@ final class SessionTable {
     }
 
     private static SessionLimits readLimits(DataInputStream in) throws IOException {
-        final int mostSessions = in.readInt();
-        final int mostReplies = in.readInt();
-        require(SessionLimits.areInRange(mostSessions, mostReplies), "limits that are out of range");
-        return new SessionLimits(mostSessions, mostReplies);
+        final int maxSessions = in.readInt();
+        final int maxReplies = in.readInt();
+        require(SessionLimits.areInRange(maxSessions, maxReplies), "limits that are out of range");
+        return new SessionLimits(maxSessions, maxReplies);
     }
 
     /** Throws unless {@code holds}. The message says that the table has {@code damage}. */
@@ -405,7 +405,7 @@ final class SessionTable {
     /** Reads a reply's length and bytes. Returns null for a null reply, and {@code Reply.LOST} for a lost one. */
     private static byte[] readBytes(DataInputStream in) throws IOException {
         final int length = in.readInt();
-        if (length == NULL) {
+        if (length == NULL_LENGTH) {
             return null;
         }
         if (length == LOST_LENGTH) {
