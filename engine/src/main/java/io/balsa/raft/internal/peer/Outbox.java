@@ -53,7 +53,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         /** Writes the fields for the peer in this row, {@code advertised} among them. */
         void writeTo(HelloEncoder hello, int row, String advertised);
 
-        /** Returns the flags of a handshake that change while the node runs. */
+        /** Returns the flags of a handshake that change while the node runs. The default is 0. */
         default long flags() {
             return 0;
         }
@@ -70,10 +70,12 @@ public final class Outbox implements Rows.Table, Shrinkable {
         private boolean wasTried;
         /** The entry's index while parts are left to send, and otherwise 0. */
         private long index;
+        /** The term in which this node sends the entry, whereas {@code term} is the entry's own. */
         private long leaderTerm;
         private long term;
         private byte kind;
         private int length;
+        /** How many of the entry's bytes the transport has accepted. */
         private int sent;
     }
 
@@ -126,12 +128,14 @@ public final class Outbox implements Rows.Table, Shrinkable {
     /** The log index that {@code lastPacked} returns. */
     private long packed;
     private int bytesSent;
-    /** The leader's term while {@link #frame} holds the entries behind {@link #packedFrom}; otherwise 0. */
+    /** The leader's term while {@code frame} holds the entries after index {@code packedFrom}; otherwise 0. */
     private long packedTerm;
     private long packedFrom;
 
     private final LongEntry[] longEntries = new LongEntry[Rows.MAX];
+    /** The row of the peer that {@code appendInParts} is sending to. */
     private int partRow;
+    /** The transport's result for the last part that was offered. */
     private int partsCode;
 
     private LongSupplier durableIndex = () -> 0;
@@ -145,6 +149,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
     private long refused;
     private boolean sentFlag;
 
+    /** Registers with the rows of {@code links}. Sending a handshake throws until {@code introduceItself} is called. */
     public Outbox(Transport transport, RaftLog log, Links links, StateChecks checks, long clusterId, int selfId,
                   long ownBoot, long storeId, boolean voter, String advertise) {
         this.transport = transport;
@@ -177,15 +182,18 @@ public final class Outbox implements Rows.Table, Shrinkable {
         sendHandshake(row, answer);
     }
 
-    /** Sends a handshake to any incarnation, for a peer that may have restarted. */
+    /**
+     * Sends a handshake that names no incarnation as its receiver, for a peer that may have restarted. It is not marked
+     * as an answer.
+     */
     public void helloToAnyRun(int row) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(Links.UNKNOWN);
         sendHandshake(row, false);
     }
 
     /**
-     * Sends a handshake with the extra {@code flags}, which tells an incarnation whose storage id differs from the
-     * row's that it is removed.
+     * Answers the incarnation {@code itsBoot} with a handshake that says it is removed. This is for a peer whose
+     * storage id {@code itsStore} differs from the row's. {@code flags} are added to this handshake only.
      */
     public void refusal(int row, long itsBoot, long itsStore, long flags) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(itsBoot)
@@ -197,6 +205,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         send(row, Transport.CONTROL, hello.limit());
     }
 
+    /** Completes and sends the handshake in {@code frame}, whose envelope the caller has addressed. */
     private void sendHandshake(int row, boolean answer) {
         hello.envelope().reserved(helloFlags | handshakeWriter.flags());
         hello.knownBoot(links.boot(row)).knownStore(links.storeId(row)).storeId(storeId).answer(bool(answer))
@@ -260,6 +269,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
     /**
      * Sends a RequestVote RPC.
      *
+     * @param handOver whether this campaign is part of a leadership transfer
      * @param admits the peer's storage id if the newest configuration lists it as a voter's; otherwise 0
      */
     public void requestVote(int row, long term, long lastLogIndex, long lastLogTerm, boolean preVote, boolean handOver,
@@ -277,6 +287,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         send(row, Transport.CONTROL, timeoutNow.limit());
     }
 
+    /** Answers a RequestVote RPC. */
     public void vote(int row, long term, boolean granted, boolean preVote) {
         address(vote.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         vote.term(term).granted(bool(granted)).preVote(bool(preVote));
@@ -316,8 +327,9 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Sends the leader a session entry that reaches from {@code start} to the array's end, after its first
-     * {@code sentBefore} bytes. Returns how many of its bytes the transport has taken by now.
+     * Sends the leader the session entry from {@code start} to the array's end, skipping its first {@code sentBefore}
+     * bytes. It uses as many frames as needed, and stops at the first refused one. Returns how many of the entry's
+     * bytes the transport has taken, including {@code sentBefore}.
      */
     public int forward(int row, long ticket, byte[] bytes, int start, int sentBefore) {
         final int length = bytes.length - start;
@@ -341,13 +353,19 @@ public final class Outbox implements Rows.Table, Shrinkable {
             - ForwardRunEncoder.entriesHeaderLength();
     }
 
-    /** Sends the leader several session entries. Returns whether the transport has taken them. */
+    /**
+     * Sends the leader the first {@code length} bytes of {@code run}, which are length-prefixed session entries, in one
+     * frame. Returns whether the transport has taken it.
+     */
     public boolean forwardRun(int row, DirectBuffer run, int length) {
         address(forwardRun.wrapAndApplyHeader(frame, 0, header).envelope(), row).reserved(TAKES_REFUSAL);
         return send(row, Transport.APPEND, forwardRun.putEntries(run, 0, length).limit()) == Transport.ACCEPTED;
     }
 
-    /** Tells a peer that the log here lacks the memory for a session entry of its callers. */
+    /**
+     * Tells a peer that the log here lacks the memory for a session entry of its callers. {@code origin} and
+     * {@code ticket} are those in the entry's header.
+     */
     public void forwardRefusal(int row, long origin, long ticket) {
         address(forwardRefusal.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         forwardRefusal.origin(origin).ticket(ticket);
@@ -355,8 +373,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Asks the leader for a change of members. This node waits for no ticket below {@code firstOpen}. {@code turn}
-     * repeats the number that the leader has told it, and is 0 before that.
+     * Asks the leader for a change of members. This node waits for no ticket below {@code firstOpen}. {@code turn} is
+     * the leader's counter of changes as last reported, and 0 before that. It fences off outdated requests.
      */
     public void changeRequest(int row, long term, long ticket, long firstOpen, long turn, ChangeFields change) {
         address(changeRequest.wrapAndApplyHeader(frame, 0, header).envelope(), row);
@@ -381,8 +399,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Returns the {@link Transport#undeliveredBytes} for the peer in {@code row}, or 0 unless {@link Links#isKnown}
-     * holds.
+     * Returns the {@link Transport#undeliveredBytes} for the peer in {@code row}, or 0 while that peer can be sent only
+     * handshakes.
      */
     public long undeliveredBytes(int row, int stream) {
         return links.isKnown(row) ? transport.undeliveredBytes(links.id(row), stream) : 0;
@@ -443,6 +461,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
 
     /**
      * Sends entries {@code prevLogIndex + 1 .. lastIndex}, as many as one frame holds; a longer entry goes in parts.
+     * An empty range sends an AppendEntries without entries. {@code lastPacked} tells how far this call got.
      *
      * @return the transport's code, or {@link Transport#BACK_PRESSURED} while parts are still to be sent
      */
@@ -498,7 +517,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return bytesSent;
     }
 
-    /** Adds an entry to the frame. Returns false if it does not fit. */
+    /** Adds an entry to the frame, and sets {@code packed} to its index. Returns false if it does not fit. */
     private boolean packEntry(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
         if (appendEntries.limit() + ENTRY_OVERHEAD + length > maxAppendFrame) {
             return false;
@@ -533,7 +552,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return partsCode;
     }
 
-    /** Gives up the half-sent entries that were left alone since the last call, so their copies can shrink. */
+    /**
+     * Gives up each half-sent entry that {@code appendEntries} has not tried since the last call, so its copy can
+     * shrink. A later attempt starts at the first part.
+     */
     public void abandonStalledEntries() {
         for (final LongEntry entry : longEntries) {
             if (entry != null) {
@@ -553,6 +575,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return bytes;
     }
 
+    /** Returns the capacity of this peer's copy buffer beyond its initial capacity. */
     private int grownBytes(int row) {
         return longEntries[row] == null ? 0 : longEntries[row].copy.capacity() - ExpandableArrayBuffer.INITIAL_CAPACITY;
     }
@@ -567,6 +590,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
         }
     }
 
+    /**
+     * Returns whether back pressure interrupted the entry at {@code index} in {@code leaderTerm}, and sending it to
+     * this peer can resume.
+     */
     private boolean isHalfSent(int row, long leaderTerm, long index) {
         return longEntries[row].index == index && longEntries[row].leaderTerm == leaderTerm;
     }
@@ -590,7 +617,8 @@ public final class Outbox implements Rows.Table, Shrinkable {
 
     /**
      * Sends parts from {@code entry.sent} on until all are sent or one is refused, and leaves the last result in
-     * {@code partsCode}. {@code offset} is where the whole entry begins in {@code buffer}.
+     * {@code partsCode}. {@code offset} is where the whole entry begins in {@code buffer}. After the last part it sets
+     * {@code bytesSent}.
      */
     private void sendParts(LongEntry entry, DirectBuffer buffer, int offset) {
         final int fixed = MessageHeaderEncoder.ENCODED_LENGTH + AppendPartEncoder.BLOCK_LENGTH;
@@ -617,7 +645,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
             .durableIndex(durableIndex.getAsLong());
     }
 
-    /** Fills in the cluster id, and the ids and incarnations of this node and of the peer in {@code row}. */
+    /**
+     * Fills in the cluster id, and the ids and incarnations of this node and of the peer in {@code row}. It zeroes the
+     * reserved field, and returns {@code envelope}.
+     */
     private EnvelopeEncoder address(EnvelopeEncoder envelope, int row) {
         return envelope.clusterId(clusterId).fromBoot(ownBoot).toBoot(links.boot(row)).from(selfId).to(links.id(row))
             .reserved(0);

@@ -20,10 +20,12 @@ public final class PartAssembly implements Shrinkable {
 
     /** Grows with the bytes that arrive, whatever length they announce. */
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[0]);
+    /** The sender, which identifies the current entry together with {@code term}, {@code index} and {@code length}. */
     private int from;
     private long term;
     private long index;
     private int length;
+    /** How many bytes of the entry have arrived, which is the offset that the next part must have. */
     private int assembled;
     /** Counts the calls of {@link #abandonIfStalled} since a part was last added. */
     private long checks;
@@ -67,6 +69,10 @@ public final class PartAssembly implements Shrinkable {
         return assembled == length;
     }
 
+    /**
+     * Returns the buffer, which may be longer than the entry. The next {@code add} or {@code shrink} may invalidate its
+     * content.
+     */
     public DirectBuffer buffer() {
         return buffer;
     }

@@ -24,6 +24,7 @@ public final class PublishedLeadership {
     private final Configurations configurations;
     private volatile Leadership current;
     private volatile List<String> advertised = List.of();
+    /** The membership from which {@code advertised} was last computed. */
     private Members listed;
     private boolean ended;
 
@@ -43,8 +44,8 @@ public final class PublishedLeadership {
     }
 
     /**
-     * Returns what the members advertise, as far as heard. It is the same object until it changes. Any thread may call
-     * this.
+     * Returns the addresses that the members advertise, including this node's. Empty and unknown ones are left out. The
+     * list is the same object until it changes. Any thread may call this.
      */
     public List<String> advertised() {
         return advertised;
@@ -55,7 +56,10 @@ public final class PublishedLeadership {
         publish(term, leaderId, current.level());
     }
 
-    /** Publishes a newer {@code term} without a leader. An unsafe recovery enters a term without a change of role. */
+    /**
+     * Publishes {@code term} without a leader if it exceeds the published term, and otherwise does nothing. An unsafe
+     * recovery enters a term without a change of role.
+     */
     public void onTerm(long term) {
         if (term > current.term()) {
             onLeader(term, NO_LEADER);
@@ -83,8 +87,8 @@ public final class PublishedLeadership {
     }
 
     /**
-     * Shows no leader from now on, also where a completion closes the node in the middle of a cycle. The term and the
-     * level stay as they are from then on.
+     * Publishes that there is no leader, and freezes the result of {@code get} for good. Later changes are ignored,
+     * since a caller's callback may close the node in the middle of a cycle.
      */
     public void end() {
         onLeader(current.term(), NO_LEADER);
@@ -127,6 +131,7 @@ public final class PublishedLeadership {
         return row < 0 ? "" : links.advertised[row];
     }
 
+    /** Returns the level of the configuration that is in force at log index {@code index}. */
     private int levelAt(long index) {
         return ((Members) configurations.at(index)).level();
     }

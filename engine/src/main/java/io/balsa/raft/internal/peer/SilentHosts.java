@@ -26,10 +26,13 @@ public final class SilentHosts {
     private final Map<Integer, Outage> outages = new TreeMap<>();
 
     private static final class Outage {
+        /** The host's id and address, as the log shows them. */
         final String host;
         final long foundNs;
+        /** When a group last found the host silent. */
         long askedNs;
         boolean isLogged;
+        /** Whether {@code logNews} has logged the host's return, which it did at {@code overNs}. */
         boolean isOver;
         long overNs;
 
@@ -68,15 +71,17 @@ public final class SilentHosts {
     }
 
     /**
-     * Returns whether the host {@code id} is silent or has only just returned. A silent host is recorded for the log.
+     * Returns whether an outage of host {@code id} explains a missing member. That is so if the host is silent, or if
+     * {@code logNews} has yet to forget its last outage. A silent host is recorded as by {@code reportIfSilent}.
      */
     synchronized boolean explains(int id, String address) {
         return reportIfSilent(id, address) || outages.containsKey(id);
     }
 
     /**
-     * Logs the outages that were found at least {@code heldNs} ago, and their ends. Call it at intervals. It also
-     * forgets an outage {@code GRACE_NS} after its end, or {@code FORGET_NS} after a group last asked about it.
+     * Logs each outage once, {@code heldNs} or more after it was found, even if the host has returned by then. It logs
+     * the end once the host is heard again. Call it at intervals. It also forgets an outage {@code GRACE_NS} after its
+     * end, or an ongoing one {@code FORGET_NS} after a group last asked about it.
      */
     public synchronized void logNews(long heldNs) {
         if (outages.isEmpty()) {

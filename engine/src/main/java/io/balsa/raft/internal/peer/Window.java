@@ -13,6 +13,7 @@ public final class Window {
     private static final int INITIAL_MESSAGES = 1024;
 
     private final int limitBytes;
+    /** With {@code bytes}, a ring buffer of the last log index and the length of each message in flight. */
     private long[] lastIndex = new long[INITIAL_MESSAGES];
     private int[] bytes = new int[INITIAL_MESSAGES];
     private int first;
@@ -25,6 +26,7 @@ public final class Window {
 
     /**
      * Releases the messages that the follower has acknowledged, and all messages if the leader has gone back to resend.
+     * The leader has gone back if a message in flight reaches beyond {@code prevLogIndex}.
      *
      * @param matchIndex the last index that is durable on the follower
      * @param prevLogIndex the index before the first entry of the next message
@@ -77,6 +79,7 @@ public final class Window {
         return (first + message) & (bytes.length - 1);
     }
 
+    /** Doubles the ring buffer, which must be full. */
     private void grow() {
         lastIndex = Arrays.copyOf(lastIndex, 2 * count);
         bytes = Arrays.copyOf(bytes, 2 * count);

@@ -35,6 +35,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * this node's tables. A level is the group-wide version of the stored formats and features.
  */
 public final class ForwardedEntries implements Rows.Table, Shrinkable {
+    /** Stands for this member in place of a sender's node id. */
     private static final int OWN = -1;
     private static final int MAX_PER_CYCLE = 1024;
 
@@ -121,7 +122,10 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         }
     }
 
-    /** Gives up the half-received entries whose senders have gone silent, so their buffers can shrink. */
+    /**
+     * Gives up the half-received entries whose senders have gone silent, so their buffers can shrink. Call it at
+     * intervals: silence is measured in calls.
+     */
     public void abandonStalledEntries() {
         for (int row = 0; row < rows.count(); row++) {
             if (assemblies[row] != null) {
@@ -147,15 +151,17 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Returns whether session entries may be written. The first one would stop the members that lack sessions, so it
-     * waits until no such member is known. Members that were never heard do not delay it: they are a minority, and may
-     * be gone. The result is always false below {@code Levels.SESSIONS}.
+     * Returns whether session entries may be written. The newest configuration must have reached
+     * {@code Levels.SESSIONS}. In addition, sessions must be in use already, or no member may be known to lack them,
+     * since the first entry would stop that member. Members that were never heard do not delay it: they are a minority,
+     * and may be gone.
      */
     boolean groupAllowsSessions() {
         return ((Members) configurations.newest()).level() >= Levels.SESSIONS
             && (inUse.getAsBoolean() || !credentials.someMemberLacksSessions());
     }
 
+    /** Returns whether this member's log reports a full disk. */
     boolean diskIsFull() {
         return log.roomFor(0) == RaftLog.Room.DISK_FULL;
     }
@@ -220,7 +226,8 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
 
     /**
      * Appends an entry of this member at once if it can, and otherwise queues it. Returns false if the queue is full.
-     * It must follow {@link Proposals#drain} in a cycle.
+     * It must follow {@link Proposals#drain} in a cycle. True is no promise: {@code append} may still drop a queued
+     * entry.
      */
     boolean offerOwn(byte[] bytes, int offset, int length) {
         view.wrap(bytes);
@@ -247,13 +254,15 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
 
     /**
      * Returns whether the queue can take {@code bytes} more. An empty queue takes any frame, since its sender would
-     * repeat the same one.
+     * repeat the same one. Otherwise the bound is {@code config.proposalBytes()} if the host's {@code share} allows the
+     * bytes, and {@code config.maxCommandBytes()} if not.
      */
     private boolean hasRoomFor(int bytes) {
         return queue.isEmpty()
             || queuedBytes + bytes <= (share.allows(bytes) ? config.proposalBytes() : config.maxCommandBytes());
     }
 
+    /** Queues the {@code count} entries as one batch, without copying them or checking for room. */
     private void enqueue(int member, EntryRun entries, int count) {
         queue.add(new Batch(member, entries, stages.stamp()));
         queuedBytes += entries.end();
@@ -261,9 +270,10 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Returns whether to poll the transport again, and resets {@code arrived}. That is so if at least {@code frames}
-     * frames were queued since the last call, and this cycle can append as many more. An older peer sends a frame for
-     * each entry, and a burst should be replicated and forced as one batch.
+     * Returns whether to poll the transport again, and resets {@code arrived}. The result is true if at least
+     * {@code frames} frames were queued since the last call, and as many more entries would keep the queue within
+     * {@code MAX_PER_CYCLE}. An older peer sends a frame for each entry, and a burst should be replicated and forced as
+     * one batch.
      */
     public boolean expectsMore(int frames) {
         final boolean wasFull = arrived >= frames;
@@ -280,6 +290,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
      * Appends up to {@code MAX_PER_CYCLE} queued entries, until the log is busy, and drops those that cannot be
      * appended. Returns how many left the queue. It must follow {@link Proposals#drain} in a cycle. An entry is dropped
      * silently if {@code mayAppend} fails, the level is too low or the disk is full. For lack of memory it is refused.
+     * The bytes that stay queued are reported to the host's {@code share}.
      */
     public int append() {
         int done = 0;
@@ -317,7 +328,10 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
             entries.firstOffset());
     }
 
-    /** Tells {@code member} that the log lacks the memory for its entry, if its version understands a refusal. */
+    /**
+     * Tells {@code member} that the log lacks the memory for its entry, if its version understands a refusal. For
+     * {@code OWN} it calls the listener {@code refusals} directly.
+     */
     private void refuse(int member, SessionEntry refused) {
         if (member == OWN) {
             refusals.refused(refused.origin(), refused.ticket(), config.nodeId());
@@ -355,7 +369,10 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
                 backlog.appliedIndex());
     }
 
-    /** Returns whether the version of {@code member} answers a duplicate submission from the original's entry. */
+    /**
+     * Returns whether the version of {@code member} answers a duplicate submission from the original's entry. It is
+     * true for {@code OWN}, and false for a member that has no row.
+     */
     private boolean joinsCopies(int member) {
         return member == OWN
             || (rows.rowOf(member) >= 0 && credentials.speaks(rows.rowOf(member)) >= Levels.JOINED_COPIES);

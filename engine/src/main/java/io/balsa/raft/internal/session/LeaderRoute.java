@@ -24,6 +24,7 @@ public final class LeaderRoute {
     private final Links links;
     private final Credentials credentials;
     private final Outbox outbox;
+    /** Takes this member's entries while it leads. */
     private final ForwardedEntries own;
     private final BooleanSupplier isCaughtUp;
     private int leader = NONE;
@@ -50,7 +51,9 @@ public final class LeaderRoute {
         gathered = new EntryRun(new byte[outbox.maxRunBytes()], 0);
     }
 
-    /** Notes whether this member has once reached its leader's commit index. It is called in every cycle. */
+    /**
+     * Sets {@code hasCaughtUp} for good once this member has reached its leader's commit index. Call it in every cycle.
+     */
     void poll() {
         if (!hasCaughtUp && isCaughtUp.getAsBoolean()) {
             hasCaughtUp = true;
@@ -104,7 +107,10 @@ public final class LeaderRoute {
         return row >= 0 && links.isKnown(row) && credentials.knowsLevel(row);
     }
 
-    /** Returns whether this member is out of its group, so that it would never see its entries applied. */
+    /**
+     * Returns whether this member is out of its group, so that it would never see its entries applied. That takes proof
+     * that its directory was removed, replaced or founded a second time.
+     */
     boolean isOut() {
         return core.belonging().isOut();
     }
@@ -122,7 +128,8 @@ public final class LeaderRoute {
     /**
      * Sends the rest of the submission's entry, or gathers it for {@link #flush}. Returns how many of its bytes are
      * taken in all, including those of earlier calls. It may flush earlier entries first. A leader passes its entry to
-     * {@code own}, which takes all of it or nothing. The route must be open.
+     * {@code own}, which takes all of it or nothing. The route must be open. If the transport refuses the flush, no
+     * further byte of this entry is taken. The caller updates {@code submission.sentBytes}.
      */
     int send(Submission<?> submission) {
         final int length = submission.entryLength();
@@ -172,7 +179,7 @@ public final class LeaderRoute {
         return forwardedBytes;
     }
 
-    /** Returns whether the transport still holds frames for the leader. */
+    /** Returns whether the transport still holds frames of the append stream for a remote leader. */
     boolean isDelivering() {
         return undeliveredBytes() > 0;
     }
@@ -182,6 +189,7 @@ public final class LeaderRoute {
         return forwardedBytes - gathered.end() - undeliveredBytes();
     }
 
+    /** Returns the bytes of the append stream that the transport holds for a remote leader, or 0 without one. */
     private long undeliveredBytes() {
         final int row = leaderRow();
         return row < 0 ? 0 : outbox.undeliveredBytes(row, Transport.APPEND);
@@ -193,7 +201,10 @@ public final class LeaderRoute {
         return row < 0 ? 0 : links.roundTripNs(row);
     }
 
-    /** Returns the highest index that the leader's log is known to reach. Heartbeats report it ahead of the entries. */
+    /**
+     * Returns the greater of this log's last index and the index that the leader has reported in this term. Heartbeats
+     * report it ahead of the entries.
+     */
     long leaderIndex() {
         final int row = core.leaderId() == NONE ? -1 : links.rowOf(core.leaderId()); // the route may be outdated
         return Math.max(core.lastIndex(), row < 0 ? 0 : links.promisedIndex(row, core.currentTerm()));

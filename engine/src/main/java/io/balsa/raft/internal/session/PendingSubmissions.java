@@ -14,7 +14,10 @@ import org.agrona.collections.Long2ObjectHashMap;
 final class PendingSubmissions {
     private static final int INITIAL_BUCKETS = 16;
 
-    /** Maps the hash of a command id to the newest submission with that hash. */
+    /**
+     * Maps the hash of a command id to the newest submission with that hash. Older ones follow through
+     * {@code nextCopy}.
+     */
     private final Long2ObjectHashMap<Submission<?>> named = new Long2ObjectHashMap<>();
     private Submission<?>[] buckets = new Submission<?>[INITIAL_BUCKETS];
     private int size;
@@ -48,7 +51,7 @@ final class PendingSubmissions {
         return !named.isEmpty();
     }
 
-    /** Returns the newest submission of the command with this id, or null. */
+    /** Returns the newest submission in {@code named} with the session and sequence of {@code id}, or null. */
     Submission<?> get(CommandId id) {
         Submission<?> copy = named.get(UnappliedCommands.keyOf(id));
         while (copy != null && !isCopyOf(copy, id)) {
@@ -57,7 +60,10 @@ final class PendingSubmissions {
         return copy;
     }
 
-    /** Returns whether any earlier submission of the same command was sent. */
+    /**
+     * Returns whether an earlier submission of the same command is still in {@code named} and was claimed for sending,
+     * so that it may take effect. {@code sent()} plays no part.
+     */
     static boolean hasSentCopy(Submission<?> submission) {
         Submission<?> copy = submission.nextCopy;
         while (copy != null && !(copy.isSent() && isCopyOf(copy, submission.id))) {
@@ -66,6 +72,10 @@ final class PendingSubmissions {
         return copy != null;
     }
 
+    /**
+     * Returns whether {@code submission} has the session and sequence of {@code id}, whatever its
+     * {@code firstUnanswered}.
+     */
     private static boolean isCopyOf(Submission<?> submission, CommandId id) {
         return submission.id.session() == id.session() && submission.id.sequence() == id.sequence();
     }
@@ -120,6 +130,7 @@ final class PendingSubmissions {
         submission.nextInBucket = null;
     }
 
+    /** Unlinks {@code submission} from its chain in {@code named}, where it must be present. */
     private void takeFromNamed(Submission<?> submission) {
         final long key = UnappliedCommands.keyOf(submission.id);
         Submission<?> newest = named.remove(key);
@@ -138,7 +149,7 @@ final class PendingSubmissions {
         submission.nextCopy = null;
     }
 
-    /** Removes {@code submission}, which must be present. */
+    /** Removes {@code submission}, which must be present. It stops counting towards {@code sent()}. */
     void remove(Submission<?> submission) {
         takeFromBucket(submission);
         if (submission.isNamed()) {
@@ -160,6 +171,7 @@ final class PendingSubmissions {
         submission.later = null;
     }
 
+    /** Visits the submissions by rising ticket. {@code action} must not remove the one it is given. */
     void forEach(Consumer<Submission<?>> action) {
         for (Submission<?> submission = first; submission != null; submission = submission.later) {
             action.accept(submission);

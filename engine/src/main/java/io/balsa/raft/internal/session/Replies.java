@@ -39,7 +39,10 @@ final class Replies {
         end++;
     }
 
-    /** Removes and returns the first reply if its sequence is at most {@code sequence}; otherwise returns null. */
+    /**
+     * Removes and returns the first reply if its sequence is at most {@code sequence}; otherwise returns null. It
+     * shrinks {@code slots} once that is mostly empty.
+     */
     Reply pollUpTo(long sequence) {
         if (first == end || slots[first].sequence() > sequence) {
             return null;

@@ -23,12 +23,14 @@ final class ReplyBudget {
     /** Replies up to this length are bounded by their number alone, since their bookkeeping outweighs them. */
     private static final int MAX_UNCOUNTED_BYTES = 16;
 
+    /** The configured bound on the held bytes. The host's {@code share} may allow less. */
     private final long mostBytes;
     /** Holds the sentinel of each ring, a circular list. A sentinel's {@code newer} is the ring's oldest reply. */
     private final Reply[] rings = new Reply[Integer.SIZE];
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
     private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
+    /** The highest log index of a reply that has entered a ring. Ages are measured from it. */
     private long newestIndex;
     /** No frozen view holds a reply with a higher index. */
     private long frozenIndex;
@@ -69,7 +71,10 @@ final class ReplyBudget {
         share = hostShare;
     }
 
-    /** Reports the held bytes to the host, and drops replies if the host has recalled memory. */
+    /**
+     * Reports the held bytes to the host. If the host has recalled memory, it drops the bytes of replies down to the
+     * allowance of {@code share}.
+     */
     void settle() {
         share.hold(heldBytes());
         if (share.isRecalled()) {
@@ -132,7 +137,7 @@ final class ReplyBudget {
         return chosen;
     }
 
-    /** Returns the reply's length multiplied by its age in log entries. */
+    /** Returns the reply's length multiplied by its age in log entries, which is 1 at {@code newestIndex}. */
     private double burden(Reply reply) {
         return reply.bytes().length * (1.0 + (newestIndex - reply.index()));
     }
@@ -144,8 +149,8 @@ final class ReplyBudget {
     }
 
     /**
-     * Notes that a reply has left the table. If a view may hold it, its bytes go on counting among the
-     * {@code leftovers}.
+     * Stops counting a reply that has left the table. If a view may hold it, its bytes go on counting among the
+     * {@code leftovers}. Does nothing for a reply that is in no ring, such as a short or dropped one.
      */
     void remove(Reply reply) {
         if (reply.newer == null) {
@@ -158,7 +163,7 @@ final class ReplyBudget {
         }
     }
 
-    /** Notes that all replies have left the table. */
+    /** Calls {@code remove} for all counted replies of the table, so those that a view may hold go on counting. */
     void clear() {
         for (final Reply ends : rings) {
             while (ends.newer != ends) {

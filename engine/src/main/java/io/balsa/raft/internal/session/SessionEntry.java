@@ -104,7 +104,10 @@ public final class SessionEntry {
         return this;
     }
 
-    /** Reads the origin and ticket of an entry without a command, which must have exactly {@code itsLength} bytes. */
+    /**
+     * Reads the origin and ticket of an entry without a command, or marks the entry as malformed unless it has exactly
+     * {@code itsLength} bytes.
+     */
     private void readRequest(int itsLength) {
         headerLength = length == itsLength ? length : MALFORMED;
         if (length == itsLength) {
@@ -214,7 +217,10 @@ public final class SessionEntry {
         return start;
     }
 
-    /** Writes the header of a member's own session directly before the command, and returns the header's offset. */
+    /**
+     * Writes the header of a member's own session directly before the command, and returns the header's offset.
+     * {@code entry} comes from {@code withHeadroom}.
+     */
     static int writeOwnSessionHeader(byte[] entry, CommandId id) {
         final long unanswered = id.sequence() - id.firstUnanswered();
         final int start = COMMAND_HEADER - ORIGIN - Long.BYTES - varintLength(id.sequence()) - varintLength(unanswered);
@@ -267,7 +273,10 @@ public final class SessionEntry {
         };
     }
 
-    /** Returns whether the header is complete and its values are in range. The accessors are valid only then. */
+    /**
+     * Returns whether the operation is known, the header is complete, and its sequences or limits are in range. An
+     * entry without a command must end with its header. The accessors are valid only if this returns true.
+     */
     public boolean isWellFormed() {
         if (headerLength == MALFORMED) {
             return false;
@@ -343,14 +352,17 @@ public final class SessionEntry {
         return firstUnanswered;
     }
 
+    /** Returns a new id from a command's {@code session}, {@code sequence} and {@code firstUnanswered}. */
     CommandId id() {
         return new CommandId(session, sequence, firstUnanswered);
     }
 
+    /** Reads the long at {@code field} bytes from the entry's start. */
     private long longAt(int field) {
         return buffer.getLong(offset + field, LITTLE_ENDIAN);
     }
 
+    /** Reads the int at {@code field} bytes from the entry's start. */
     private int intAt(int field) {
         return buffer.getInt(offset + field, LITTLE_ENDIAN);
     }

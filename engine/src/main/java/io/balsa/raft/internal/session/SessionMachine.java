@@ -73,6 +73,7 @@ public class SessionMachine<R> implements StateMachine<R> {
             return ticket;
         }
 
+        /** Returns the outcome, never null. For a command that was just applied, the first call creates it. */
         public SubmitOutcome<?> outcome() {
             if (outcome == null) {
                 outcome = new SubmitOutcome.Applied<>(index, reply);
@@ -91,6 +92,7 @@ public class SessionMachine<R> implements StateMachine<R> {
             return replyBytes;
         }
 
+        /** Returns the reader that was passed to {@code apply}, without copying it. */
         SessionEntry entry() {
             return entry;
         }
@@ -132,7 +134,10 @@ public class SessionMachine<R> implements StateMachine<R> {
         return limits;
     }
 
-    /** Returns whether the group is known to have used sessions. Any thread may call it. */
+    /**
+     * Returns whether the group is known to have used sessions. Any thread may call it. It is true for good once this
+     * member has applied a session entry or restored a table that is not empty.
+     */
     public boolean isInUse() {
         return inUse;
     }
@@ -219,10 +224,13 @@ public class SessionMachine<R> implements StateMachine<R> {
     }
 
     /**
-     * Applies the command, leaves its reply in {@link #answer}, and returns null. If the command is a duplicate, is out
-     * of order, is passed over or has no session, it returns the outcome without applying it. The session keeps the
-     * encoded reply, which may make sessions expire. A command that is out of order gets {@code Unknown(TIMEOUT)}, and
-     * its sequence stays unused.
+     * Applies the command, leaves its reply in {@code answer}, and returns null. The session keeps the encoded reply,
+     * which may make sessions expire. In the following cases it returns an outcome without applying the command. A
+     * session that is not open gives {@code Unknown(SESSION_EXPIRED)}. A sequence below the session's
+     * {@code firstUnanswered} gives {@code Unknown(REPLY_GONE)}, and any other duplicate the result of {@code repeat}.
+     * An ordered command that comes before its predecessor gives {@code Unknown(TIMEOUT)}, and its sequence stays
+     * unused. {@code passesOver} gives {@code Unknown(REPLY_GONE)}, and uses up the sequence. In every case an open
+     * session counts as used, and discards the replies that the entry acknowledges.
      */
     private SubmitOutcome<R> applyOnce(long index, long term, SessionEntry entry, boolean passesOver) {
         final long sequence = entry.sequence();
@@ -263,7 +271,8 @@ public class SessionMachine<R> implements StateMachine<R> {
 
     /**
      * Returns a duplicate's outcome: the decoded {@code earlier} reply, or {@code REPLY_GONE} if that is lost or
-     * unreadable.
+     * unreadable. An {@code Applied} outcome has the original's index. Unless the reply is lost, this also sets
+     * {@code answer.replyBytes}.
      */
     private SubmitOutcome<R> repeat(Reply earlier) {
         if (earlier.bytes() == Reply.LOST) {
@@ -379,11 +388,16 @@ public class SessionMachine<R> implements StateMachine<R> {
         }
     }
 
+    /** Restores the session table, and then the state machine from the rest of the stream. */
     @Override
     public void restore(InputStream state) throws IOException {
         machine.restore(restoreSessions(state));
     }
 
+    /**
+     * Restores the session table as {@code restore} does, and passes the rest to the state machine's
+     * {@code restoreWithLosses}. A damaged table still throws.
+     */
     @Override
     public Optional<String> restoreWithLosses(InputStream state) throws IOException {
         return machine.restoreWithLosses(restoreSessions(state));
@@ -414,6 +428,7 @@ public class SessionMachine<R> implements StateMachine<R> {
     private static final class MarkGuard extends OutputStream {
         private final OutputStream out;
         private final View header;
+        /** How many leading bytes of the state have matched {@code MARK}. */
         private int matched;
         private boolean released;
 
@@ -422,6 +437,10 @@ public class SessionMachine<R> implements StateMachine<R> {
             this.header = header;
         }
 
+        /**
+         * Holds back a byte while the state so far is a prefix of {@code MARK}. Otherwise it calls {@code release}, and
+         * writes the byte.
+         */
         @Override
         public void write(int value) throws IOException {
             if (!released && matched < MARK.length && MARK[matched] == (byte) value) {
@@ -459,6 +478,7 @@ public class SessionMachine<R> implements StateMachine<R> {
     public static final class WithTime<R> extends SessionMachine<R> implements Timed.Delegate {
         private final Timed timed;
 
+        /** Wraps {@code machine}, which must implement {@code Timed}. */
         public WithTime(StateMachine<R> machine, Codec<R> codec, SessionLimits limits) {
             super(machine, codec, limits);
             timed = (Timed) machine;

@@ -76,6 +76,7 @@ final class SessionTable {
         private final long id;
         private final long opener;
         private final Replies replies;
+        /** The log index of the entry that opened or last used this session. */
         private long usedIndex;
         private long firstUnanswered;
         /** The index of this session in {@code packed}. */
@@ -113,10 +114,12 @@ final class SessionTable {
             return sequence == firstUnanswered || replies.get(sequence - 1) != null;
         }
 
+        /** Returns the hash of {@code id}, {@code usedIndex} and {@code firstUnanswered}. It leaves out the replies. */
         private long digest() {
             return StateHash.of(StateHash.of(id, usedIndex), firstUnanswered);
         }
 
+        /** Returns the hash of this session's id and the reply's sequence and index. It leaves out the bytes. */
         private long digest(Reply reply) {
             return StateHash.of(id, StateHash.of(reply.sequence(), reply.index()));
         }
@@ -182,7 +185,8 @@ final class SessionTable {
     /**
      * Returns the positive id of this request's session, and opens it if needed. The id depends on the index, so a late
      * copy of the request cannot revive a session that has expired or is closed. When a session opens,
-     * {@code newLimits} become the limits of the whole table, and other sessions may expire.
+     * {@code newLimits} become the limits of the whole table, and other sessions may expire. A copy of a request whose
+     * session is still open changes nothing.
      */
     long open(long index, long origin, long ticket, SessionLimits newLimits) {
         final long opener = StateHash.of(origin, ticket);
@@ -210,7 +214,7 @@ final class SessionTable {
     /**
      * Returns session {@code id}, or null if it is not open. Records its use at {@code index}, and discards its replies
      * below {@code firstUnanswered}. The result may be a copy that replaces a frozen session, so earlier references to
-     * it are stale.
+     * it are stale. The session's own {@code firstUnanswered} rises to the given one, and never falls.
      */
     Session use(long id, long firstUnanswered, long index) {
         final Session found = newest != null && newest.id == id ? newest : sessions.get(id);
@@ -238,7 +242,10 @@ final class SessionTable {
         return copy;
     }
 
-    /** Adds {@code reply} to {@code session}. If that exceeds the limit, sessions expire, possibly this one. */
+    /**
+     * Adds {@code reply} to {@code session}. If that exceeds the limit, sessions expire, possibly this one.
+     * {@code budget} may also drop the bytes of this or other replies.
+     */
     void keep(Session session, Reply reply) {
         session.replies.add(reply);
         sum += session.digest(reply);
@@ -288,6 +295,10 @@ final class SessionTable {
             .findFirst().orElseThrow();
     }
 
+    /**
+     * Takes a session and its replies out of the table, the digest and {@code budget}. The session object keeps its
+     * replies, since a snapshot may be reading them.
+     */
     private void remove(Session session) {
         sessions.remove(session.id);
         newest = null;
@@ -361,7 +372,10 @@ final class SessionTable {
         }
     }
 
-    /** Reads a table from a snapshot. The replies in memory never exceed {@code budget} by more than one reply. */
+    /**
+     * Reads a table from a snapshot. The replies in memory never exceed {@code budget} by more than one reply. Throws
+     * an {@code IOException} for an unknown version, or a table that is cut off or inconsistent.
+     */
     static SessionTable read(DataInputStream in, ReplyBudget budget) throws IOException {
         final int version = in.readUnsignedByte();
         if (version < VERSION || version > NEWEST_VERSION) {
@@ -388,6 +402,7 @@ final class SessionTable {
         return table;
     }
 
+    /** Reads the limits of sessions and replies, and throws an {@code IOException} if they are out of range. */
     private static SessionLimits readLimits(DataInputStream in) throws IOException {
         final int maxSessions = in.readInt();
         final int maxReplies = in.readInt();
