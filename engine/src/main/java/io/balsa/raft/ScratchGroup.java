@@ -29,6 +29,8 @@ import org.jspecify.annotations.NullMarked;
 final class ScratchGroup {
     private static final Set<Integer> IDS = Set.of(0, 1, 2);
     private static final int MAX_COMMAND_BYTES = 4 << 10;
+    /** The default would take 2 MiB of heap for each member. */
+    private static final int MAX_PENDING = 256;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long ELECTION_CYCLE_NS = 10_000_000;
     private static final long COMMAND_CYCLE_NS = 100_000;
@@ -47,10 +49,10 @@ final class ScratchGroup {
         for (final Transport transport : ScratchTransport.connect(IDS.size())) {
             final int id = members.size();
             final Storage storage = new ScratchStorage(id);
-            members.add(new RaftAgent<>(new Wiring<>(
-                RaftConfig.builder(id, IDS).maxCommandBytes(MAX_COMMAND_BYTES).build(), storage, storage.votes(),
-                transport, machines.get(), Runnable::run, new SplittableRandom(id), nowNs, () -> nowNs,
-                Resources.ofScratch())));
+            final RaftConfig config =
+                RaftConfig.builder(id, IDS).maxCommandBytes(MAX_COMMAND_BYTES).maxPending(MAX_PENDING).build();
+            members.add(new RaftAgent<>(new Wiring<>(config, storage, storage.votes(), transport, machines.get(),
+                Runnable::run, new SplittableRandom(id), nowNs, () -> nowNs, Resources.ofScratch())));
             streams.add(members.getLast().stream());
         }
         runUntil(() -> members.getFirst().leadership().level() == Levels.newest(), ELECTION_CYCLE_NS);

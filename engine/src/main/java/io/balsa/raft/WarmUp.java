@@ -4,6 +4,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.balsa.raft.internal.session.SessionMachine;
@@ -33,21 +34,25 @@ public final class WarmUp {
     private static final int ROUNDS_PER_FOLLOWER_ROUND = 4;
     private static final int MAX_PAIRS_PER_ROUND = 7;
     private static final int SAMPLE_BYTES = 64;
+    /** The scratch group takes about 3 MiB. The rest is a margin for the starting member, which allocates meanwhile. */
+    private static final long MIN_FREE_HEAP_BYTES = 32 << 20;
     private static final long MAX_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_STOP_NS = TimeUnit.SECONDS.toNanos(5);
     private static final System.Logger LOGGER = GuardedLogger.of(WarmUp.class);
-    private static final WarmUp OF_JVM =
-        new WarmUp(Thread.ofPlatform().name(FlightEvents.WARM_UP_THREAD).daemon().factory(), MAX_DELAY_NS);
+    private static final WarmUp OF_JVM = new WarmUp(
+        Thread.ofPlatform().name(FlightEvents.WARM_UP_THREAD).daemon().factory(), MAX_DELAY_NS, WarmUp::jvmFreeBytes);
 
     private final ThreadFactory threads;
     private final long maxDelayNs;
+    private final LongSupplier freeHeapBytes;
     private final AtomicBoolean hasBegun = new AtomicBoolean();
     private volatile boolean isCancelled;
 
     /** Creates a warm-up that may go on for {@code maxDelayNs} after the member has started. */
-    WarmUp(ThreadFactory threads, long maxDelayNs) {
+    WarmUp(ThreadFactory threads, long maxDelayNs, LongSupplier freeHeapBytes) {
         this.threads = threads;
         this.maxDelayNs = maxDelayNs;
+        this.freeHeapBytes = freeHeapBytes;
     }
 
     /**
@@ -62,8 +67,8 @@ public final class WarmUp {
     }
 
     /**
-     * Returns the result of {@code start}, and runs the warm-up meanwhile, unless it is turned off or this JVM has
-     * begun it before. A failure of the warm-up is only logged.
+     * Returns the result of {@code start}, and runs the warm-up meanwhile, unless it is turned off, the heap is
+     * short, or this is not the JVM's first call. A failure of the warm-up is only logged.
      *
      * @param machines makes throw-away state machines with sessions
      * @param commands encodes a sample command for each number from 0 on
@@ -78,7 +83,7 @@ public final class WarmUp {
      * current round to end.
      */
     <T> T runOnceBeside(Supplier<T> start, Supplier<StateMachine<Long>> machines, IntFunction<byte[]> commands) {
-        if ("false".equalsIgnoreCase(System.getProperty(PROPERTY)) || hasBegun.getAndSet(true)) {
+        if (hasBegun.getAndSet(true) || isTurnedOff() || isHeapShort()) {
             return start.get();
         }
         final Thread thread = tryToStart(() -> commitSamples(machines, commands));
@@ -99,6 +104,27 @@ public final class WarmUp {
         return isCancelled;
     }
 
+    /** Returns whether {@link #PROPERTY} is {@code false}, and logs a warning if its value is not a boolean. */
+    private static boolean isTurnedOff() {
+        final String value = System.getProperty(PROPERTY, "true");
+        final boolean isOff = value.equalsIgnoreCase("false");
+        if (!isOff && !value.equalsIgnoreCase("true")) {
+            LOGGER.log(System.Logger.Level.WARNING,
+                "the property " + PROPERTY + " is '" + value + "', and is ignored; set it to true or false");
+        }
+        return isOff;
+    }
+
+    private boolean isHeapShort() {
+        return freeHeapBytes.getAsLong() < MIN_FREE_HEAP_BYTES;
+    }
+
+    /** Returns how far the heap's use is below its limit. Garbage counts as used. */
+    private static long jvmFreeBytes() {
+        final Runtime runtime = Runtime.getRuntime();
+        return runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
+    }
+
     /** Starts a thread that runs {@code task} and logs its failure. Returns null if the process can start no thread. */
     private @Nullable Thread tryToStart(Runnable task) {
         try {
@@ -112,10 +138,13 @@ public final class WarmUp {
         }
     }
 
-    /** Commits {@code ROUNDS} batches of varying size in a new scratch group, or fewer if it is cancelled. */
+    /**
+     * Commits {@code ROUNDS} batches of varying size in a new scratch group. It ends early if it is cancelled, or if
+     * the heap becomes short, as when the member restores a large snapshot.
+     */
     private void commitSamples(Supplier<StateMachine<Long>> machines, IntFunction<byte[]> commands) {
         final ScratchGroup group = new ScratchGroup(machines, commands);
-        for (int round = 1; round <= ROUNDS && !isCancelled; round++) {
+        for (int round = 1; round <= ROUNDS && !isCancelled && !isHeapShort(); round++) {
             group.commit(round % ROUNDS_PER_FOLLOWER_ROUND != 0, 1 + round % MAX_PAIRS_PER_ROUND);
         }
         LOGGER.log(System.Logger.Level.DEBUG, "the warm-up has committed " + group.applied() + " sample commands");

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.balsa.raft.spi.Codec;
@@ -50,7 +51,7 @@ class WarmUpTest {
     void aMemberStartsWithoutAThreadForTheWarmUp() {
         final WarmUp warmUp = new WarmUp(task -> {
             throw new OutOfMemoryError("unable to create native thread");
-        }, Long.MAX_VALUE);
+        }, Long.MAX_VALUE, () -> Long.MAX_VALUE);
 
         assertEquals(STARTED, run(warmUp, this::machine));
     }
@@ -90,11 +91,29 @@ class WarmUpTest {
         assertEquals(List.of(), threads);
     }
 
+    @Test
+    void aShortHeapIsLeftToTheMember() {
+        assertEquals(STARTED, run(warmUp(Long.MAX_VALUE, () -> 31 << 20), this::machine));
+
+        assertEquals(List.of(), threads);
+    }
+
+    @Test
+    void itEndsAfterTheRoundInWhichTheHeapBecomesShort() {
+        assertEquals(STARTED, run(warmUp(Long.MAX_VALUE, () -> samples.get() == 0 ? 32 << 20 : 0), this::machine));
+
+        assertEquals(4, samples.get());
+    }
+
     private WarmUp warmUp(long maxDelayNs) {
+        return warmUp(maxDelayNs, () -> Long.MAX_VALUE);
+    }
+
+    private WarmUp warmUp(long maxDelayNs, LongSupplier freeHeapBytes) {
         return new WarmUp(task -> {
             threads.add(Thread.ofPlatform().daemon().unstarted(task));
             return threads.getLast();
-        }, maxDelayNs);
+        }, maxDelayNs, freeHeapBytes);
     }
 
     private String run(WarmUp warmUp, Supplier<StateMachine<Long>> machines) {
