@@ -86,7 +86,8 @@
  * <ul>
  * <li>An open loop follows the closed ones, a full collection in the caller's JVM, and a twelfth of its length to
  * settle. With rates, all heaps are touched at the start, which makes that slower.
- * <li>With {@code --warmup-cap 0} the open loops come first instead, right after the system's first answer.
+ * <li>With {@code --warmup-cap 0} the open loops come first instead. They begin 0.3 s after the system's first answer,
+ * since the caller waits that long for the answers to its other tries.
  * <li>The caller sleeps until a command is due. The kernel wakes it up to 50 us late, which counts for every system.
  * At most 8,192 commands are under way. A system that is still behind two seconds after the end gets no more; the rest
  * counts as "never sent", and as waiting until then.

@@ -76,7 +76,7 @@ public record Plan(List<Contender> systems, List<Integer> outstanding, List<Inte
         return layout == Layout.JVM ? warmNs : 3 * warmNs;
     }
 
-    /** Returns whether the open loops are to measure a young JVM, right after its first answer. */
+    /** Returns whether the open loops are to measure a young JVM, before any other load. */
     public boolean startsCold() {
         return warmCapNs == 0;
     }

@@ -1,0 +1,38 @@
+package io.balsa.benchmarks.rig.scenarios;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.nio.file.Path;
+import java.util.List;
+
+import io.balsa.benchmarks.rig.peers.Ports;
+import io.balsa.benchmarks.rig.plan.Plan;
+import io.balsa.benchmarks.rig.reports.Cell;
+import io.balsa.harness.Jvm;
+import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the order of a measuring process's loads, and none of their figures. */
+final class MeasureTest {
+    @Test
+    void aWarmUpWithoutAMinimumIsNoColdStart() {
+        assertFalse(Plan.parse(List.of("--warmup", "0")).startsCold());
+    }
+
+    @Test
+    @Tag("system")
+    void withACapOfZeroTheOpenLoopRunsOnceBeforeTheClosedOne(@TempDir Path disk, @TempDir Path memory)
+        throws Exception {
+        final String options = "--systems stream --durability memory --size 64 --outstanding 1 --rounds 1 "
+            + "--seconds 0.1 --warmup 0 --warmup-cap 0 --rates 100 --rate-seconds 0.1 --kills 0";
+
+        final List<String> lines = Jvm.withFlags(Measure.class, "-D" + Ports.PROPERTY + '=' + FreePorts.neighbours(30))
+            .with(disk, memory).with(List.of(options.split(" ", -1))).errorsApart().run().expect(0).lines();
+
+        assertEquals(List.of("start", "rate", "write"), lines.stream().filter(line -> line.startsWith(Cell.PREFIX))
+            .map(line -> Cell.parse(line).values().get("kind")).toList());
+    }
+}
