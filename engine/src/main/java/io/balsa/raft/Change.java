@@ -200,7 +200,7 @@ public sealed interface Change {
             .map(member -> member.with(member.votes(), false, false)).toList());
     }
 
-    private static Membership changed(Membership now, UnaryOperator<Member> how) {
-        return now.withMembers(now.members().stream().map(how).toList());
+    private static Membership changed(Membership now, UnaryOperator<Member> mapper) {
+        return now.withMembers(now.members().stream().map(mapper).toList());
     }
 }

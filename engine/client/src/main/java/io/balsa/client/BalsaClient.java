@@ -59,7 +59,7 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /** Returns {@code name}, or throws in the name of {@code method} if its UTF-8 is too long for a request. */
-    private static String checked(String method, String name) {
+    private static String checkName(String method, String name) {
         if (name.getBytes(UTF_8).length > PortRequest.MAX_NAME) {
             throw new IllegalArgumentException(method + ": at most " + PortRequest.MAX_NAME + " bytes");
         }
@@ -92,7 +92,7 @@ public final class BalsaClient implements AutoCloseable {
 
         /** Sets the name of the group, as its members have it; {@code "balsa"} by default. */
         public Builder cluster(String name) {
-            group = checked("cluster", name);
+            group = checkName("cluster", name);
             return this;
         }
 
@@ -150,7 +150,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws ClientException when they are all closed
      */
     public BalsaClient group(String name) {
-        return groups.computeIfAbsent(name, any -> new BalsaClient(link, false, groups, checked("group", name)));
+        return groups.computeIfAbsent(name, any -> new BalsaClient(link, false, groups, checkName("group", name)));
     }
 
     /**
@@ -265,7 +265,7 @@ public final class BalsaClient implements AutoCloseable {
 
     /** Runs a query, and returns its answer with the applied index, after which a {@link #feed} can continue. */
     public <Q, A> LookOutcome.Seen<@Nullable A> look(Query<Q, A> query, Q question, Reading reading, Duration timeout) {
-        return decode(query, ClientRunner.await(ask(query, question, reading, timeout)));
+        return decode(query, ClientRunner.await(startQuery(query, question, reading, timeout)));
     }
 
     /**
@@ -274,15 +274,16 @@ public final class BalsaClient implements AutoCloseable {
      */
     public <Q, A> CompletableFuture<@Nullable A> queryAsync(Query<Q, A> query, Q question, Reading reading,
                                                             Duration timeout) {
-        final CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen = ask(query, question, reading, timeout);
+        final CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen =
+            startQuery(query, question, reading, timeout);
         // Unlike thenApplyAsync, this passes a failure on by the pool as well.
         return ClientRunner.<@Nullable A>cancelling(seen,
             seen.<@Nullable A>handleAsync((value, thrown) -> decode(query, seen.join()).value(), runner.futures()));
     }
 
     /** Encodes {@code question} on the calling thread, starts the query, and returns a future of the encoded answer. */
-    private <Q> CompletableFuture<LookOutcome.Seen<byte @Nullable []>> ask(Query<Q, ?> query, Q question,
-                                                                           Reading reading, Duration timeout) {
+    private <Q> CompletableFuture<LookOutcome.Seen<byte @Nullable []>> startQuery(Query<Q, ?> query, Q question,
+                                                                                  Reading reading, Duration timeout) {
         Objects.requireNonNull(reading, "reading");
         final byte[] bytes = query.questions().encode(Objects.requireNonNull(question, "question")).clone();
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);

@@ -178,7 +178,7 @@ public final class ClientPort implements AutoCloseable {
          * @throws TransportException when the address is in use, or the buffers find no room
          */
         public ClientPort start() {
-            final List<Served> groups = groups();
+            final List<Served> groups = buildGroups();
             final Dispatcher dispatcher = new Dispatcher(groups.stream().map(Served::group).toList());
             final ClientPort port = new ClientPort(RequestLink.openForClients(address.host(), address.port(),
                 bufferDirectory, maxBufferBytes, keys, dispatcher), dispatcher);
@@ -187,10 +187,10 @@ public final class ClientPort implements AutoCloseable {
         }
 
         /** Builds a new group with all its handlers for each node. Throws if two groups have the same name. */
-        private List<Served> groups() {
+        private List<Served> buildGroups() {
             final List<Served> groups = new ArrayList<>();
             nodes.forEach((node, offers) -> {
-                final ServedGroup group = group(node, offers);
+                final ServedGroup group = buildGroup(node, offers);
                 groups.add(new Served(node, group, AdminHandler.serve(group, AdministeredMember.of(node))));
             });
             if (groups.stream().map(each -> each.group.name()).distinct().count() < groups.size()) {
@@ -204,8 +204,8 @@ public final class ClientPort implements AutoCloseable {
          * Builds a node's group with its handlers for queries, streams and the feed. It waits for the node's status.
          * The node counts as advertising this port if its advertised text ends with a colon and the port's number.
          */
-        private ServedGroup group(RaftNode<?> node, Offers offers) {
-            final String name = groupOf(node);
+        private ServedGroup buildGroup(RaftNode<?> node, Offers offers) {
+            final String name = groupNameOf(node);
             // Members that advertise something else, such as a web address, would send clients astray.
             final boolean advertisesPort = node.config().advertise().endsWith(":" + address.port());
             final ServedGroup group = new ServedGroup(name, node.status().clusterId(), node.config().electionTimeout(),
@@ -239,7 +239,7 @@ public final class ClientPort implements AutoCloseable {
             throw new IllegalArgumentException("port " + link.address() + " has the same keys and buffers for all"
                 + " groups; set them before it starts");
         }
-        more.groups().forEach(this::serve);
+        more.buildGroups().forEach(this::serve);
     }
 
     /** Serves {@code next} in place of an earlier node of its group. Only a hosted member is dropped when it ends. */
@@ -267,7 +267,7 @@ public final class ClientPort implements AutoCloseable {
         ended.admin.closeBackups();
     }
 
-    private static String groupOf(RaftNode<?> node) {
+    private static String groupNameOf(RaftNode<?> node) {
         return node.name().substring(0, node.name().lastIndexOf('-'));
     }
 
@@ -276,7 +276,7 @@ public final class ClientPort implements AutoCloseable {
      * are 0 unless the port serves it. Any thread; it does not wait.
      */
     public PortMetrics metrics(RaftNode<?> node) {
-        return dispatcher.metrics(groupOf(node), link.peerCount(), link.queuedBytes());
+        return dispatcher.metrics(groupNameOf(node), link.peerCount(), link.queuedBytes());
     }
 
     /** Returns why the port has stopped by itself, in one line; empty while it serves, and after {@link #close}. */

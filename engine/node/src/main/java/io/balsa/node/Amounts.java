@@ -30,7 +30,7 @@ public final class Amounts {
      * @throws IllegalArgumentException when it is no size, or more than a pebibyte; the message says what to write
      */
     public static long bytes(String text) {
-        return amount(text, BYTES, PEBIBYTE, "is not a size; write it like 4096, 512KiB, 64m or 1g",
+        return parse(text, BYTES, PEBIBYTE, "is not a size; write it like 4096, 512KiB, 64m or 1g",
             "is more than a pebibyte; write a smaller size");
     }
 
@@ -49,30 +49,30 @@ public final class Amounts {
      * @throws IllegalArgumentException also when it is longer than {@code longest}
      */
     public static Duration time(String text, Duration longest) {
-        return Duration.ofMillis(amount(text, MILLIS, longest.toMillis(),
+        return Duration.ofMillis(parse(text, MILLIS, longest.toMillis(),
             "is not a time; write it like 300ms, 5s, 2m or 1h",
-            "is longer than " + written(longest) + "; write a shorter time"));
+            "is longer than " + format(longest) + "; write a shorter time"));
     }
 
     /**
      * Returns the number in {@code text} times its unit's factor in {@code units}. Throws with the message
-     * {@code unreadable} if the text is malformed, or {@code tooMuch} if the product exceeds {@code most}.
+     * {@code unreadable} if the text is malformed, or {@code tooMuch} if the product exceeds {@code max}.
      */
-    private static long amount(String text, Map<String, Long> units, long most, String unreadable, String tooMuch) {
+    private static long parse(String text, Map<String, Long> units, long max, String unreadable, String tooMuch) {
         final Matcher amount = AMOUNT.matcher(text.toLowerCase(Locale.ROOT));
         final Long unit = amount.matches() ? units.get(amount.group(2)) : null;
         if (unit == null) {
             throw new IllegalArgumentException("'" + text + "' " + unreadable);
         }
         final long number = Long.parseLong(amount.group(1));
-        if (number > most / unit) {
+        if (number > max / unit) {
             throw new IllegalArgumentException("'" + text + "' " + tooMuch);
         }
         return number * unit;
     }
 
     /** Formats {@code time} in the largest unit that divides it evenly. */
-    private static String written(Duration time) {
+    private static String format(Duration time) {
         final Map.Entry<String, Long> unit = MILLIS.entrySet().stream()
             .filter(larger -> time.toMillis() % larger.getValue() == 0).max(Map.Entry.comparingByValue()).orElseThrow();
         return time.toMillis() / unit.getValue() + unit.getKey();

@@ -133,7 +133,8 @@ public final class BalsaHost implements AutoCloseable {
             try {
                 return Threads.uninterrupted(() -> {
                     final AeronTransport transport = AeronTransport.open(config, "host-" + id);
-                    final RaftHost host = RaftHost.open(id, config.peers().keySet(), transport, BalsaHost::checked);
+                    final RaftHost host =
+                        RaftHost.open(id, config.peers().keySet(), transport, BalsaHost::canonicalAddress);
                     return new BalsaHost(this, new Hosting(host, transport, new Generations(host, id, dir)));
                 });
             } finally {
@@ -143,7 +144,7 @@ public final class BalsaHost implements AutoCloseable {
     }
 
     /** Returns {@code address} in canonical form. Throws if it is malformed, or leaves no next port for snapshots. */
-    private static String checked(String address) {
+    private static String canonicalAddress(String address) {
         final Endpoint endpoint = Endpoint.parse(address);
         if (endpoint.port() == Character.MAX_VALUE) {
             throw new IllegalArgumentException(address + " leaves no next port for snapshots, choose a lower one");
@@ -226,7 +227,7 @@ public final class BalsaHost implements AutoCloseable {
      *     host
      */
     public BalsaNode group(String name, Set<Integer> members) {
-        requireName(name);
+        requireValidName(name);
         final Map<Integer, String> addresses = hosts.known();
         final Runnable checkMembers = hosts.checkOf(name, members, addresses.keySet());
         if (!Files.isDirectory(dir.resolve(name))) {
@@ -238,7 +239,7 @@ public final class BalsaHost implements AutoCloseable {
     }
 
     /** Throws unless {@code name} is valid for a group's directory. The group need not exist. */
-    private static void requireName(String name) {
+    private static void requireValidName(String name) {
         if (!NAME.matcher(Objects.requireNonNull(name, "name")).matches()) {
             throw new IllegalArgumentException("group: '" + name.replaceAll("\\p{Cntrl}", "?") + "' cannot name a"
                 + " directory; use 1 to 64 letters and digits of ASCII, and . _ - after the first");
@@ -260,7 +261,7 @@ public final class BalsaHost implements AutoCloseable {
      *     that says what to do before the call is repeated
      */
     public void delete(String name, long generation) {
-        requireName(name);
+        requireValidName(name);
         hosting.generations().delete(GroupId.of(name, generation));
     }
 

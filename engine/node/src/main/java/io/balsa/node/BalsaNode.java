@@ -344,12 +344,12 @@ public final class BalsaNode {
                 warn("directory " + dir + " was first started without bootstrap: node " + id + " still does not vote;"
                     + " if the group has never had a leader, delete all its directories and start it again");
             }
-            return started(node.start(machine));
+            return runAfterStart(node.start(machine));
         }
     }
 
     /** Runs the {@code afterStart} action and returns {@code node}. Closes the node if the action throws. */
-    private <R> RaftNode<R> started(RaftNode<R> node) {
+    private <R> RaftNode<R> runAfterStart(RaftNode<R> node) {
         try {
             afterStart.accept(node);
             return node;

@@ -63,7 +63,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
 
     /** Returns the running member {@code id}, or throws {@link IllegalStateException} if it is stopped. */
     public M member(int id) {
-        final M member = members.get(known(id));
+        final M member = members.get(requireKnown(id));
         if (member == null) {
             throw new IllegalStateException("member " + id + " is stopped; restart it first");
         }
@@ -87,7 +87,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
 
     /** Closes a member, if it runs, and keeps its directory. */
     public void stop(int id) {
-        final RaftNode<?> node = nodes.remove(known(id));
+        final RaftNode<?> node = nodes.remove(requireKnown(id));
         final M member = members.remove(id);
         try (node) {
             if (member != null) {
@@ -116,7 +116,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
     }
 
     /** Returns {@code id}, or throws {@code IllegalArgumentException} if the group was started without it. */
-    private int known(int id) {
+    private int requireKnown(int id) {
         if (!addresses.containsKey(id)) {
             throw new IllegalArgumentException("id: one of " + addresses.keySet() + ", not " + id);
         }

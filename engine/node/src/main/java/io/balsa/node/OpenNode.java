@@ -40,7 +40,7 @@ public final class OpenNode implements AutoCloseable {
     private static final System.Logger LOGGER = GuardedLogger.of(OpenNode.class);
 
     private final Path dir;
-    private final SortedMap<Integer, Endpoint> places;
+    private final SortedMap<Integer, Endpoint> addresses;
     private final MmapStorage storage;
     private final AeronTransport transport;
     private final Preparation preparation;
@@ -49,17 +49,17 @@ public final class OpenNode implements AutoCloseable {
     private final Optional<RaftHost> host;
     private final boolean followsSnapshotLength;
     private RaftConfig config;
-    private boolean done;
+    private boolean startedOrClosed;
 
     OpenNode(Path dir, RaftConfig config, MmapStorage storage, AeronTransport transport, Preparation preparation,
-             SortedMap<Integer, Endpoint> places, ThreadOptions loopThread, Optional<RaftHost> host,
+             SortedMap<Integer, Endpoint> addresses, ThreadOptions loopThread, Optional<RaftHost> host,
              boolean followsSnapshotLength) {
         this.dir = dir;
         this.config = config;
         this.storage = storage;
         this.transport = transport;
         this.preparation = preparation;
-        this.places = places;
+        this.addresses = addresses;
         this.loopThread = loopThread;
         this.host = host;
         this.followsSnapshotLength = followsSnapshotLength;
@@ -82,7 +82,7 @@ public final class OpenNode implements AutoCloseable {
     /** Returns the addresses of all members for this start: the configured ones, and otherwise the stored ones. */
     public SortedMap<Integer, String> members() {
         final SortedMap<Integer, String> members = new TreeMap<>();
-        places.forEach((id, place) -> members.put(id, place.toString()));
+        addresses.forEach((id, address) -> members.put(id, address.toString()));
         return members;
     }
 
@@ -98,10 +98,10 @@ public final class OpenNode implements AutoCloseable {
      * @throws IllegalStateException when it was started or closed before
      */
     public <R> RaftNode<R> start(StateMachine<R> machine) {
-        if (done) {
+        if (startedOrClosed) {
             throw new IllegalStateException("node " + config.nodeId() + " was started or closed before; open it again");
         }
-        done = true;
+        startedOrClosed = true;
         final String name = storage.groupName() + "-" + config.nodeId();
         final RaftNode<R> node;
         try {
@@ -130,8 +130,8 @@ public final class OpenNode implements AutoCloseable {
     /** Closes the storage and the transport, unless {@code start} was called. The transport of a host stays open. */
     @Override
     public void close() {
-        if (!done) {
-            done = true;
+        if (!startedOrClosed) {
+            startedOrClosed = true;
             Threads.uninterrupted(() -> {
                 try {
                     if (host.isEmpty()) {

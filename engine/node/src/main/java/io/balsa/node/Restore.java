@@ -46,7 +46,7 @@ public final class Restore {
     /**
      * One input of the new cluster id: a hash of the members' ids and addresses, unless {@code derivedFrom} sets it.
      */
-    private long namedId;
+    private long clusterIdSeed;
     private OptionalLong founding = OptionalLong.empty();
     private Durability durability = Durability.FORCED;
     private ObjLongConsumer<Integer> progress = (member, bytes) -> {};
@@ -67,7 +67,7 @@ public final class Restore {
     private Restore(Path file, SortedMap<Integer, String> members) {
         this.file = Objects.requireNonNull(file, "file");
         this.members = members;
-        namedId = BalsaNode.idOf(members.entrySet().stream()
+        clusterIdSeed = BalsaNode.idOf(members.entrySet().stream()
             .map(member -> member.getKey() + "=" + BalsaNode.endpoint(member.getKey(), member.getValue()))
             .collect(Collectors.joining(",")));
     }
@@ -107,7 +107,7 @@ public final class Restore {
      * @hidden
      */
     public Restore derivedFrom(long clusterId) {
-        namedId = clusterId;
+        clusterIdSeed = clusterId;
         return this;
     }
 
@@ -162,7 +162,7 @@ public final class Restore {
      * may restore the members of one group.
      */
     private Group groupOf(SnapshotCopy backup, long number) {
-        final long clusterId = BalsaNode.idOf(Long.toHexString(namedId) + " from "
+        final long clusterId = BalsaNode.idOf(Long.toHexString(clusterIdSeed) + " from "
             + Long.toHexString(backup.snapshot().contentHash()) + " by " + Long.toHexString(number));
         final long index = Math.addExact(backup.snapshot().index(), Foundings.indexShift(clusterId));
         return new Group(clusterId, index, backup.snapshot().term(), number);
