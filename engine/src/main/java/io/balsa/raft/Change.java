@@ -107,7 +107,8 @@ public sealed interface Change {
 
     /**
      * Returns the next membership on the way to this change. A change of voters only marks the future voters with
-     * {@code willVote}; the leader takes the later steps.
+     * {@code willVote}; the leader takes the later steps. {@code Cancel} drops every member that waits for a vote here,
+     * even a former learner, since {@code now} does not tell the two apart.
      *
      * @param now the current membership; a change under way is abandoned, except by {@code Move}, {@code Upgrade} and
      *     the removal of a member without a vote
@@ -146,6 +147,7 @@ public sealed interface Change {
         return !member.votes() && !member.voted() && !member.willVote();
     }
 
+    /** Throws {@code IllegalArgumentException} with the message {@code refusal} unless {@code holds} is true. */
     private static void require(boolean holds, String refusal) {
         if (!holds) {
             throw new IllegalArgumentException(refusal);
@@ -200,6 +202,7 @@ public sealed interface Change {
             .map(member -> member.with(member.votes(), false, false)).toList());
     }
 
+    /** Returns a copy of {@code now} with {@code mapper} applied to each member. */
     private static Membership changed(Membership now, UnaryOperator<Member> mapper) {
         return now.withMembers(now.members().stream().map(mapper).toList());
     }

@@ -50,7 +50,8 @@ public interface CommandStream<C, R extends @Nullable Object> extends AutoClosea
 
     /**
      * Returns the {@link #failure} as an exception. Where a port's refusal or the end of its client has ended a remote
-     * stream, that is a {@code ClientException}, which tells the kind.
+     * stream, that is a {@code ClientException}, which tells the kind. The default implementation wraps the line in a
+     * new {@code RaftException}.
      */
     default Optional<RaftException> failureCause() {
         return failure().map(RaftException::new);

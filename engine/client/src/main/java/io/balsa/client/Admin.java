@@ -68,14 +68,14 @@ public final class Admin {
         return calls.change(new WantedChange.OfMembers(Objects.requireNonNull(change, "change")), timeout);
     }
 
-    /** Gives the group a read lease. See {@link RaftNode#setLease}; it ends as {@link #change} does. */
+    /** Gives the group a read lease. See {@link RaftNode#setLease}; the outcomes are those of {@link #change}. */
     public ChangeOutcome setLease(Duration length, Duration timeout) {
         return calls.change(new WantedChange.OfLease(length), timeout);
     }
 
     /**
-     * Sets the priorities that say which members should lead. See {@link RaftNode#setPriorities}; it ends as
-     * {@link #change} does.
+     * Sets the priorities that say which members should lead. See {@link RaftNode#setPriorities}; the outcomes are
+     * those of {@link #change}.
      */
     public ChangeOutcome setPriorities(Map<Integer, Integer> priorities, Duration timeout) {
         return calls.change(new WantedChange.OfPriorities(priorities), timeout);
@@ -101,8 +101,8 @@ public final class Admin {
     }
 
     /**
-     * Opens a snapshot that holds all that the group acknowledged before this call. The module {@code node} verifies
-     * it and makes a file of it:
+     * Has any member write a snapshot, and opens it. The snapshot holds all that the group acknowledged before this
+     * call. The module {@code node} verifies it and makes a file of it:
      *
      * <pre>{@code BackupFile.save(() -> client.admin().backup(timeout), file)}</pre>
      *
@@ -116,8 +116,8 @@ public final class Admin {
     }
 
     /**
-     * Opens a snapshot at this member that holds all that the group acknowledged before this call. A follower spares
-     * the leader the work. The other rules are those of {@code backup(Duration)}.
+     * Opens a snapshot at the member {@code address} that holds all that the group acknowledged before this call. A
+     * follower spares the leader the work. The other rules are those of {@code backup(Duration)}.
      */
     public OpenSnapshot backup(String address, Duration timeout) {
         return calls.backup(Optional.of(Endpoint.parse(address)), timeout);

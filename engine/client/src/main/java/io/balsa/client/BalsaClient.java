@@ -46,11 +46,13 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class BalsaClient implements AutoCloseable {
     private final ClientLink link;
+    /** Whether {@code Builder.open} returned this client, so that closing it closes all clients of the link. */
     private final boolean ownsLink;
     /** The open clients that {@link #group} has made on this link. */
     private final Map<String, BalsaClient> groups;
     private final ClientRunner runner;
 
+    /** Starts a client of {@code group} on {@code link}. Throws {@code ClientException} if the link is closed. */
     private BalsaClient(ClientLink link, boolean ownsLink, Map<String, BalsaClient> groups, String group) {
         this.link = link;
         this.ownsLink = ownsLink;
@@ -115,7 +117,7 @@ public final class BalsaClient implements AutoCloseable {
         }
 
         /**
-         * Opens the client's socket. The first call contacts the members.
+         * Opens the client's socket. The members are first contacted when the client makes a request.
          *
          * @throws TransportException when this host has no room for the buffers
          */
@@ -145,7 +147,8 @@ public final class BalsaClient implements AutoCloseable {
     /**
      * Returns a client of the group {@code name} at the same ports, which shares this client's key, socket, buffers and
      * threads. Calls with one name return the same client until that is closed. Closing it leaves the other groups'
-     * clients open; closing the client that {@link Builder#open} returned closes them all.
+     * clients open; closing the client that {@link Builder#open} returned closes them all. That original client is
+     * never the result, even for the name of its own group.
      *
      * @throws ClientException when they are all closed
      */
@@ -211,8 +214,10 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
-     * Applies a command exactly once under the caller's id, without waiting. Commands that are under way together may
-     * be applied in any order. The future completes on a pooled thread, exceptionally where {@link #submit} throws.
+     * Applies a command exactly once under the caller's id, without waiting for the outcome. Commands that are under
+     * way together may be applied in any order. The future completes on a pooled thread, exceptionally where
+     * {@link #submit} throws. The command is encoded on the calling thread, and a failure to encode it is thrown at
+     * once. The call blocks while the client's queue of calls is full.
      */
     public <C, R extends @Nullable Object> CompletableFuture<SubmitOutcome<R>> submitAsync(CommandId id, C command,
                                                                                            MachineCodecs<C, R> codecs,
@@ -221,6 +226,7 @@ public final class BalsaClient implements AutoCloseable {
         return ClientRunner.cancelling(outcome, outcome.whenCompleteAsync((value, thrown) -> {}, runner.futures()));
     }
 
+    /** Starts a request that opens, uses or closes a session, and returns the future of its outcome. */
     private interface SessionCall<R extends @Nullable Object>
         extends Function<ClientAgent, CompletableFuture<SubmitOutcome<R>>> {}
 
@@ -270,7 +276,8 @@ public final class BalsaClient implements AutoCloseable {
 
     /**
      * Returns a future of the answer to a query. It completes on a pooled thread, exceptionally where {@link #query}
-     * throws.
+     * throws. The question is encoded on the calling thread, and a failure to encode it is thrown at once. The call
+     * blocks while the client's queue of calls is full. Cancelling the future abandons the query.
      */
     public <Q, A> CompletableFuture<@Nullable A> queryAsync(Query<Q, A> query, Q question, Reading reading,
                                                             Duration timeout) {
@@ -304,6 +311,7 @@ public final class BalsaClient implements AutoCloseable {
      *
      * @param maxBytes how much of the log one batch covers, up to 1 MiB; a longer command comes alone
      * @throws ClientException when the ports refuse, or none has answered two seconds after {@code timeout}
+     * @throws IllegalArgumentException when {@code maxBytes} is below 1
      */
     public Feed<byte[]> feed(Feed.Position position, int maxBytes, Duration timeout) {
         Objects.requireNonNull(position, "position");

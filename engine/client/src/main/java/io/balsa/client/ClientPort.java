@@ -74,6 +74,7 @@ public final class ClientPort implements AutoCloseable {
         /** Collects the queries and the command handler to register for one node. */
         private static final class Offers {
             final List<Consumer<QueryHandler>> queries = new ArrayList<>();
+            /** Registers the command handler of the group. The default handler refuses commands. */
             Consumer<ServedGroup> streams = CommandHandler::decline;
         }
 
@@ -83,7 +84,7 @@ public final class ClientPort implements AutoCloseable {
 
         /**
          * Admits only the holders of these keys, each with its rights, and encrypts their datagrams. A port without
-         * keys listens on loopback only, and gives every process of this host all rights.
+         * keys refuses to start on any address but loopback, and gives every process of this host all rights.
          */
         public Builder keys(ClientKeys admitted) {
             keys = Optional.of(admitted);
@@ -111,7 +112,10 @@ public final class ClientPort implements AutoCloseable {
             return this;
         }
 
-        /** Serves a node's group, without streams: its feed, its administration and its queries. */
+        /**
+         * Serves a node's group, without streams: its feed, its administration and its queries. Streams that another
+         * call of {@code serve} has enabled for the node stay enabled.
+         */
         public Builder serve(RaftNode<?> node) {
             offersOf(node);
             return this;
@@ -143,7 +147,7 @@ public final class ClientPort implements AutoCloseable {
         /**
          * Serves a node's group, and registers {@code function} as the handler of {@code query}. The function runs
          * between two commands, as in {@link RaftNode#read}, and must change nothing. What it throws reaches the client
-         * as one line.
+         * as one line. Two queries of one name at one node make {@code start} or {@code add} throw.
          */
         public <Q, A> Builder answer(RaftNode<?> node, Query<Q, A> query,
                                      Function<? super Q, ? extends @Nullable A> function) {
@@ -242,7 +246,12 @@ public final class ClientPort implements AutoCloseable {
         more.buildGroups().forEach(this::serve);
     }
 
-    /** Serves {@code next} in place of an earlier node of its group. Only a hosted member is dropped when it ends. */
+    /**
+     * Serves {@code next} in place of any earlier node of its group, and closes that node's open backups. A member of a
+     * host is dropped when it ends; a standalone member stays, so that clients can ask for its last status.
+     *
+     * @throws IllegalStateException when the port is closed
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the action only tidies up
     private void serve(Served next) {
         synchronized (served) {
@@ -258,7 +267,7 @@ public final class ClientPort implements AutoCloseable {
         }
     }
 
-    /** Stops serving a member that has ended, and closes its open backups. */
+    /** Stops serving a member that has ended, and closes its open backups. A node that has replaced it stays served. */
     private void drop(Served ended) {
         synchronized (served) {
             served.remove(ended.group.name(), ended);
@@ -267,6 +276,7 @@ public final class ClientPort implements AutoCloseable {
         ended.admin.closeBackups();
     }
 
+    /** Returns the node's name without its id: {@code orders} for {@code orders-0}. */
     private static String groupNameOf(RaftNode<?> node) {
         return node.name().substring(0, node.name().lastIndexOf('-'));
     }
@@ -279,12 +289,18 @@ public final class ClientPort implements AutoCloseable {
         return dispatcher.metrics(groupNameOf(node), link.peerCount(), link.queuedBytes());
     }
 
-    /** Returns why the port has stopped by itself, in one line; empty while it serves, and after {@link #close}. */
+    /**
+     * Returns the error that has stopped the port, in one line, or empty if none has. {@link #close} neither sets nor
+     * clears it.
+     */
     public Optional<String> failure() {
         return link.failure();
     }
 
-    /** Redirects the clients to other members, which takes up to 200 ms, and stops serving. The call is idempotent. */
+    /**
+     * Redirects the clients to other members, which takes up to 200 ms, and stops serving. It closes the open backups,
+     * and leaves the nodes running. The call is idempotent.
+     */
     @Override
     public void close() {
         link.close();

@@ -12,8 +12,8 @@ import org.jspecify.annotations.NullMarked;
  * Names a function of the state that clients may call. The port and its clients use equal descriptions, usually one
  * shared constant.
  *
- * @param name    tells it from the group's other queries; at most 1,024 bytes of UTF-8
- * @param answers is never given null: a null answer reaches the client as null
+ * @param name    distinguishes this query from the group's other queries; at most 1,024 bytes of UTF-8
+ * @param answers encodes the answers, and is never given null: a null answer reaches the client as null
  * @param <Q>     the questions
  * @param <A>     the answers
  */

@@ -114,7 +114,8 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
     }
 
     /**
-     * Waits for a snapshot and returns its last index. Throws {@code RaftException} on a failure, timeout or interrupt.
+     * Has {@code node} take a snapshot, waits for it, and returns its last index. Throws {@code RaftException} on a
+     * failure, timeout or interrupt.
      */
     private static long takeSnapshot(RaftNode<?> node, Duration timeout) {
         try {
@@ -130,7 +131,13 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
         }
     }
 
-    /** Copies the newest snapshot of a directory, which must reach {@code index}, and reads the copy back. */
+    /**
+     * Copies the newest complete snapshot in {@code dir} to {@code unfinished}, and returns the copy. It verifies the
+     * original before, and the copy afterwards.
+     *
+     * @throws LogCorruptException when that snapshot is damaged or unreadable; no older one is tried
+     * @throws RaftException when no complete snapshot covers the entry {@code index}
+     */
     static SnapshotCopy copyNewest(Path dir, long index, Path unfinished) throws IOException {
         final SnapshotCopy original = SnapshotCopy.of(SnapshotList.list(dir).reversed().stream()
             .filter(item -> item instanceof SnapshotList.Whole whole && whole.index() >= index).findFirst()
@@ -166,11 +173,13 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
     }
 
     /**
-     * Makes a backup whose bytes come from elsewhere, such as over a network. The source writes beside {@code file},
-     * which appears durably when the source has returned, and never replaces another.
+     * Creates the backup {@code file} atomically from what {@code source} writes. The source fills an empty temporary
+     * file beside it, which only its owner may read. That file then durably gets the final name, and never replaces
+     * another. After a failure the temporary file is deleted. Verifying the state is the source's task.
      *
      * @return what the source returned
-     * @throws RaftException when the file exists or cannot be written; before the source is called, if that shows
+     * @throws RaftException when the file exists or cannot be written. An existing file and a missing folder are
+     *     detected before the source is called
      * @hidden
      */
     public static <T> T create(Path file, Source<T> source) {

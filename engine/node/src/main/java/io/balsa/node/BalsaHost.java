@@ -111,7 +111,8 @@ public final class BalsaHost implements AutoCloseable {
         }
 
         /**
-         * Binds the ports and starts the threads of a host without groups. The other hosts need not be running.
+         * Binds the ports and starts the threads of a host without groups. The other hosts need not be running. It also
+         * finishes the deletions of groups that a crash has interrupted.
          *
          * @throws IllegalArgumentException when the configuration cannot work
          * @throws RaftException when the host cannot start: one line that says what to do
@@ -256,7 +257,8 @@ public final class BalsaHost implements AutoCloseable {
      *
      * @param generation as given to {@link BalsaNode#generation}; 0 for the first use of a name
      * @throws IllegalArgumentException when {@code name} is invalid, or the generation is negative
-     * @throws IllegalStateException when the host is closed, or the group's own state machine or completion calls
+     * @throws IllegalStateException when the host is closed, or the caller is the group's own state machine or one of
+     *     its completions
      * @throws RaftException when the member does not end, another thread is starting it, or the disk fails: one line
      *     that says what to do before the call is repeated
      */

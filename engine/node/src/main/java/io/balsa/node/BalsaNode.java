@@ -60,7 +60,9 @@ public final class BalsaNode {
     private final int id;
     private final SortedMap<Integer, Endpoint> members = new TreeMap<>();
     private final Path dir;
+    /** The entries whose commands are skipped. */
     private final Set<EntryId> passedOver = new HashSet<>();
+    /** Holds the cluster id derived from the name and the one given as a number; a start chooses between them. */
     private ClusterIds clusterIds = ClusterIds.NONE;
     private String groupName = Storage.DEFAULT_GROUP_NAME;
     private long generation;
@@ -334,7 +336,10 @@ public final class BalsaNode {
         return WarmUp.during(() -> openAndStart(machine), machine);
     }
 
-    /** Opens and starts the member, and warns if its directory leaves it without a vote. */
+    /**
+     * Opens and starts the member, and runs the {@code afterStart} action. It warns if it has formatted an empty
+     * directory for a non-voting follower, or if {@code bootstrap} is set for the directory of such a follower.
+     */
     private <R> RaftNode<R> openAndStart(StateMachine<R> machine) {
         try (OpenNode node = open(machine.onDisk())) {
             if (node.preparation() == OpenNode.Preparation.FORMATTED && !bootstrap && !joining) {
@@ -410,7 +415,11 @@ public final class BalsaNode {
         }
     }
 
-    /** Validates the configuration, chooses the cluster id, and then calls {@link #openParts}. */
+    /**
+     * Validates the configuration, chooses the cluster id, and then calls {@link #openParts}. For a hosted member, that
+     * last step waits for other threads that open or delete the same group, and throws if the host refuses this
+     * generation.
+     */
     private OpenNode openAll(Optional<OnDisk> state) {
         final SortedSet<Integer> ids = new TreeSet<>(members.keySet());
         if (!members.containsKey(id) && !MmapStorage.isEmpty(dir)) {
@@ -446,9 +455,12 @@ public final class BalsaNode {
     /**
      * Formats or rebuilds the directory if necessary, and opens the storage and the transport. A rebuild also deletes
      * the state on disk if its checkpoint mark has another storage id or a later term than the storage. A hosted member
-     * uses its host's transport.
+     * uses its host's transport. While neither storage nor mark holds a membership, a member that is not joining
+     * records the founders' ids in its directory, or checks them against the recorded ones. A failure closes the
+     * storage.
      *
-     * @param recovers whether {@link RaftConfig#unsafeRecovery()} is set
+     * @param clusterId the id that the directory must have; empty accepts any
+     * @param recovers whether {@link RaftConfig#unsafeRecovery()} is set; {@code FORCED} durability refuses that
      */
     private OpenNode openParts(Optional<OnDisk> state, OptionalLong clusterId, boolean recovers) {
         final NodeDirectory directory = NodeDirectory.look(dir, id, clusterId, durability);
@@ -509,6 +521,7 @@ public final class BalsaNode {
         return given;
     }
 
+    /** Deletes the state machine's state on disk. Throws {@code StorageException} if that fails. */
     private static void clear(OnDisk state) {
         try {
             state.clear();
@@ -519,7 +532,10 @@ public final class BalsaNode {
         }
     }
 
-    /** Returns whether a newly formatted directory belongs to a voter, a joining server or a non-voting follower. */
+    /**
+     * Returns the standing of a newly formatted directory: {@code VOTER} with {@code bootstrap}, {@code JOINING} with
+     * {@code joining}, and otherwise the non-voting {@code FOLLOWER}.
+     */
     private Storage.Standing standingOfNew() {
         return bootstrap ? Storage.Standing.VOTER : joining ? Storage.Standing.JOINING : Storage.Standing.FOLLOWER;
     }
@@ -536,7 +552,12 @@ public final class BalsaNode {
         return builder;
     }
 
-    /** Builds the configuration with the entries to skip, and checks that it fits this member and its log. */
+    /**
+     * Adds {@code passedOver} to the entries that {@code builder} skips, and builds the configuration.
+     *
+     * @throws IllegalArgumentException when the configuration is invalid, has another node id or other members than
+     *     {@code ids}, or allows longer commands than the log takes
+     */
     private RaftConfig raftConfig(RaftConfig.Builder builder, Set<Integer> ids) {
         final Set<EntryId> named = new HashSet<>(builder.build().passedOver());
         named.addAll(passedOver);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * @param level        the group's {@linkplain io.balsa.raft.spi.Levels level}
  * @param membersIndex the entry that set the members; 0 for the founders
  * @param changing     whether a change of members is under way
- * @param uncommitted  whether the next leader may still lack that entry; older versions do not say
+ * @param uncommitted  whether {@code membersIndex} is above the node's commit index; older versions omit it
  */
 @NullMarked
 public record GroupMembers(int leader, long term, String clusterId, Durability durability, int level,
@@ -85,8 +85,8 @@ public record GroupMembers(int leader, long term, String clusterId, Durability d
     }
 
     /**
-     * Returns enough of a store id to tell directories apart. The whole id marks the records of the log, so a client
-     * that knew it could store a value that recovery takes for a record.
+     * Returns the first six hexadecimal digits of a store id, or an empty string for {@code ANY_STORE}. The whole id
+     * marks the records of the log, so a client that knew it could store a value that recovery takes for a record.
      */
     private static String shortened(long storeId) {
         return storeId == Membership.ANY_STORE ? "" : HexFormat.of().toHexDigits(storeId).substring(0, 6);

@@ -24,7 +24,9 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
     private final Map<Integer, String> addresses;
     private final Path dir;
     private final Starter<M> starter;
+    /** Holds what the starter returned for each running member. */
     private final Map<Integer, M> members = new TreeMap<>();
+    /** Holds the Raft node of each running member. */
     private final Map<Integer, RaftNode<?>> nodes = new TreeMap<>();
 
     /** Starts one member with a new, empty state machine. */
@@ -34,6 +36,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
         M start(BalsaNode member) throws IOException;
     }
 
+    /** Chooses free loopback ports for {@code size} members, and starts none of them. */
     private LocalGroup(int size, Path dir, Starter<M> starter) {
         addresses = LoopbackPorts.addresses(size);
         this.dir = dir;
@@ -85,7 +88,12 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
         return member(leaderId());
     }
 
-    /** Closes a member, if it runs, and keeps its directory. */
+    /**
+     * Closes a member, if it runs, and keeps its directory. It closes what the starter returned, and then the Raft
+     * node.
+     *
+     * @throws RaftException when closing fails; the member counts as stopped all the same
+     */
     public void stop(int id) {
         final RaftNode<?> node = nodes.remove(requireKnown(id));
         final M member = members.remove(id);
@@ -101,7 +109,12 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
         }
     }
 
-    /** Starts a member on its directory, after closing it if it runs. It waits for no leader. */
+    /**
+     * Starts a member on its directory, after closing it if it runs. It waits for no leader. The starter gets a builder
+     * with {@code bootstrap(true)}, so an empty directory becomes a founding voter's.
+     *
+     * @throws IllegalArgumentException when {@code id} is unknown, or the starter did not start that builder
+     */
     public void restart(int id) {
         stop(id);
         try {
@@ -123,7 +136,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
         return id;
     }
 
-    /** Closes all members. */
+    /** Closes all members, even if some fail to close, and keeps their directories. The last failure is thrown. */
     @Override
     public void close() {
         nodes.values().forEach(RaftNode::expectClose);

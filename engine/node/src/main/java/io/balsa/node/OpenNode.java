@@ -47,6 +47,7 @@ public final class OpenNode implements AutoCloseable {
     private final ThreadOptions loopThread;
     /** The host that owns {@code transport}, or empty for a standalone member. */
     private final Optional<RaftHost> host;
+    /** Whether a hosted member's log between two snapshots is at least as long as the earlier snapshot. */
     private final boolean followsSnapshotLength;
     private RaftConfig config;
     private boolean startedOrClosed;
@@ -86,13 +87,14 @@ public final class OpenNode implements AutoCloseable {
         return members;
     }
 
-    /** Sets {@link RaftConfig#advertise}, where that depends on what the directory says. */
+    /** Sets {@link RaftConfig#advertise} before {@code start}, for a caller that derives it from the open storage. */
     public void advertise(String text) {
         config = config.toBuilder().advertise(text).build();
     }
 
     /**
-     * Starts the member, which closes the open parts when it stops or fails to start.
+     * Starts the member, which closes the open parts when it stops or fails to start. It warns if the directory is on a
+     * file system in memory.
      *
      * @throws RaftException when the state machine or what is in the directory does not let it start
      * @throws IllegalStateException when it was started or closed before

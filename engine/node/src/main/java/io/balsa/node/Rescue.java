@@ -41,6 +41,7 @@ public final class Rescue {
 
     private final Path survivor;
     private final Set<EntryId> passedOver = new HashSet<>();
+    /** Whether the caller has confirmed that all old members are stopped. */
     private boolean confirmed;
 
     private Rescue(Path survivor) {
@@ -72,11 +73,12 @@ public final class Rescue {
 
     /**
      * Applies the survivor's snapshot and whole log to a state machine, and saves the result. It works on a copy of the
-     * directory beside {@code file}, and uses no network.
+     * directory beside {@code file}, and uses no network. It deletes that copy afterwards. On success it logs a warning
+     * that acknowledged commands may be missing.
      *
      * @param file must not exist, and lies outside the survivor's directory
      * @param machine a new instance of the members' state machine; it must implement {@link StateMachine#freeze}. One
-     *     that is {@link io.balsa.raft.spi.OnDisk} gets a copy of the survivor's state, and changes it
+     *     that is {@link io.balsa.raft.spi.OnDisk} must be opened on a copy of the survivor's state, which it changes
      * @throws IllegalStateException without {@link #oldMembersAreStopped}
      * @throws LogCorruptException when the directory is damaged
      * @throws RaftException when the survivor runs or holds nothing, the state machine throws, or the disk fails
@@ -109,7 +111,14 @@ public final class Rescue {
         return saved;
     }
 
-    /** Runs the member without peers, on a clock that stands still, and returns the index of its snapshot. */
+    /**
+     * Marks the whole log in the directory {@code copy} as committed, applies it to {@code machine}, and writes a
+     * snapshot there. Returns the index of that snapshot. The member runs on the calling thread, without peers and on a
+     * clock that stands still.
+     *
+     * @throws RaftException when the directory holds no entries, was founded a second time and so lacks the group's
+     *     data, or the snapshot fails
+     */
     private long replay(Path copy, StateMachine<?> machine) {
         final MmapConfig sizes = MmapConfig.defaults();
         try (MmapStorage storage =
@@ -142,13 +151,14 @@ public final class Rescue {
         }
     }
 
+    /** Returns the index and term of the last entry, committed or not; for an empty log, those of its base. */
     private static Storage.Committed lastEntryOf(RaftLog log) {
         final long[] lastTerm = {log.baseTerm()};
         log.recoveredTerms((term, firstIndex, lastIndex) -> lastTerm[0] = term);
         return new Storage.Committed(log.lastIndex(), lastTerm[0]);
     }
 
-    /** A network in which nobody answers. */
+    /** A transport that receives nothing, and answers every offer with {@code NOT_CONNECTED}. */
     private static final class NoPeers implements Transport {
         private static final int FRAME_BYTES = 64 << 10;
 

@@ -47,6 +47,7 @@ public final class Restore {
      * One input of the new cluster id: a hash of the members' ids and addresses, unless {@code derivedFrom} sets it.
      */
     private long clusterIdSeed;
+    /** The random input of the new cluster id; if it is empty, each call of {@code into} draws a new one. */
     private OptionalLong founding = OptionalLong.empty();
     private Durability durability = Durability.FORCED;
     private ObjLongConsumer<Integer> progress = (member, bytes) -> {};
@@ -126,9 +127,9 @@ public final class Restore {
      *                    killed while it gives them their names. Empty folders {@code log} and {@code snapshots}, such
      *                    as mount points or links, stay and get their files. What a killed restore left in a directory
      *                    without finishing it is deleted
-     * @throws IllegalArgumentException when there is none, one is named twice, or its id is not among the members
+     * @throws IllegalArgumentException when {@code directories} is empty, repeats a path, or has a non-member's id
      * @throws LogCorruptException      when the backup is damaged: nothing was made
-     * @throws RaftException            when it cannot be read, or a directory is in use or cannot be written
+     * @throws RaftException            when the backup cannot be read, or a directory is in use or cannot be written
      */
     public Group into(Map<Integer, Path> directories) {
         if (!members.keySet().containsAll(directories.keySet())) {
@@ -158,8 +159,8 @@ public final class Restore {
     }
 
     /**
-     * Derives the new group's cluster id and starting index. The formula must never change, since different versions
-     * may restore the members of one group.
+     * Derives the new group's cluster id and starting index from {@code clusterIdSeed}, the backup and the founding
+     * {@code number}. The formula must never change, since different versions may restore the members of one group.
      */
     private Group groupOf(SnapshotCopy backup, long number) {
         final long clusterId = BalsaNode.idOf(Long.toHexString(clusterIdSeed) + " from "
@@ -187,6 +188,7 @@ public final class Restore {
         }
     }
 
+    /** Copies {@code state} to {@code out}, and reports the running total for member {@code id} to {@code progress}. */
     private void copy(InputStream state, OutputStream out, int id) throws IOException {
         final byte[] bytes = new byte[COPY_BYTES];
         long done = 0;
