@@ -59,14 +59,11 @@ public final class Rows {
         return id[row];
     }
 
-    /**
-     * Returns the row of this peer, or -1 if it has none. {@code serverId} must not be -1, which would match a free
-     * row.
-     */
+    /** Returns the row of this peer, or -1 if it has none. The id -1, which stands for an unknown leader, has none. */
     public int rowOf(int serverId) {
         for (int row = 0; row < id.length; row++) {
             if (id[row] == serverId) {
-                return row;
+                return serverId == FREE ? -1 : row;
             }
         }
         return -1;

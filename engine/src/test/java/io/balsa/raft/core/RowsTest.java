@@ -35,6 +35,12 @@ class RowsTest {
     }
 
     @Test
+    void anUnknownLeaderMatchesNoFreeRow() {
+        rows.takeBack(5);
+        assertEquals(-1, rows.rowOf(RaftState.NOBODY));
+    }
+
+    @Test
     @DisplayName("a peer has one row, and there are 63")
     void thereAre63() {
         assertThrows(IllegalStateException.class, () -> rows.give(5));
