@@ -83,12 +83,16 @@ public final class LoopIdle {
     public void rest(long nowNs, long restNs) {
         if (strategy.isPresent()) {
             strategy.get().idle(state.get() == CALLED ? 1 : 0);
-        } else if (state.compareAndSet(AWAKE, ASLEEP)) {
+            return;
+        }
+        if (bell.isEmpty()) {
+            sleeper = Thread.currentThread(); // A caller of wake that finds ASLEEP must find this thread too.
+        }
+        if (state.compareAndSet(AWAKE, ASLEEP)) {
             Thread.interrupted(); // A factory's thread may have its interrupt flag set, which ends each sleep.
             if (bell.isPresent()) {
                 bell.get().await(restNs);
             } else {
-                sleeper = Thread.currentThread();
                 LockSupport.parkNanos(this, Math.min(restNs,
                     Math.clamp(nowNs - workedNs, MIN_NAP_NS, maxNapNs)));
             }
