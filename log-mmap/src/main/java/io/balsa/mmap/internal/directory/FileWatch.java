@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,13 +35,28 @@ public final class FileWatch {
     private static final String GONE = "was removed, moved or hidden by a mount";
 
     /** What a name led to. A directory is known by its device alone, since an overlay may renumber it. */
-    private record Found(Object device, Object inode, long bytes, FileTime modified) {
+    private record Found(Object fileKey, Object device, Object inode, long bytes, FileTime modified) {
+        private static final String DIRECTORY = "directory";
+
         static Found at(Path path) throws IOException {
             final Map<String, Object> read =
-                Files.readAttributes(path, "unix:dev,ino,size,isDirectory,lastModifiedTime");
+                Files.readAttributes(path, "unix:fileKey,dev,ino,size,isDirectory,lastModifiedTime");
             final FileTime modified = (FileTime) read.get("lastModifiedTime");
-            return (Boolean) read.get("isDirectory") ? new Found(read.get("dev"), "directory", 0, modified)
-                : new Found(read.get("dev"), read.get("ino"), (Long) read.get("size"), modified);
+            final Object fileKey = read.get("fileKey");
+            return (Boolean) read.get("isDirectory") ? new Found(fileKey, read.get("dev"), DIRECTORY, 0, modified)
+                : new Found(fileKey, read.get("dev"), read.get("ino"), (Long) read.get("size"), modified);
+        }
+
+        /**
+         * Returns the same as {@link #at}, at less cost if {@code path} still leads to this file. Attributes are slow
+         * to read by name, and an equal {@code fileKey} implies the same device and inode.
+         */
+        Found readAgain(Path path) throws IOException {
+            final BasicFileAttributes now = Files.readAttributes(path, BasicFileAttributes.class);
+            if (fileKey == null || !fileKey.equals(now.fileKey()) || now.isDirectory() != DIRECTORY.equals(inode)) {
+                return at(path);
+            }
+            return new Found(fileKey, device, inode, now.isDirectory() ? 0 : now.size(), now.lastModifiedTime());
         }
 
         boolean looksLike(Found other) {
@@ -121,7 +137,7 @@ public final class FileWatch {
         if (isLost) {
             return false;
         }
-        fixed.forEach((path, before) -> find(path, now -> now.changeSince(before, before.bytes))
+        fixed.forEach((path, before) -> find(path, before, now -> now.changeSince(before, before.bytes))
             .ifPresent(what -> lose(path, what)));
         known.headMap(firstNeeded).clear();
         complete.headMap(firstNeeded).clear();
@@ -143,7 +159,7 @@ public final class FileWatch {
 
     private void checkSegment(int segment, Path file) {
         final boolean isComplete = segments.endOrMost(segment) != Integer.MAX_VALUE;
-        final Optional<String> change = find(file, now -> {
+        final Optional<String> change = find(file, known.get(segment), now -> {
             // FUSE, SMB and FAT may renumber a file that nobody has open.
             final Found last = isComplete ? complete.put(segment, now) : null;
             if (last != null && now.looksLike(last)) {
@@ -158,10 +174,13 @@ public final class FileWatch {
         }
     }
 
-    /** Returns what has happened to a file; nothing if it is in place, or the system does not tell. */
-    private static Optional<String> find(Path path, Function<Found, Optional<String>> change) {
+    /**
+     * Returns what has happened to a file; nothing if it is in place, or the system does not tell. {@code before} is
+     * what the path led to earlier, or null, and only saves work. {@code change} judges a file that exists.
+     */
+    private static Optional<String> find(Path path, Found before, Function<Found, Optional<String>> change) {
         try {
-            return change.apply(Found.at(path));
+            return change.apply(before == null ? Found.at(path) : before.readAgain(path));
         } catch (NoSuchFileException e) {
             return Optional.of(GONE);
         } catch (IOException e) {
