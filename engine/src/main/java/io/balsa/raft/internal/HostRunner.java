@@ -305,7 +305,8 @@ public final class HostRunner {
                 lastVisit = visitOnLoop.get();
                 watchVisits();
                 if (nowNs() >= loggingNs) {
-                    loggingNs = nowNs() + LOGGING_NS;
+                    // Default heartbeats wake this thread at the same multiples anyway.
+                    loggingNs = (nowNs() / LOGGING_NS + 1) * LOGGING_NS;
                     loop.members().forEach(PooledNodeRunner::logNews);
                 }
                 if (!closing) {

@@ -208,6 +208,14 @@ class HostLoadTest {
     }
 
     @Test
+    void aLateTickLeavesTheNextOneAtTheTimeOfTheHeartbeats() {
+        final Host host = new Host(1);
+        host.nowNs = 1_033 * MILLISECOND;
+        host.loop.turn(Member::visit);
+        assertEquals(1_250 * MILLISECOND, host.clockNs() + host.loop.restNs());
+    }
+
+    @Test
     void starvedHostsKeepTheirLeadersAndReplaceTheDeadOnes() {
         start(300, 1);
         hosts.forEach(host -> host.entryNs = 5 * MILLISECOND); // one command in each group takes 1.5 timeouts

@@ -135,7 +135,8 @@ public final class HostLoop<M extends HostedMember> {
     public int turn(Predicate<M> visitor) {
         long nowNs = clock.getAsLong();
         if (nowNs >= tickNs) {
-            tickNs = nowNs + TICK_NS;
+            // Default heartbeats are due at the same multiples, so the tick wakes neither this host nor another again.
+            tickNs = nowNs + TICK_NS - nowNs % TICK_NS;
             hosts.suspendRetired(this::hasMemberOn);
             hosts.poll();
             spread.tick(members);

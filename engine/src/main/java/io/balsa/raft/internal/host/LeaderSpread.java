@@ -73,26 +73,60 @@ final class LeaderSpread {
      * hosts. Every fourth ends a round, and clears each member's set of heard hosts.
      */
     void tick(List<? extends HostedMember> members) {
-        final List<? extends HostedMember> leading = members.stream().filter(one -> one.leadership().leads()).toList();
-        leaders.keySet().retainAll(Set.copyOf(leading));
-        leading.forEach(member -> leaders.computeIfAbsent(member, any -> new Attempts()));
+        updateLeaders(members);
         noteMoves();
         final Map<Integer, Integer> others = counts.ofSteadyHosts();
         final int own = leaders.size();
-        final int counted = leaders.entrySet().stream().flatMap(LeaderSpread::candidatesNotOwed)
-            .mapToInt(id -> Math.max(0, own - others.getOrDefault(id, own))).max().orElse(0);
+        final int counted = surplusOver(others);
         final int surplus = tick < wakesAllUntilTick ? Math.max(counted, WAKING_SURPLUS) : counted;
-        // A surplus that this host bears at rest would keep the others awake for good.
-        final boolean isBorne = evenRounds == EVEN_ROUNDS && surplus < WAKING_SURPLUS;
-        counts.tell(isClosing ? LeaderCounts.CLOSING : own, isBorne ? 0 : surplus);
+        counts.tell(isClosing ? LeaderCounts.CLOSING : own, surplus);
         if (++tick % TICKS_PER_ROUND == 0) {
             final boolean isAwake = isAwake(members, others.keySet(), Math.max(surplus, counts.largestSurplus()));
-            if (!isClosing) {
+            if (!isClosing && (isAwake || owesAny())) {
                 leaders.forEach((leader, attempts) -> noteOwed(leader, attempts.owed, others, isAwake));
                 move(others, isAwake);
             }
             members.forEach(member -> member.transport().heard.clear());
         }
+    }
+
+    /** Makes {@code leaders} hold those of {@code members} that lead. One that led before keeps its attempts. */
+    private void updateLeaders(List<? extends HostedMember> members) {
+        int leading = 0;
+        for (final HostedMember member : members) {
+            if (member.leadership().leads()) {
+                leading++;
+                if (!leaders.containsKey(member)) {
+                    leaders.put(member, new Attempts());
+                }
+            }
+        }
+        if (leaders.size() > leading) {
+            final Set<HostedMember> present = Set.copyOf(members);
+            leaders.keySet().removeIf(member -> !present.contains(member) || !member.leadership().leads());
+        }
+    }
+
+    /**
+     * Returns this host's surplus. At rest, one below {@code WAKING_SURPLUS} counts as 0, since it would keep the other
+     * hosts awake for good. {@code others} maps a host's id to the number of groups that it leads.
+     */
+    private int surplusOver(Map<Integer, Integer> others) {
+        int surplus = 0;
+        for (final Map.Entry<Integer, Integer> other : others.entrySet()) {
+            final int difference = leaders.size() - other.getValue();
+            final boolean isBorne = evenRounds == EVEN_ROUNDS && difference < WAKING_SURPLUS;
+            if (difference > surplus && !isBorne && couldMoveTo(other.getKey())) {
+                surplus = difference;
+            }
+        }
+        return surplus;
+    }
+
+    /** Returns whether {@code host} is a candidate for one of this host's leaderships that it is not owed. */
+    private boolean couldMoveTo(Integer host) {
+        return leaders.entrySet().stream().anyMatch(
+            leader -> !leader.getValue().owed.contains(host) && candidatesOf(leader.getKey()).anyMatch(host::equals));
     }
 
     /** Forgets the transfers that have ended. After a successful one, makes all hosts resume balancing. */
@@ -127,6 +161,11 @@ final class LeaderSpread {
         }
         knownHosts = hosts;
         return evenRounds < EVEN_ROUNDS;
+    }
+
+    /** Returns whether some voter is owed one of this host's leaderships. */
+    private boolean owesAny() {
+        return leaders.values().stream().anyMatch(attempts -> !attempts.owed.isEmpty());
     }
 
     /** Adds the group's silent voters to {@code owed} if {@code isAwake}, and removes those whose hosts lead enough. */
@@ -177,10 +216,6 @@ final class LeaderSpread {
     /** Returns whether {@code host} is known to lead at least two groups fewer than {@code own}. */
     private static boolean leadsFewer(int host, Map<Integer, Integer> others, int own) {
         return others.getOrDefault(host, own) <= own - 2;
-    }
-
-    private static Stream<Integer> candidatesNotOwed(Map.Entry<HostedMember, Attempts> leader) {
-        return candidatesOf(leader.getKey()).filter(id -> !leader.getValue().owed.contains(id));
     }
 
     /** Returns the group's voters; none if it has priorities or changes its members. */

@@ -63,7 +63,7 @@ class HostSeedsTest {
 
     @Test
     void aHostThatRestartsQuicklyGetsLeadersAgain() {
-        LongStream.of(1, 34, 40).forEach(seed -> new HostRun(seed, false).play());
+        LongStream.of(9, 33).forEach(seed -> new HostRun(seed, false).play());
     }
 
     @Test
@@ -73,7 +73,7 @@ class HostSeedsTest {
 
     @Test
     void theSpreadRestsBesideASpareHost() {
-        LongStream.of(5, 13, 36, 43, 44).forEach(seed -> new HostRun(seed, false).play());
+        LongStream.of(2, 7).forEach(seed -> new HostRun(seed, false).play());
     }
 
     @Test
@@ -113,12 +113,12 @@ class HostSeedsTest {
 
     @Test
     void anIdleMemberShrinksQueuesThatHoldAFrame() {
-        LongStream.of(5_000_052, 5_000_080, 5_000_105, 5_000_181).forEach(seed -> new HostRun(seed, false).play());
+        LongStream.of(5_000_059, 5_000_078).forEach(seed -> new HostRun(seed, false).play());
     }
 
     @Test
     void theCopiesOfAnAbandonedEntryAreFreed() {
-        LongStream.of(5_000_098, 5_000_100, 5_000_149).forEach(seed -> new HostRun(seed, false).play());
+        LongStream.of(5_000_098, 5_000_100, 5_000_142, 5_000_149).forEach(seed -> new HostRun(seed, false).play());
     }
 
     /** More: {@code mvn -pl engine/tests -am -Psoak verify -Dtest=HostSeedsTest -Dseeds=20000}. */

@@ -34,6 +34,7 @@ class LeaderSpreadTest {
     private final LeaderSpread spread = new LeaderSpread(self.counts);
     private final List<Scripted> members = new ArrayList<>();
     private int moves;
+    private int membershipReads;
     private long largestSurplusAtPeer;
 
     private record Host(LeaderCounts counts, Switchboard switchboard) {
@@ -72,6 +73,30 @@ class LeaderSpreadTest {
         settle();
         assertEquals(1, moves);
         assertEquals(4, largestSurplusAtPeer);
+    }
+
+    @Test
+    void aSpreadAtRestReadsNoMembership() {
+        for (int group = 0; group < 21; group++) {
+            start("g" + group, group % 2 == 0 ? SELF : PEER);
+        }
+        settle();
+        membershipReads = 0;
+        settle();
+        assertEquals(0, membershipReads);
+    }
+
+    @Test
+    void aLeaderThatWasRemovedOrDeposedCountsNoMore() {
+        final Scripted removed = start("removed", SELF);
+        final Scripted deposed = start("deposed", SELF);
+        final Scripted elected = start("elected", PEER);
+        settle();
+        members.remove(removed);
+        deposed.leader = PEER;
+        elected.leader = SELF;
+        settle();
+        assertEquals(1, peer.counts.ofSteadyHosts().get(SELF));
     }
 
     private Host connect(int id, int other) {
@@ -126,6 +151,7 @@ class LeaderSpreadTest {
 
         @Override
         public Membership membership() {
+            membershipReads++;
             return new Membership(Levels.MEMBERS, Stream.of(SELF, PEER, UNHEARD)
                 .map(id -> new Membership.Member(id, true, false, false, Membership.ANY_STORE, "n" + id)).toList());
         }
