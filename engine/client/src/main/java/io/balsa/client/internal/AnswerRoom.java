@@ -21,6 +21,9 @@ import java.util.function.Supplier;
  * take turns. Requests wait instead of being refused, since a refusal would reorder the batches of a stream.
  * {@link RequestBytes} bounds the waiting requests.
  *
+ * <p>The requests of {@linkplain StallWatch stalled} groups reserve from a room of their own. Otherwise their callers
+ * would take all room that becomes free, and healthy groups would wait until those requests are overdue.
+ *
  * <p>Only the port's thread calls it. The futures may complete on any thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the actions pass every result on
@@ -30,6 +33,7 @@ final class AnswerRoom {
 
     private static final long CLIENT_BYTES = 8 << 20;
     private static final long PORT_BYTES = 32 << 20;
+    private static final long STALLED_BYTES = 4 << 20;
     /** Each line has this room whatever the others hold, so a few short replies never wait for long ones. */
     private static final long ASSURED_BYTES = 8 << 10;
 
@@ -43,6 +47,8 @@ final class AnswerRoom {
     private final Queue<Runnable> changes = new ConcurrentLinkedQueue<>();
     /** The bytes of all clients. Each counts with {@code CLIENT_BYTES} at most, so that none can stop the others. */
     private long portBytes;
+    /** The expected bytes of those requests in {@code running} that began while their group was stalled. */
+    private long stalledBytes;
 
     private static final class Client {
         final Object connection;
@@ -66,6 +72,10 @@ final class AnswerRoom {
             this.client = client;
             this.group = group;
         }
+
+        boolean isStalled() {
+            return group.stallWatch().isStalled(OVERDUE_NS, group.nowNs());
+        }
     }
 
     private static final class Request {
@@ -74,6 +84,7 @@ final class AnswerRoom {
         long begunNs;
         long lineBytes;
         long clientBytes;
+        long stalledBytes;
 
         Request(Line line, int commands) {
             this.line = line;
@@ -103,8 +114,10 @@ final class AnswerRoom {
         result.whenComplete((answer, thrown) -> changes.add(() -> {
             endWait(request);
             final long bytes = thrown != null || departure.isDone() ? 0 : answer.body().length;
-            count(request, bytes, bytes);
-            if (thrown == null && answer.status() == Result.Status.DONE) {
+            count(request, bytes, bytes, 0);
+            if (thrown == null && answer.status() == Result.Status.DONE
+                && StreamMessages.countReplies(answer.body()) > 0) {
+                group.stallWatch().onReply();
                 group.replyEstimate().learnFrom(answer.body());
             }
         }));
@@ -118,7 +131,13 @@ final class AnswerRoom {
         return result;
     }
 
-    /** Brings the counts up to date, and begins the waiting requests that have room now. */
+    /** Does what {@link #beginWaiting} does, even if no count has changed: a stalled group may have found a leader. */
+    void recheckWaiting() {
+        beginWaiting();
+        beginWhileRoomLasts();
+    }
+
+    /** Brings the counts up to date and, if any has changed, begins the waiting requests that have room now. */
     void beginWaiting() {
         boolean hasChanged = false;
         for (Runnable change = changes.poll(); change != null; change = changes.poll()) {
@@ -127,11 +146,18 @@ final class AnswerRoom {
         }
         while (!turns.isEmpty() && !running.isEmpty() && isOverdue(running.getFirst())) {
             final Request overdue = running.removeFirst();
-            count(overdue, overdue.lineBytes, 0);
+            count(overdue, overdue.lineBytes, 0, 0);
             hasChanged = true;
         }
-        while (hasChanged && !turns.isEmpty()) {
-            hasChanged = beginOneOfEachLine();
+        if (hasChanged) {
+            beginWhileRoomLasts();
+        }
+    }
+
+    private void beginWhileRoomLasts() {
+        boolean hasBegun = true;
+        while (hasBegun && !turns.isEmpty()) {
+            hasBegun = beginOneOfEachLine();
         }
     }
 
@@ -162,7 +188,8 @@ final class AnswerRoom {
     private boolean hasRoomFor(Request request) {
         final Line line = request.line;
         return line.bytes + request.expectedBytes() <= ASSURED_BYTES
-            || (line.bytes < CLIENT_BYTES && line.client.bytes < Math.min(CLIENT_BYTES, PORT_BYTES - portBytes));
+            || (line.bytes < CLIENT_BYTES && line.client.bytes < Math.min(CLIENT_BYTES, PORT_BYTES - portBytes)
+                && (stalledBytes < STALLED_BYTES || !line.isStalled()));
     }
 
     /** Reserves the expected room and begins {@code work}, which completes {@code result}, unless that is cancelled. */
@@ -172,7 +199,13 @@ final class AnswerRoom {
         }
         request.begunNs = request.line.group.nowNs();
         running.add(request);
-        count(request, request.expectedBytes(), request.expectedBytes());
+        final long bytes = request.expectedBytes();
+        if (request.line.isStalled()) {
+            count(request, bytes, 0, bytes);
+        } else {
+            count(request, bytes, bytes, 0);
+        }
+        request.line.group.stallWatch().onBegun(request.begunNs);
         try {
             final CompletableFuture<Result> begun = work.get();
             ClientRunner.cancelling(begun, result);
@@ -199,7 +232,7 @@ final class AnswerRoom {
     /** Frees the room of {@code request}, and forgets its line and its client if it was their last. */
     private void remove(Request request) {
         endWait(request);
-        count(request, 0, 0);
+        count(request, 0, 0, 0);
         final Line line = request.line;
         if (--line.requests == 0) {
             line.client.lines.remove(line.group);
@@ -209,13 +242,15 @@ final class AnswerRoom {
         }
     }
 
-    /** Sets what {@code request} counts for its line and for its client, and updates their sums and the port's. */
-    private void count(Request request, long lineBytes, long clientBytes) {
+    /** Sets what {@code request} counts for its line, its client and the stalled groups, and updates all sums. */
+    private void count(Request request, long lineBytes, long clientBytes, long itsStalledBytes) {
         final Client client = request.line.client;
         portBytes -= Math.min(client.bytes, CLIENT_BYTES);
         client.bytes += clientBytes - request.clientBytes;
         portBytes += Math.min(client.bytes, CLIENT_BYTES);
         request.line.bytes += lineBytes - request.lineBytes;
+        stalledBytes += itsStalledBytes - request.stalledBytes;
+        request.stalledBytes = itsStalledBytes;
         request.lineBytes = lineBytes;
         request.clientBytes = clientBytes;
     }

@@ -153,7 +153,7 @@ public final class Dispatcher implements ClientHandler {
         answerRoom.beginWaiting();
     }
 
-    /** Cancels the work for callers whose time is over or who are silent. */
+    /** Cancels the work for callers whose time is over or who are silent, and begins the commands that have room. */
     @Override
     public void onTime() {
         groups.forEach((name, group) -> group.watched().sweep());
@@ -161,6 +161,7 @@ public final class Dispatcher implements ClientHandler {
             replaced.forEach(WatchedRequests::sweep);
             replaced.removeIf(WatchedRequests::isEmpty);
         }
+        answerRoom.recheckWaiting();
     }
 
     /** Sends all clients on to other members, with the requests under way and those that still come. */

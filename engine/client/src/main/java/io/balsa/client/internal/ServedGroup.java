@@ -25,6 +25,7 @@ public final class ServedGroup {
     private final LongSupplier clock;
     private final LongSupplier leaderSilenceNs;
     private final WatchedRequests watched;
+    private final StallWatch stallWatch;
     private final RequestBytes bytes = new RequestBytes();
     private final RequestCounts counts = new RequestCounts();
     private final ReplyEstimate replyEstimate = new ReplyEstimate();
@@ -70,6 +71,7 @@ public final class ServedGroup {
         this.clock = clock;
         this.leaderSilenceNs = leaderSilenceNs;
         watched = new WatchedRequests(electionTimeout.toNanos(), clock);
+        stallWatch = new StallWatch(() -> leadership.get().hasLeader());
     }
 
     /** Adds an operation whose number is new. */
@@ -138,6 +140,10 @@ public final class ServedGroup {
 
     ReplyEstimate replyEstimate() {
         return replyEstimate;
+    }
+
+    StallWatch stallWatch() {
+        return stallWatch;
     }
 
     Collection<Offer> offers() {

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,6 +30,7 @@ class AnswerRoomTest {
     private final Dispatcher port = new Dispatcher(List.of());
     private final List<Command> sent = new ArrayList<>();
     private final List<Command> begun = new ArrayList<>();
+    private final Set<String> leaderless = new HashSet<>();
     private long nowNs;
 
     /** One request, which is sent to the port as it is made. */
@@ -81,8 +84,9 @@ class AnswerRoomTest {
     }
 
     AnswerRoomTest() {
-        for (final String name : List.of("a", "b")) {
-            port.add(new ServedGroup(name, 5, Duration.ofSeconds(5), () -> new Leadership(0, 1, 0, "", Levels.newest()),
+        for (final String name : List.of("a", "b", "c")) {
+            port.add(new ServedGroup(name, 5, Duration.ofSeconds(5),
+                () -> new Leadership(0, 1, leaderless.contains(name) ? -1 : 0, "", Levels.newest()),
                 true, () -> nowNs, () -> 0).on(PortOperation.SUBMIT, this::begin));
         }
     }
@@ -150,6 +154,34 @@ class AnswerRoomTest {
         final List<Command> others = burst(1, "b", 8);
         pass(AnswerRoom.OVERDUE_NS);
         assertEquals(others, begun.subList(8, begun.size()));
+    }
+
+    @Test
+    void groupsWithoutALeaderTakeNoRoomFromOthersAndGoOnOnceTheyHaveOne() {
+        leaderless.addAll(List.of("a", "c"));
+        burst(1, "a", 20);
+        final Command elected = new Command(2, "c");
+        assertEquals(4, begun.size());
+        assertTrue(begun.containsAll(burst(1, "b", 8)));
+        leaderless.remove("c");
+        pass(1);
+        assertEquals(elected, begun.getLast());
+    }
+
+    @Test
+    void newCallersOfAGroupThatHangsTakeNoRoomFromOthersUntilItReplies() {
+        burst(1, "a", 20);
+        for (int round = 0; round < 3; round++) {
+            pass(PATIENCE_NS);
+            begun.clear();
+            burst(1, "a", 20);
+            assertEquals(4, begun.size());
+            final List<Command> others = burst(1, "b", 8);
+            assertTrue(begun.containsAll(others));
+            others.forEach(command -> command.apply(MIB).deliver());
+        }
+        begun.getFirst().apply(MIB).deliver();
+        assertEquals(8, begun.stream().filter(command -> !command.work.isDone()).count());
     }
 
     @Test
