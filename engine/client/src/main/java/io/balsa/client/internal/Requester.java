@@ -86,8 +86,8 @@ public final class Requester {
         this.timers = timers;
         this.random = random;
         clientId = random.nextLong() | 1;
-        rollCaller =
-            new RollCaller(ports, timers, (port, body, then) -> sendOnce(port, RollCall.OPERATION, body, then));
+        rollCaller = new RollCaller(ports, timers, wire::isTransferring,
+            (port, body, then) -> sendOnce(port, RollCall.OPERATION, body, then));
         closeWatch = new CloseWatch(timers,
             (port, then) -> sendOnce(port, CloseWatch.OPERATION, new byte[0], then)::giveUp, this::onClosing);
         windows = Stream.generate(() -> new QueryWindow(timers, ports::electionTimeoutNs)).limit(5).toList();
@@ -324,10 +324,16 @@ public final class Requester {
             }
             // A batch waits for other traffic only while that holds up its roll calls, see trustedNs.
             final boolean mayBeLong = body.length > SHORT_BYTES || !operation.equals(PortOperation.SUBMIT);
-            if (mayBeLong && wire.isTransferring(asked) && ++waits <= MAX_WAITS) {
+            if (mayBeLong && wire.isTransferring(asked) && !isHeldWithoutLeader(nowNs) && ++waits <= MAX_WAITS) {
                 failover.prolong(ports.electionTimeoutNs(), nowNs);
             }
             attempt(nowNs);
+        }
+
+        /** Returns whether no transfer explains the silence of {@code asked}, which says that it lacks a leader. */
+        private boolean isHeldWithoutLeader(long nowNs) {
+            return inTransitTo(asked) == null && owed.stream()
+                .anyMatch(wait -> wait.port().equals(asked) && wait.lacksLeader() && !wait.awaitsRollCall(nowNs));
         }
 
         private void attempt(long nowNs) {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import io.balsa.aeron.Endpoint;
 
@@ -21,6 +22,8 @@ final class RollCaller {
     private static final int MAX_CALLS_IN_TIMEOUT = 32;
     /** So many roll calls at one port may still be answered. */
     private static final int OPEN_CALLS = 8;
+    /** The same bound during a transfer, when their answers may be queued for many election timeouts. */
+    private static final int OPEN_CALLS_IN_TRANSFER = 20 * CALLS_IN_TIMEOUT;
     /** One sending is relied on for so many election timeouts at most: a member's state machine may hang. */
     private static final int MAX_TIMEOUTS = 100;
     /** The same bound for long timeouts; the link waits longer for an answer. */
@@ -30,6 +33,7 @@ final class RollCaller {
 
     private final KnownPorts ports;
     private final Timers timers;
+    private final Predicate<Endpoint> isTransferring;
     private final Sender sender;
     private final Map<Endpoint, Roll> rolls = new LinkedHashMap<>();
 
@@ -39,9 +43,10 @@ final class RollCaller {
         Wire.Attempt send(Endpoint port, byte[] body, Consumer<Result> onResult);
     }
 
-    RollCaller(KnownPorts ports, Timers timers, Sender sender) {
+    RollCaller(KnownPorts ports, Timers timers, Predicate<Endpoint> isTransferring, Sender sender) {
         this.ports = ports;
         this.timers = timers;
+        this.isTransferring = isTransferring;
         this.sender = sender;
     }
 
@@ -213,10 +218,12 @@ final class RollCaller {
             timer.setAfter(ports.electionTimeoutNs() / CALLS_IN_TIMEOUT);
         }
 
+        /** Sends a roll call, and gives up the oldest ones beyond their bound. */
         private void call(long nowNs) {
             hasNews = false;
             calledNs = nowNs;
-            if (open.size() == OPEN_CALLS) {
+            final int maxOpen = isTransferring.test(port) ? OPEN_CALLS_IN_TRANSFER : OPEN_CALLS;
+            while (open.size() >= maxOpen) {
                 open.remove().giveUp();
             }
             final long order = lastOrder;

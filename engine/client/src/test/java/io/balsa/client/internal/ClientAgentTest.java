@@ -55,6 +55,8 @@ class ClientAgentTest {
     private final ScriptedMember c = start("c", CLUSTER);
     private final List<String> asked = new ArrayList<>();
     private String transferring = "";
+    /** How long the answers of the port {@code transferring} wait behind its long messages. */
+    private long queuedNs;
     private String blocked = "";
     private ClientAgent agent = client("a", "b", "c");
 
@@ -78,6 +80,13 @@ class ClientAgentTest {
                 public Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
                     if (PortRequest.decode(request).operation() != RollCall.OPERATION) {
                         asked.add(port.host());
+                    }
+                    if (queuedNs > 0 && isTransferring(port)) {
+                        final CompletableFuture<byte[]> arrival = new CompletableFuture<>();
+                        arrival.thenAccept(onAnswer);
+                        ports.get(port.host()).ask(ClientGrant.WITHOUT_KEYS, request)
+                            .thenAccept(answer -> schedule.after(queuedNs, () -> arrival.complete(answer)));
+                        return () -> arrival.cancel(false);
                     }
                     schedule.after(HOP_NS, () -> Optional.ofNullable(ports.get(port.host()))
                         .ifPresent(member -> member.ask(ClientGrant.WITHOUT_KEYS, request).thenAccept(onAnswer)));
@@ -491,6 +500,18 @@ class ClientAgentTest {
         schedule.after(2 * TIMEOUT_NS, () -> assertEquals(List.of("a", "b"), asked));
         schedule.after(5 * TIMEOUT_NS, () -> a.futures.getFirst().complete(new SubmitOutcome.Applied<>(1, "late")));
         assertEquals("late", await(outcome).join().orElseThrow());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 4, 4", "300000, 0, 1", "300000, 4, 5"})
+    void aSendingPortIsLeftOnceTheClientHearsThatItLacksALeader(int commandBytes, int queuedTimeouts, int timeouts) {
+        final StreamAgent<String> stream = stream();
+        a.leaderSilenceNs = () -> TIMEOUT_NS;
+        a.commandsHang = true;
+        transferring = "a";
+        queuedNs = queuedTimeouts * TIMEOUT_NS;
+        await(stream.submit(new byte[commandBytes], Duration.ofHours(1))).join().orElseThrow();
+        assertEquals(timeouts, schedule.now() / TIMEOUT_NS);
     }
 
     @Test
