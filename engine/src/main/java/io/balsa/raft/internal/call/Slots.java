@@ -18,7 +18,7 @@ public final class Slots {
     final int firstCount;
     private final AtomicReferenceArray<Object> waiter;
     private final ManyToManyConcurrentArrayQueue<Integer> free;
-    private final Integer[] number;
+    private final Integer[] boxedSlots;
     private volatile int made;
     private volatile boolean allAreMade;
 
@@ -29,7 +29,7 @@ public final class Slots {
     /** Allows up to {@code count} slots, and creates at most {@code first} of them now. */
     public Slots(int count, int first) {
         firstCount = Math.min(count, first);
-        number = new Integer[count];
+        boxedSlots = new Integer[count];
         waiter = new AtomicReferenceArray<>(count);
         free = new ManyToManyConcurrentArrayQueue<>(2 * count); // twice: see putBack()
         make(firstCount);
@@ -39,21 +39,21 @@ public final class Slots {
     private void make(int count) {
         final int from = made;
         for (int i = from; i < count; i++) {
-            number[i] = i; // boxed once, here
+            boxedSlots[i] = i; // boxed once, here
         }
         made = count;
         for (int i = from; i < count; i++) {
             putBack(i);
         }
-        allAreMade = count == number.length;
+        allAreMade = count == boxedSlots.length;
     }
 
     /** Returns a free slot, and doubles the number of slots if needed. Returns null at the limit or without memory. */
     private synchronized @Nullable Integer takeNew() {
         Integer slot = free.poll();
-        while (slot == null && made < number.length) {
+        while (slot == null && made < boxedSlots.length) {
             try {
-                make(Math.min(number.length, 2 * made));
+                make(Math.min(boxedSlots.length, 2 * made));
             } catch (OutOfMemoryError e) {
                 return null; // the caller is refused, and those under way give their slots back
             }
@@ -90,7 +90,7 @@ public final class Slots {
     private void putBack(int slot) {
         // The queue refuses, though it has room, while a caller taking from the very cell has not finished. With twice
         // the cells that caller must be a whole round behind; a slot that was not put back would be lost.
-        while (!free.offer(number[slot])) {
+        while (!free.offer(boxedSlots[slot])) {
             Thread.onSpinWait();
         }
     }

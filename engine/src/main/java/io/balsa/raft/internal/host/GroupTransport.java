@@ -124,11 +124,11 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     private @Nullable Route routeTo(int peer) {
         final Route route = routes.get(peer);
         final PeerHost host = route == null && !closed ? shared.hosts.acquire(peer) : null;
-        return host == null ? route : add(host);
+        return host == null ? route : addRoute(host);
     }
 
     /** Makes and stores the route to {@code host}, which the caller has acquired. */
-    private Route add(PeerHost host) {
+    private Route addRoute(PeerHost host) {
         final Route route = new Route(host);
         routes.put(host.id, route);
         return route;
@@ -205,7 +205,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
             throw new IllegalArgumentException("host " + peer + " is no peer of host " + shared.selfId);
         }
         final Route known = routeTo(peer);
-        final PeerHost host = (known == null ? add(shared.hosts.introduce(peer, address)) : known).host;
+        final PeerHost host = (known == null ? addRoute(shared.hosts.introduce(peer, address)) : known).host;
         if (!shared.hosts.move(host, address, isInHandshake) && !isInHandshake) {
             throw new IllegalArgumentException("host " + peer + " is at " + host.address + " for all groups, and "
                 + group + " cannot put it at " + address + "; give that address, or start the host at the new one. If"

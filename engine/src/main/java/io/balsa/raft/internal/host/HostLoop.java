@@ -37,7 +37,7 @@ public final class HostLoop<M extends HostedMember> {
     private final VisitQueue queue = new VisitQueue();
     private final Map<Visits, M> membersByVisits = new ConcurrentHashMap<>();
     private volatile List<M> members = List.of();
-    private long tickNs;
+    private long nextTickNs;
 
     /**
      * Makes the loop of a host without members.
@@ -134,9 +134,9 @@ public final class HostLoop<M extends HostedMember> {
      */
     public int turn(Predicate<M> visitor) {
         long nowNs = clock.getAsLong();
-        if (nowNs >= tickNs) {
+        if (nowNs >= nextTickNs) {
             // Default heartbeats are due at the same multiples, so the tick wakes neither this host nor another again.
-            tickNs = nowNs + TICK_NS - nowNs % TICK_NS;
+            nextTickNs = nowNs + TICK_NS - nowNs % TICK_NS;
             hosts.suspendRetired(this::hasMemberOn);
             hosts.poll();
             spread.tick(members);
@@ -170,7 +170,8 @@ public final class HostLoop<M extends HostedMember> {
     public long restNs() {
         final long nowNs = clock.getAsLong();
         queue.collect(nowNs);
-        final long ownDueNs = switchboard.isBackPressured() ? nowNs + TURN_NS : Math.min(tickNs, window.dueNs());
+        final long ownDueNs =
+            switchboard.isBackPressured() ? nowNs + TURN_NS : Math.min(nextTickNs, window.dueNs());
         return Math.max(0, Math.min(ownDueNs, queue.firstDueNs()) - nowNs);
     }
 }

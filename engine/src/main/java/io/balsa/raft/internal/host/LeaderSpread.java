@@ -81,7 +81,7 @@ final class LeaderSpread {
         final int surplus = tick < wakesAllUntilTick ? Math.max(counted, WAKING_SURPLUS) : counted;
         counts.tell(isClosing ? LeaderCounts.CLOSING : own, surplus);
         if (++tick % TICKS_PER_ROUND == 0) {
-            final boolean isAwake = isAwake(members, others.keySet(), Math.max(surplus, counts.largestSurplus()));
+            final boolean isAwake = updateAwake(members, others.keySet(), Math.max(surplus, counts.largestSurplus()));
             if (!isClosing && (isAwake || owesAny())) {
                 leaders.forEach((leader, attempts) -> noteOwed(leader, attempts.owed, others, isAwake));
                 move(others, isAwake);
@@ -146,7 +146,7 @@ final class LeaderSpread {
      * Updates the known groups and hosts and {@code evenRounds}, and returns whether this round should balance leaders.
      * Call it once in each round.
      */
-    private boolean isAwake(List<? extends HostedMember> members, Set<Integer> hosts, long surplus) {
+    private boolean updateAwake(List<? extends HostedMember> members, Set<Integer> hosts, long surplus) {
         boolean hasNewGroup = false;
         for (final HostedMember member : members) {
             if (member.leadership().hasLeader()) {

@@ -36,13 +36,14 @@ public record Mismatch(GroupId own, int host, NoticeKind kind, GroupId other) {
                 + ", which still runs here; call " + own.deleteCall() + " on this host too, and then start the next"
                 + " generation if there is one";
         }
-        return "group " + own.name() + " has " + idsOf(own) + " here, but " + idsOf(other) + " on host " + host
-            + ", where it has " + (isLed() ? "a" : "no") + " leader: the two exchange no messages. On the host that is"
+        return "group " + own.name() + " has " + describeIds(own) + " here, but " + describeIds(other)
+            + " on host " + host + ", where it has " + (isLed() ? "a" : "no")
+            + " leader: the two exchange no messages. On the host that is"
             + " wrong, delete a generation that is over; otherwise close the member, move its directory away, and"
             + " rebuild it with the generation and the clusterId of the others";
     }
 
-    private static String idsOf(GroupId id) {
+    private static String describeIds(GroupId id) {
         return "cluster id " + Long.toHexString(id.clusterId()) + " (generation " + id.generation() + ")";
     }
 }

@@ -27,7 +27,7 @@ final class Switchboard {
     private final GroupTransport.Shared shared;
     private final LeaderCounts counts;
     private final HostMemory memory;
-    private final Transport.FrameHandler sort = this::sort;
+    private final Transport.FrameHandler dispatch = this::dispatch;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final EnvelopeDecoder envelope = new EnvelopeDecoder();
     /** Is copied for each change, so the loop needs no lock. */
@@ -38,12 +38,12 @@ final class Switchboard {
         this.counts = counts;
         this.memory = memory;
         notices = new GroupNotices(selfId, hosts);
-        shared = new GroupTransport.Shared(selfId, transport.addressOf(selfId), hosts, longest(Transport.CONTROL),
-            longest(Transport.APPEND), longest(Transport.SNAPSHOT));
+        shared = new GroupTransport.Shared(selfId, transport.addressOf(selfId), hosts, frameLimit(Transport.CONTROL),
+            frameLimit(Transport.APPEND), frameLimit(Transport.SNAPSHOT));
     }
 
     /** Returns the maximum length of a group's frames on this stream. */
-    private int longest(int stream) {
+    private int frameLimit(int stream) {
         return Math.min(MAX_FRAME_BYTES, transport.maxFrameLength(stream));
     }
 
@@ -83,7 +83,7 @@ final class Switchboard {
         for (int i = 0; i < hosts.size(); i++) {
             work += hosts.get(i).flush(nowNs);
         }
-        return work + transport.doWork() + transport.poll(sort, FRAMES_PER_TURN);
+        return work + transport.doWork() + transport.poll(dispatch, FRAMES_PER_TURN);
     }
 
     /** Returns whether frames wait for room in the transport. */
@@ -97,7 +97,7 @@ final class Switchboard {
     }
 
     /** Dispatches a received frame to its group, or to {@code counts} or {@code notices}. Drops a malformed frame. */
-    private void sort(DirectBuffer buffer, int offset, int length) {
+    private void dispatch(DirectBuffer buffer, int offset, int length) {
         if (length < ENVELOPE_END || header.wrap(buffer, offset).schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
             return;
         }

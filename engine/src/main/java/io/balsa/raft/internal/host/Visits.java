@@ -34,7 +34,7 @@ public final class Visits {
     /** Tells the queue that the time of the next visit has changed. */
     private final Consumer<Visits> post;
     private final Runnable wakeLoop;
-    private final AtomicBoolean isCalled = new AtomicBoolean();
+    private final AtomicBoolean isWakePending = new AtomicBoolean();
     private volatile boolean isUnderWay;
     private long dueNs;
     /** A member begins as slow, since its first visit restores its state. */
@@ -47,7 +47,7 @@ public final class Visits {
 
     /** Asks for a visit that begins after this call. Any thread may call it. */
     public void wake() {
-        if (!isCalled.getAndSet(true)) {
+        if (!isWakePending.getAndSet(true)) {
             post.accept(this);
             wakeLoop.run();
         }
@@ -58,7 +58,7 @@ public final class Visits {
      * calls it.
      */
     long dueNs() {
-        return isUnderWay ? Long.MAX_VALUE : isCalled.get() ? 0 : dueNs;
+        return isUnderWay ? Long.MAX_VALUE : isWakePending.get() ? 0 : dueNs;
     }
 
     /**
@@ -70,7 +70,7 @@ public final class Visits {
             return false;
         }
         isUnderWay = true;
-        isCalled.set(false);
+        isWakePending.set(false);
         return true;
     }
 

@@ -22,8 +22,8 @@ public final class DeferredAppends {
     private final long electionTimeoutNs;
     private final Deque<Frame> frames = new ArrayDeque<>();
     /** The empty message with the newest commit that callers may wait for, or null. It follows the last frame. */
-    private UnsafeBuffer word;
-    private long wordCommit;
+    private UnsafeBuffer commitNotice;
+    private long noticeCommitIndex;
     private long bytes;
     private long term;
     private long heardNs;
@@ -96,13 +96,13 @@ public final class DeferredAppends {
 
     /**
      * Keeps an empty message that {@link #defer} has taken, if it tells of a newer commit. It may have been dropped as
-     * a repeat, and the leader tells of a commit only once. It replaces {@code word}, and does nothing while the queue
-     * is empty.
+     * a repeat, and the leader tells of a commit only once. It replaces {@code commitNotice}, and does nothing while
+     * the queue is empty.
      */
     public void keepWordOf(long commitIndex, DirectBuffer buffer, int offset, int length) {
-        if (areWaiting() && commitIndex > wordCommit) {
-            wordCommit = commitIndex;
-            word = copyOf(buffer, offset, length);
+        if (areWaiting() && commitIndex > noticeCommitIndex) {
+            noticeCommitIndex = commitIndex;
+            commitNotice = copyOf(buffer, offset, length);
         }
     }
 
@@ -120,7 +120,7 @@ public final class DeferredAppends {
     /**
      * Passes up to {@code limit} queued frames to {@code handler} while the log has room, and returns their number.
      * Drops all frames instead once the leader has been silent for half an election timeout. After the last frame it
-     * passes on {@code word} too, which is not counted.
+     * passes on {@code commitNotice} too, which is not counted.
      */
     public int replay(Transport.FrameHandler handler, int limit, long nowNs) {
         if (areWaiting() && nowNs - heardNs >= electionTimeoutNs / 2) {
@@ -131,17 +131,17 @@ public final class DeferredAppends {
             final UnsafeBuffer frame = frames.remove().buffer;
             bytes -= frame.capacity();
             share.hold(bytes);
-            hand(handler, frame);
+            replayFrame(handler, frame);
         }
-        if (word != null && frames.isEmpty()) {
-            hand(handler, word);
+        if (commitNotice != null && frames.isEmpty()) {
+            replayFrame(handler, commitNotice);
             clear();
         }
         return done;
     }
 
     /** Passes {@code frame} to {@code handler} with {@code replaying} set, so that it is not deferred again. */
-    private void hand(Transport.FrameHandler handler, UnsafeBuffer frame) {
+    private void replayFrame(Transport.FrameHandler handler, UnsafeBuffer frame) {
         replaying = true;
         handler.onFrame(frame, 0, frame.capacity());
         replaying = false;
@@ -151,7 +151,7 @@ public final class DeferredAppends {
         frames.clear();
         bytes = 0;
         share.hold(0);
-        word = null;
-        wordCommit = 0;
+        commitNotice = null;
+        noticeCommitIndex = 0;
     }
 }
