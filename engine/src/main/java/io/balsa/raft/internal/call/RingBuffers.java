@@ -14,11 +14,15 @@ final class RingBuffers {
         return column.length >= capacity ? column : repeat(column, column.length, new long[capacity], capacity);
     }
 
+    /** Returns {@code column} if it has at least {@code capacity} elements, and otherwise a grown copy. */
     static int[] widen(int[] column, int capacity) {
         return column.length >= capacity ? column : repeat(column, column.length, new int[capacity], capacity);
     }
 
-    /** Fills {@code wider} with repetitions of {@code column}, and returns it. */
+    /**
+     * Fills {@code wider} with repetitions of {@code column}, and returns it. Both are arrays: {@code column} has
+     * {@code length} elements, and {@code wider} has {@code capacity}, which must be a multiple of {@code length}.
+     */
     private static <A> A repeat(A column, int length, A wider, int capacity) {
         for (int at = 0; at < capacity; at += length) {
             System.arraycopy(column, 0, wider, at, length);

@@ -15,13 +15,17 @@ public final class Slots {
     static final int NONE = -1;
     public static final int FIRST_COUNT = 2048;
 
+    /** The number of slots that the constructor has created. */
     final int firstCount;
     private final AtomicReferenceArray<Object> waiter;
     private final ManyToManyConcurrentArrayQueue<Integer> free;
+    /** Holds the number of each slot, boxed once so that {@code free} takes it without an allocation. */
     private final Integer[] boxedSlots;
+    /** The number of slots created so far. */
     private volatile int made;
     private volatile boolean allAreMade;
 
+    /** Allows up to {@code count} slots, and creates at most {@code FIRST_COUNT} of them now. */
     public Slots(int count) {
         this(count, FIRST_COUNT);
     }
@@ -87,6 +91,7 @@ public final class Slots {
         return whom;
     }
 
+    /** Adds {@code slot} to the queue of free slots, and spins until that queue accepts it. */
     private void putBack(int slot) {
         // The queue refuses, though it has room, while a caller taking from the very cell has not finished. With twice
         // the cells that caller must be a whole round behind; a slot that was not put back would be lost.

@@ -36,10 +36,12 @@ public final class CommandWindow {
     private final Queue<Place> holders = new ArrayDeque<>();
     /** Is empty unless {@code holders} fills the window. */
     private final Queue<Place> waiting = new ArrayDeque<>();
+    /** The size of the window: no place is granted while this many are held. */
     private int size = USUAL_PLACES;
     // These two count within a period.
     private int heartbeats;
     private int unanswered;
+    /** Records whether a leader has waited for a place in this period. */
     private volatile boolean wasFull;
     // These two belong to the loop.
     private boolean wasLate;
@@ -56,6 +58,7 @@ public final class CommandWindow {
         private long heldSinceNs;
         /** Is the last log index of the first cycle that used this place, or {@code NO_BATCH}. */
         private long batchEnd = NO_BATCH;
+        /** Records whether commands were refused since the last {@code endCycle}. */
         private boolean wasRefused;
 
         private Place(Runnable wakeMember) {
@@ -134,7 +137,10 @@ public final class CommandWindow {
         wasLate |= waitedNs > LATE_VISIT_NS;
     }
 
-    /** Returns when {@link #poll} may let a waiting leader in. Only the loop calls it. */
+    /**
+     * Returns when {@link #poll} may let a waiting leader in. That is the end of the period, or {@code Long.MAX_VALUE}
+     * if no leader has waited in it. Only the loop calls it.
+     */
     long dueNs() {
         return wasFull ? periodEndNs : Long.MAX_VALUE;
     }
@@ -150,7 +156,11 @@ public final class CommandWindow {
         }
     }
 
-    /** Resizes the window, revokes the places that were held for {@code MAX_HOLD_NS}, and admits waiting leaders. */
+    /**
+     * Resizes the window, revokes the places that were held for {@code MAX_HOLD_NS}, and admits waiting leaders. After
+     * a sign of overload the size halves, down to {@code MIN_PLACES}. Otherwise it grows by an eighth, and beyond
+     * {@code USUAL_PLACES} only if a leader has waited. The period's counters then start anew.
+     */
     private synchronized void endPeriod(long nowNs) {
         if (wasLate || unanswered > heartbeats / HEARTBEATS_PER_MISS) {
             size = Math.max(MIN_PLACES, size / 2);
@@ -196,6 +206,7 @@ public final class CommandWindow {
         }
     }
 
+    /** Grants {@code place} from now on. It neither checks for room nor wakes the member. */
     private void hold(Place place) {
         place.heldSinceNs = clock.getAsLong();
         holders.add(place);

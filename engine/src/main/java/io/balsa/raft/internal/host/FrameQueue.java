@@ -38,10 +38,13 @@ final class FrameQueue {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private ExpandableRingBuffer filled = newBuffer();
     private ExpandableRingBuffer read = newBuffer();
+    /** Records whether a frame was added since the last {@code swap}. */
     private volatile boolean isFilled;
+    /** When the first frame after the last {@code swap} was added. */
     private long filledSinceNs;
     /** The length of the frames in {@link #filled} that carry neither commands nor a snapshot. */
     private int controlBytes;
+    /** The room that {@code reserveForEntry} has reserved. */
     private int entryBytes;
 
     FrameQueue(MemoryBudget.Share share, LongSupplier clock) {
@@ -54,7 +57,7 @@ final class FrameQueue {
         return new ExpandableRingBuffer(FIRST_BYTES, ExpandableRingBuffer.MAX_CAPACITY, false);
     }
 
-    /** Returns a buffer of {@link #newBuffer} to its first size, if it is empty. */
+    /** Shrinks {@code buffer} to {@code FIRST_BYTES} if it is empty. */
     private static void shrinkIfEmpty(ExpandableRingBuffer buffer) {
         if (buffer.isEmpty()) {
             buffer.reset(FIRST_BYTES);
@@ -96,7 +99,10 @@ final class FrameQueue {
         reportCapacity();
     }
 
-    /** Returns whether the frame carries neither entries nor a snapshot. An empty AppendEntries is such a frame. */
+    /**
+     * Returns whether the frame is free of entries, forwarded commands and snapshot data. An empty AppendEntries is
+     * such a frame.
+     */
     private boolean isControl(DirectBuffer buffer, int offset, int length) {
         return switch (header.wrap(buffer, offset).templateId()) {
             case AppendEntriesDecoder.TEMPLATE_ID -> length <= HEARTBEAT_BYTES;
@@ -106,7 +112,7 @@ final class FrameQueue {
         };
     }
 
-    /** Tells the budget by how many bytes the two buffers have grown. */
+    /** Tells the budget the capacity that the two buffers now have beyond their initial size. */
     private void reportCapacity() {
         share.hold(filled.capacity() + read.capacity() - 2L * FIRST_BYTES);
     }

@@ -35,7 +35,7 @@ public final class GroupIds {
         return GroupId.of(name, 0).clusterId();
     }
 
-    /** Notes a member that starts. */
+    /** Registers a member that starts, by name and by cluster id. It replaces an earlier member under either key. */
     public synchronized void add(GroupId id, HostedMember member) {
         final Running running = new Running(id, idOf(id.name()), member);
         byNameId.put(running.nameId, running);
@@ -98,10 +98,12 @@ public final class GroupIds {
         return deleted.getOrDefault(nameId, -1L);
     }
 
+    /** Returns the running member whose name has this id, or null. */
     synchronized @Nullable Running withNameId(long nameId) {
         return byNameId.get(nameId);
     }
 
+    /** Returns the running member with this cluster id, or null. */
     synchronized @Nullable Running withClusterId(long clusterId) {
         return byClusterId.get(clusterId);
     }

@@ -79,7 +79,11 @@ final class GroupNotices {
         }
     }
 
-    /** Handles another host's notice: answers it, or records a mismatch. Ignores a malformed notice. */
+    /**
+     * Handles another host's notice, unless it is malformed or misaddressed. {@code UNKNOWN} is answered with the ids
+     * of the member that has this cluster id, if one runs here. {@code DELETED} records a mismatch if that generation
+     * or an earlier one runs here. The other kinds go to {@code onMemberOf}.
+     */
     void onFrame(DirectBuffer buffer, int offset, int length) {
         decoder.wrap(buffer, offset + MessageHeaderEncoder.ENCODED_LENGTH, GroupNoticeDecoder.BLOCK_LENGTH,
             GroupNoticeDecoder.SCHEMA_VERSION);

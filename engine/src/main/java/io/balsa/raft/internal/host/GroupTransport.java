@@ -53,6 +53,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     record Shared(int selfId, String address, PeerHosts hosts, int controlBytes, int appendBytes, int snapshotBytes) {
     }
 
+    /** Holds this group's outgoing queues to one host, one for each stream. */
     private final class Route {
         final PeerHost host;
         final Lane.Queue[] queues = new Lane.Queue[STREAMS];
@@ -87,7 +88,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         wakeMember.run();
     }
 
-    /** Returns whether a frame of an election has arrived, and clears that note. Only the loop calls it. */
+    /** Returns whether a RequestVote, Vote or TimeoutNow has arrived since the last call. Only the loop calls it. */
     public boolean takeElectionNews() {
         final boolean had = hasElectionNews;
         hasElectionNews = false;
@@ -134,7 +135,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return route;
     }
 
-    /** Delivers the frames of all streams in the order of their arrival, {@code limit} in all. */
+    /** Delivers up to {@code limit} frames of all streams in the order of their arrival, and returns their number. */
     @Override
     public int poll(FrameHandler frameHandler, int limit) {
         handler = frameHandler;
@@ -195,9 +196,10 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     }
 
     /**
-     * Introduces or moves a host, by the rules of {@link PeerHosts}. A handshake may spell a known host's address in
-     * another way, so only a membership's address is refused. The result is always true: a refusal is an
-     * {@code IllegalArgumentException}. So is a malformed address, an id that no peer can have, or one host too many.
+     * Introduces or moves a host by the rules of {@link PeerHosts}, makes a route to it, and returns true. A move that
+     * the rules refuse throws an {@code IllegalArgumentException}. During a handshake such a move is ignored instead,
+     * since a handshake may spell a known address in another way. A malformed address, an id that no peer can have, or
+     * one host too many always throws.
      */
     @Override
     public boolean locate(int peer, String address) {
@@ -219,11 +221,13 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return Optional.ofNullable(mismatch);
     }
 
+    /** Returns true, since all groups of the host use one transport. */
     @Override
     public boolean isShared() {
         return true;
     }
 
+    /** Returns this object, which holds the member's shares of the host's budgets. */
     @Override
     public Optional<MemoryShares.Source> hostMemory() {
         return Optional.of(this);
@@ -240,6 +244,7 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         received.reserveForEntry(bytes);
     }
 
+    /** Shrinks those buffers for received frames that are empty. */
     @Override
     public void shrinkReceived() {
         received.shrink();

@@ -80,6 +80,7 @@ public final class HostLoop<M extends HostedMember> {
         return switchboard.open(group, clusterId, visits::wake);
     }
 
+    /** Adds {@code member} and wakes the loop. The member's first visit is due at once. */
     public synchronized void add(M member) {
         members = Stream.concat(members.stream(), Stream.of(member)).toList();
         membersByVisits.put(member.visits(), member);
@@ -105,6 +106,7 @@ public final class HostLoop<M extends HostedMember> {
         return window;
     }
 
+    /** Returns an immutable snapshot of the members. */
     public List<M> members() {
         return members;
     }
@@ -118,7 +120,7 @@ public final class HostLoop<M extends HostedMember> {
         return members.stream().anyMatch(member -> member.membership().find(host).isPresent());
     }
 
-    /** Asks the other hosts to hand this one no more leaderships. */
+    /** Stops balancing leaders for good, and asks the other hosts to hand this one no more leaderships. */
     public void refuseLeaderships() {
         spread.close();
     }
@@ -166,7 +168,11 @@ public final class HostLoop<M extends HostedMember> {
         return work;
     }
 
-    /** Returns how long the loop may sleep after a turn that did nothing. */
+    /**
+     * Returns how long the loop may sleep after a turn that did nothing. That is until the next visit, tick or deadline
+     * of the command window. While frames wait for room in the transport, it is until the next visit and at most
+     * {@code TURN_NS}. The call first sorts the posted members into the queue.
+     */
     public long restNs() {
         final long nowNs = clock.getAsLong();
         queue.collect(nowNs);

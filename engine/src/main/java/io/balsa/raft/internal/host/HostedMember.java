@@ -17,6 +17,7 @@ public interface HostedMember {
 
     GroupTransport transport();
 
+    /** Returns whether the member leads, and which leader it knows. */
     Leadership leadership();
 
     /** Returns the newest membership in the member's log. */

@@ -46,13 +46,14 @@ final class Lane {
         private ExpandableRingBuffer frames = FrameQueue.newBuffer();
         /** The lane's {@code sentPosition} after the last frame of this group that the transport accepted. */
         private long endPosition;
+        /** Records that an offer was back-pressured, so the member is woken once the queue has been sent. */
         private boolean wasFull;
 
         Queue(Runnable wakeMember) {
             this.wakeMember = wakeMember;
         }
 
-        /** Queues a frame, and answers as {@link Transport#offer} does. */
+        /** Offers a frame as the other {@code offer} does, with {@code QUEUE_BYTES} as the limit. */
         int offer(DirectBuffer buffer, int offset, int length) {
             return offer(buffer, offset, length, QUEUE_BYTES);
         }

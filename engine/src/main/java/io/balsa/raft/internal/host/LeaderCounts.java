@@ -35,6 +35,7 @@ final class LeaderCounts {
     private final LeaderCountDecoder decoder = new LeaderCountDecoder();
     private long tick;
 
+    /** Holds a host's latest report, and the local ticks of the first and last report of its unbroken series. */
     private record Report(int count, long surplus, long firstTick, long lastTick) {
     }
 
@@ -45,9 +46,10 @@ final class LeaderCounts {
 
     /**
      * Sends this host's count of leaders and its surplus to all other hosts, and expires their old reports. The loop
-     * calls it once in each tick. A host that has just started sends {@code CLOSING}, so that the others notice even a
-     * quick restart. The call also advances each host's {@code silentTicks}, sets its {@code isHeard}, and tells it if
-     * it has been silent for over {@code STEADY_TICKS}.
+     * calls it once in each tick. The first {@code SILENT_TICKS} calls send {@code CLOSING} in place of {@code count},
+     * so that the others notice even a quick restart. The call also advances each peer's {@code silentTicks} and
+     * updates its {@code isHeard}. The frame to a peer says whether that peer has been silent for over
+     * {@code STEADY_TICKS}.
      */
     void tell(int count, int surplus) {
         tick++;
@@ -81,7 +83,7 @@ final class LeaderCounts {
         }
     }
 
-    /** Returns the largest surplus of another host. */
+    /** Returns the largest surplus in the other hosts' current reports, or 0 without any. */
     long largestSurplus() {
         return reports.values().stream().mapToLong(Report::surplus).max().orElse(0);
     }

@@ -48,7 +48,9 @@ final class LeaderSpread {
     private final List<CompletableFuture<Optional<String>>> handOvers = new ArrayList<>();
     private Set<Integer> knownHosts = Set.of();
     private long tick;
+    /** Until this tick the host reports at least {@code WAKING_SURPLUS}, which makes all hosts resume balancing. */
     private long wakesAllUntilTick;
+    /** Counts the successive rounds with each surplus below two. At {@code EVEN_ROUNDS} the spread rests. */
     private int evenRounds;
     private volatile boolean isClosing;
 
@@ -123,7 +125,9 @@ final class LeaderSpread {
         return surplus;
     }
 
-    /** Returns whether {@code host} is a candidate for one of this host's leaderships that it is not owed. */
+    /**
+     * Returns whether some group that is led here has {@code host} among its candidates and outside its {@code owed}.
+     */
     private boolean couldMoveTo(Integer host) {
         return leaders.entrySet().stream().anyMatch(
             leader -> !leader.getValue().owed.contains(host) && candidatesOf(leader.getKey()).anyMatch(host::equals));
@@ -168,7 +172,10 @@ final class LeaderSpread {
         return leaders.values().stream().anyMatch(attempts -> !attempts.owed.isEmpty());
     }
 
-    /** Adds the group's silent voters to {@code owed} if {@code isAwake}, and removes those whose hosts lead enough. */
+    /**
+     * Updates the voters that are owed this leadership. If {@code isAwake}, it adds the candidates that were silent in
+     * this round. It then keeps only those whose hosts are known to lead at least two groups fewer than this one.
+     */
     private void noteOwed(HostedMember leader, Set<Integer> owed, Map<Integer, Integer> others, boolean isAwake) {
         if (isAwake) {
             candidatesOf(leader).filter(id -> !leader.transport().heard.contains(id)).forEach(owed::add);
@@ -179,7 +186,8 @@ final class LeaderSpread {
     /**
      * Requests up to {@code MOVES_PER_ROUND} leadership transfers, and adds them to the counts in {@code others}.
      * {@code others} maps a host's id to the number of groups that it leads. Each successor is noted as owed, and its
-     * group's wait for another attempt doubles, up to {@code MAX_WAIT_ROUNDS}.
+     * group's wait for another attempt doubles, up to {@code MAX_WAIT_ROUNDS}. A group whose wait has yet to end is
+     * skipped. Unless {@code isAwake}, leaderships go only to voters that are owed them.
      */
     private void move(Map<Integer, Integer> others, boolean isAwake) {
         int moves = 0;
@@ -218,7 +226,7 @@ final class LeaderSpread {
         return others.getOrDefault(host, own) <= own - 2;
     }
 
-    /** Returns the group's voters; none if it has priorities or changes its members. */
+    /** Returns the ids of the group's voters, the leader's too; none if it has priorities or changes its voters. */
     private static Stream<Integer> candidatesOf(HostedMember leader) {
         final List<Membership.Member> members = leader.membership().members();
         if (members.stream().anyMatch(member -> member.priority() != 0 || member.voted() || member.willVote())) {

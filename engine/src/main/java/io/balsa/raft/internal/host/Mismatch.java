@@ -29,7 +29,7 @@ public record Mismatch(GroupId own, int host, NoticeKind kind, GroupId other) {
         return isDeleted() ? 2 : isLed() ? 1 : 0;
     }
 
-    /** Returns the line for an operator. */
+    /** Returns a warning for an operator, which states the mismatch and how to resolve it. */
     public String describe() {
         if (isDeleted()) {
             return "host " + host + " has deleted generation " + own.generation() + " of group " + own.name()

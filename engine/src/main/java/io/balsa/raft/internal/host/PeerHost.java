@@ -47,7 +47,7 @@ final class PeerHost {
         ownFrames = lanes[Transport.CONTROL].new Queue(() -> {});
     }
 
-    /** Returns whether the peer is connected, and has not reported that it hears nothing from here. */
+    /** Returns whether the control lane is connected, unless the peer reports that it hears nothing from here. */
     boolean isReached() {
         return lanes[Transport.CONTROL].isConnected() && !hearsNothing;
     }
@@ -69,7 +69,10 @@ final class PeerHost {
         return sent;
     }
 
-    /** Has the transport forget this host, or call it again from the next flush on. The loop calls it. */
+    /**
+     * Suspends or resumes the peer. Suspending makes the transport forget the peer at once. After resuming, the next
+     * {@code flush} gives the transport the address again. Only the loop calls it.
+     */
     void setSuspended(boolean suspended) {
         if (suspended && !isSuspended) {
             located = "";

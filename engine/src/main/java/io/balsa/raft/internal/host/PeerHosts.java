@@ -24,11 +24,12 @@ import org.jspecify.annotations.Nullable;
  * <li>A host that is connected keeps its address, unless it says that it hears nothing from here.
  * <li>Otherwise a handshake moves it: its own, or one that names it as the leader.
  * So does a membership, unless the program has named the host.
- * <li>The program may add, move and retire any host, on any thread. A retired host is called for as long as it answers,
+ * <li>The program may add, move and retire any host, on any thread. A retired host is suspended unless it answers,
  * or a group has a member there.
  * </ul>
  *
- * <p>To call a host means to keep it as a peer of the transport. A tick is a quarter of a second.
+ * <p>A suspended host stays known here, but the transport forgets it. A host is named if the program has configured or
+ * added it, and has not retired it since. A tick is a quarter of a second.
  */
 public final class PeerHosts {
     /** A retired host counts as closed after so many ticks of silence. */
@@ -100,7 +101,7 @@ public final class PeerHosts {
         return addressesOf(host -> host.isConfigured && host.isHeard).keySet();
     }
 
-    /** Returns whether this host is heard as {@link #heard} means it, also if only a group has introduced it. */
+    /** Returns whether host {@code id} is heard as {@link #heard} means it, also if only a group has introduced it. */
     public boolean isHeard(int id) {
         return all.stream().anyMatch(host -> host.id == id && host.isHeard);
     }
@@ -130,9 +131,9 @@ public final class PeerHosts {
     }
 
     /**
-     * Acquires this host, and adds it at this address if it is unknown. A known host keeps its address.
+     * Acquires host {@code id}, and adds it at this address if it is unknown. A known host keeps its address.
      *
-     * @throws IllegalArgumentException when it is no address, or there are too many hosts
+     * @throws IllegalArgumentException when the host is new, and its address is malformed or it is one too many
      */
     synchronized PeerHost introduce(int id, String address) {
         final PeerHost known = acquire(id);
@@ -150,9 +151,9 @@ public final class PeerHosts {
     }
 
     /**
-     * Moves a host on the program's word, even while its old address answers.
+     * Changes a host's address at the program's request, even while its old address answers.
      *
-     * @throws IllegalArgumentException when it is no address, or the host is unknown
+     * @throws IllegalArgumentException when {@code address} is malformed, or the host is unknown
      */
     public synchronized void move(int id, String address) {
         final PeerHost host = find(id).orElseThrow(
@@ -162,7 +163,8 @@ public final class PeerHosts {
     }
 
     /**
-     * Moves a host if the rules allow it, and returns whether it is at this address now. Throws for a malformed
+     * Gives {@code host} this address if the rules allow it, and returns whether it is at this address now. A host that
+     * is reached stays. One that the program has named moves only if {@code isFromHandshake}. Throws for a malformed
      * address.
      */
     boolean move(PeerHost host, String address, boolean isFromHandshake) {
@@ -179,9 +181,9 @@ public final class PeerHosts {
     }
 
     /**
-     * Stops calling the retired hosts that are silent and have no member. A group knows such a host until its log is
-     * compacted, which an idle group never does. The loop calls it at intervals. Calls to all other hosts resume.
-     * {@code hasMember} tells whether a group has a member on the host with that id.
+     * Suspends the retired hosts that are silent and have no member, and resumes all others. {@code poll} alone might
+     * never drop them: a group knows such a host until its log is compacted, which an idle group never does.
+     * {@code hasMember} tells whether a group has a member on the host with that id. The loop calls it at intervals.
      */
     void suspendRetired(IntPredicate hasMember) {
         for (final PeerHost host : all) {

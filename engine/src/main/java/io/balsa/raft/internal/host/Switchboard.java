@@ -96,7 +96,10 @@ final class Switchboard {
         return any;
     }
 
-    /** Dispatches a received frame to its group, or to {@code counts} or {@code notices}. Drops a malformed frame. */
+    /**
+     * Dispatches a received frame to its group, or to {@code counts} or {@code notices}. Drops a malformed frame. A
+     * frame with an unknown cluster id is dropped too, and reported to {@code notices}.
+     */
     private void dispatch(DirectBuffer buffer, int offset, int length) {
         if (length < ENVELOPE_END || header.wrap(buffer, offset).schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
             return;

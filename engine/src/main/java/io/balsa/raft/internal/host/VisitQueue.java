@@ -73,6 +73,7 @@ final class VisitQueue {
         return first;
     }
 
+    /** Stores {@code member} at index {@code from}, or nearer the root while its parent is due later. */
     private void siftUp(Visits member, int from) {
         int index = from;
         while (index > 0 && at((index - 1) / 2).queuedNs > member.queuedNs) {
@@ -82,6 +83,7 @@ final class VisitQueue {
         put(member, index);
     }
 
+    /** Stores {@code member} in place of the root, or further down while a child is due earlier. */
     private void siftDownFromTop(Visits member) {
         int index = 0;
         for (int left = 1; left < size; left = 2 * index + 1) {

@@ -29,6 +29,7 @@ public final class Visits {
     @Nullable
     Visits nextPosted;
     int heapIndex = ABSENT;
+    /** The due time by which the heap orders this member. */
     long queuedNs;
 
     /** Tells the queue that the time of the next visit has changed. */
@@ -90,8 +91,8 @@ public final class Visits {
     }
 
     /**
-     * Ends the visit. A caller that is not the loop wakes the loop afterwards. The next visit's time is rounded up to a
-     * grid, by at most an eighth of {@code restNs}, and posted to the queue.
+     * Ends the visit. A caller that is not the loop must wake the loop afterwards. The next visit's time is rounded up
+     * to a grid, by at most an eighth of {@code restNs}, and posted to the queue.
      *
      * @param restNs how long from {@code begunNs} the member may be left alone; 0 after a cycle that did something
      */
@@ -99,7 +100,10 @@ public final class Visits {
         end(begunNs, restNs, Long.MAX_VALUE);
     }
 
-    /** Ends the visit as {@link #end(long, long)} does, and asks for the next one by {@code latestNs}. */
+    /**
+     * Ends the visit as {@link #end(long, long)} does, and asks for the next one by {@code latestNs}. That bound is
+     * exempt from the rounding.
+     */
     public void end(long begunNs, long restNs, long latestNs) {
         final long gridNs = Math.clamp(Long.highestOneBit(restNs / GRIDS_PER_REST), 1, MAX_GRID_NS);
         dueNs = Math.min(latestNs, (begunNs + restNs + gridNs - 1) & -gridNs);

@@ -41,7 +41,11 @@ public final class Attendance implements Rows.Table {
         }
     }
 
-    /** Holds the facts of one log message. The thread that logs it formats the text, which saves the loop's time. */
+    /**
+     * Holds the facts of one log message. The thread that logs it formats the text, which saves the loop's time.
+     * {@code silentNs} is the length of the silence, or the election timeout for {@code NO_MAJORITY}. {@code madeNs} is
+     * when the notice was queued.
+     */
     public record Notice(Kind kind, List<Peer> peers, long silentNs, long madeNs) {
         public String describe() {
             final String names = peers.stream().map(Peer::describe).collect(Collectors.joining(", "));
@@ -57,6 +61,7 @@ public final class Attendance implements Rows.Table {
         }
     }
 
+    /** Makes the table and registers it with the rows of {@code links}. */
     public Attendance(Links links, Transport transport, long electionTimeoutNs) {
         this.links = links;
         this.transport = transport;
@@ -69,6 +74,7 @@ public final class Attendance implements Rows.Table {
         hosts = silentHosts;
     }
 
+    /** Forgets the silence of the peer in {@code row}, without a notice. */
     @Override
     public void clear(int row) {
         expectedNs[row] = NEVER;
@@ -78,7 +84,8 @@ public final class Attendance implements Rows.Table {
     /**
      * Queues a notice for each follower that has been silent for two election timeouts, or is back. Call it at
      * intervals, after reading the frames that have arrived. Unless this node {@code leads}, it forgets all silences
-     * instead. After {@code deferTo}, it omits the silences that are left to the host.
+     * instead. After {@code deferTo}, it omits the silences that are left to the host. A silence counts at the earliest
+     * from the first call that finds this node leading that peer.
      */
     public void poll(boolean leads, Members members, long nowNs) {
         for (int row = 0; row < links.rows().count(); row++) {
@@ -117,8 +124,9 @@ public final class Attendance implements Rows.Table {
     }
 
     /**
-     * Returns whether {@code notice} reports a majority that was lost to silent hosts alone. The call reports such
-     * hosts to {@link SilentHosts}, which logs them in place of the notice. Any thread may call this.
+     * Returns whether {@code notice} reports a majority that was lost to silent hosts alone. The call reports the hosts
+     * of its peers to {@link SilentHosts} for logging, and stops at the first that is not silent. It returns false
+     * without {@code deferTo}, or if the notice lists no peer. Any thread may call this.
      */
     public boolean isLeftToHost(Notice notice) {
         return hosts != null && notice.kind == Kind.NO_MAJORITY && !notice.peers.isEmpty()

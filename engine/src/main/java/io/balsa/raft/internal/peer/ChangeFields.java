@@ -61,7 +61,10 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
         request.kind(kind).member(member).leaving(leaving).address(address);
     }
 
-    /** Reads the change of a frame that ends at {@code end}; empty if the frame is malformed. */
+    /**
+     * Reads the change of a frame that ends at {@code end}; empty if the frame is malformed. That means a truncated
+     * address, an unknown kind, or priorities in a wrong format. The numbers' ranges are left unchecked.
+     */
     public static Optional<ChangeFields> read(ChangeRequestDecoder request, int end) {
         final int offset = request.limit() + ChangeRequestDecoder.addressHeaderLength();
         if (offset > end || request.addressLength() > end - offset

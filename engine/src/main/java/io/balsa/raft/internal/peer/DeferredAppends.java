@@ -21,11 +21,12 @@ public final class DeferredAppends {
     private final long maxBytes;
     private final long electionTimeoutNs;
     private final Deque<Frame> frames = new ArrayDeque<>();
-    /** The empty message with the newest commit that callers may wait for, or null. It follows the last frame. */
+    /** The empty AppendEntries with the newest commit index that callers may wait for, or null. It is replayed last. */
     private UnsafeBuffer commitNotice;
     private long noticeCommitIndex;
     private long bytes;
     private long term;
+    /** When the last message of the leader of {@code term} arrived. */
     private long heardNs;
     private boolean replaying;
     private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
@@ -33,6 +34,7 @@ public final class DeferredAppends {
     private int entryBytes;
 
     private record Frame(UnsafeBuffer buffer, long prevLogIndex, int partOffset, int commandBytes) {
+        /** Returns whether this frame is strictly earlier, by {@code prevLogIndex} and then by {@code partOffset}. */
         boolean precedes(long otherIndex, int otherOffset) {
             return prevLogIndex < otherIndex || (prevLogIndex == otherIndex && partOffset < otherOffset);
         }
@@ -147,6 +149,7 @@ public final class DeferredAppends {
         replaying = false;
     }
 
+    /** Drops the queued frames and {@code commitNotice}, and returns their memory to the budget. */
     private void clear() {
         frames.clear();
         bytes = 0;

@@ -30,6 +30,10 @@ public final class FieldRanges {
     private FieldRanges() {
     }
 
+    /**
+     * Checks the flags, enums, terms and indexes that the sender's version has. The recovered term and index need only
+     * be non-negative, since they may be {@code Links.NO_CLAIM}.
+     */
     public static boolean hold(HelloDecoder hello) {
         return areFlags(hello.answerRaw() | hello.olderCopyRaw() | hello.votesRaw() | hello.recoversRaw())
             && hello.countsWhenRaw() <= CountsWhen.APPENDED.value()
@@ -83,8 +87,9 @@ public final class FieldRanges {
     }
 
     /**
-     * Returns whether a leader of {@code leaderTerm} can have this entry behind one of {@code termBefore}. It checks
-     * the terms, and the length of a time entry. An unknown {@code kind} passes.
+     * Returns whether a leader of {@code leaderTerm} can have this entry after one of {@code termBefore}. {@code term}
+     * must be positive and between those two, inclusive. A time entry must have one of its two lengths. An unknown
+     * {@code kind} passes.
      */
     public static boolean isEntry(long termBefore, long term, long leaderTerm, byte kind, int length) {
         return term > 0 && term >= termBefore && term <= leaderTerm

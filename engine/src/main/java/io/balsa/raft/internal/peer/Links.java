@@ -35,6 +35,7 @@ public final class Links implements Rows.Table {
     private final long[] promisedTerm = new long[Rows.MAX];
     private final long[] promisedIndex = new long[Rows.MAX];
     private final boolean[] olderCopy = new boolean[Rows.MAX];
+    /** Records for each peer whether it has answered the handshake, which ends the repeats. */
     private final boolean[] answered = new boolean[Rows.MAX];
     private final long[] handshakeSentNs = new long[Rows.MAX];
     private final long[] heardNs = new long[Rows.MAX];
@@ -43,6 +44,7 @@ public final class Links implements Rows.Table {
     private final long handshakeIntervalNs;
     private final long startNs;
 
+    /** Makes the table and registers it with {@code rows}. {@code nowNs} becomes {@code startNs}. */
     public Links(Rows rows, long ownBoot, long handshakeIntervalNs, long nowNs) {
         this.rows = rows;
         this.ownBoot = ownBoot;
@@ -101,7 +103,10 @@ public final class Links implements Rows.Table {
         return storeId[row];
     }
 
-    /** Returns whether this peer can be sent other messages than handshakes. */
+    /**
+     * Returns whether this peer can be sent other messages than handshakes. That requires that its incarnation is
+     * known, and that it is no older copy.
+     */
     public boolean isKnown(int row) {
         return boot[row] != UNKNOWN && !olderCopy[row];
     }
@@ -116,6 +121,7 @@ public final class Links implements Rows.Table {
         return roundTripNs[row];
     }
 
+    /** Replaces the round trip to this peer with {@code measuredNs}, without smoothing. */
     public void onRoundTrip(int row, long measuredNs) {
         roundTripNs[row] = measuredNs;
     }
@@ -148,14 +154,14 @@ public final class Links implements Rows.Table {
         }
     }
 
-    /** Returns the durable index that this peer has reported in this term; 0 for none. */
+    /** Returns the durable index that this peer has reported in {@code term} if that is its highest term, or else 0. */
     public long promisedIndex(int row, long term) {
         return promisedTerm[row] == term ? promisedIndex[row] : 0;
     }
 
     /**
      * Returns whether a frame names the present incarnations of both sides, and its sender is no older copy. Before the
-     * first handshake, the call also adopts a newer {@code fromBoot}.
+     * first handshake, the call first adopts a newer {@code fromBoot} if {@code toBoot} is {@code ownBoot}.
      */
     public boolean fits(int row, long fromBoot, long toBoot) {
         if (toBoot != ownBoot) {
@@ -223,12 +229,12 @@ public final class Links implements Rows.Table {
         return !answered[row] && claimHandshake(row, nowNs);
     }
 
-    /** Repeats the handshake with this peer until it answers. */
+    /** Marks the handshake with this peer as unanswered, so that {@code claimDueHandshake} asks for it again. */
     public void repeatHandshake(int row) {
         answered[row] = false;
     }
 
-    /** Repeats the handshake with all peers, since its content has changed. */
+    /** Marks the handshakes with all peers as unanswered. Call it when their content has changed. */
     public void repeatHandshake() {
         Arrays.fill(answered, false);
     }
