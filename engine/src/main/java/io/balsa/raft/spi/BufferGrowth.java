@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class BufferGrowth {
     private static final System.Logger LOGGER = GuardedLogger.of(BufferGrowth.class);
-    private static final long REST_NS = TimeUnit.MINUTES.toNanos(1);
-    private static final long SHORT_REST_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long POLL_BACKOFF_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long DEMAND_BACKOFF_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final String node;
     private final String buffer;
@@ -97,7 +97,7 @@ public final class BufferGrowth {
         final ByteBuffer taken = ready;
         ready = null;
         boolean isDenied = false;
-        if (taken == null && attempt == null && (refusal == null || clock.getAsLong() - refusedNs >= REST_NS)) {
+        if (taken == null && attempt == null && (refusal == null || clock.getAsLong() - refusedNs >= POLL_BACKOFF_NS)) {
             isDenied = !(isNeeded ? share.borrowInTurn(bytes) : share.tryBorrow(bytes));
             if (!isDenied) {
                 begin(bytes, allocator);
@@ -115,7 +115,7 @@ public final class BufferGrowth {
      * @throws OutOfMemoryError where it was refused within five seconds
      */
     public synchronized @Nullable ByteBuffer demand(int bytes, IntFunction<ByteBuffer> allocator) {
-        if (refusal != null && clock.getAsLong() - refusedNs < SHORT_REST_NS) {
+        if (refusal != null && clock.getAsLong() - refusedNs < DEMAND_BACKOFF_NS) {
             throw refusal;
         }
         refusal = null;
@@ -138,21 +138,21 @@ public final class BufferGrowth {
 
     /** Starts the allocation on {@code executor}. Lack of memory for a thread counts as a refusal. */
     private void begin(int bytes, IntFunction<ByteBuffer> allocator) {
-        final CompletableFuture<Void> over = new CompletableFuture<>();
+        final CompletableFuture<Void> done = new CompletableFuture<>();
         try {
             refusal = null;
-            attempt = over; // first: a pool without threads runs the task here
-            executor.execute(() -> allocate(bytes, allocator, over));
+            attempt = done; // first: a pool without threads runs the task here
+            executor.execute(() -> allocate(bytes, allocator, done));
         } catch (OutOfMemoryError noThread) {
             end(bytes, null, noThread);
-            over.complete(null);
+            done.complete(null);
         }
     }
 
     /**
-     * Calls {@code allocator}, records the result, and completes {@code over}. Lack of memory is logged as a warning.
+     * Calls {@code allocator}, records the result, and completes {@code done}. Lack of memory is logged as a warning.
      */
-    private void allocate(int bytes, IntFunction<ByteBuffer> allocator, CompletableFuture<Void> over) {
+    private void allocate(int bytes, IntFunction<ByteBuffer> allocator, CompletableFuture<Void> done) {
         try {
             end(bytes, allocator.apply(bytes), null);
         } catch (OutOfMemoryError e) {
@@ -161,7 +161,7 @@ public final class BufferGrowth {
             LOGGER.log(System.Logger.Level.WARNING, node + ": " + buffer + " cannot grow to " + size + " ("
                 + e.getMessage() + "), so fewer commands can be under way; " + remedy(e));
         } finally {
-            over.complete(null);
+            done.complete(null);
         }
     }
 

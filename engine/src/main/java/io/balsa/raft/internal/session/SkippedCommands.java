@@ -30,10 +30,10 @@ final class SkippedCommands {
     private long[] ends = new long[8];
     private int oldest;
     private int count;
-    private boolean isSkipping;
+    private boolean hasOpenRange;
     private long knownFrom;
     /** The sum of the digests of all ranges. */
-    private long sum;
+    private long digestSum;
 
     SkippedCommands(long knownFrom) {
         this.knownFrom = knownFrom;
@@ -46,17 +46,17 @@ final class SkippedCommands {
 
     /** Opens a range at {@code index}, unless one is open. */
     void onSkipped(long index) {
-        if (!isSkipping) {
+        if (!hasOpenRange) {
             add(index, OPEN);
         }
     }
 
     /** Ends the open range, if there is one, just before {@code index}. */
     void onApplied(long index) {
-        if (isSkipping) {
-            isSkipping = false;
+        if (hasOpenRange) {
+            hasOpenRange = false;
             final int newest = slot(count - 1);
-            sum += StateHash.of(starts[newest], index) - StateHash.of(starts[newest], OPEN);
+            digestSum += StateHash.of(starts[newest], index) - StateHash.of(starts[newest], OPEN);
             ends[newest] = index;
         }
     }
@@ -64,7 +64,7 @@ final class SkippedCommands {
     /** Adds the range from {@code start} to just before {@code end}, and forgets the oldest if the record is full. */
     private void add(long start, long end) {
         if (count == MAX_RANGES) {
-            sum -= StateHash.of(starts[oldest], ends[oldest]);
+            digestSum -= StateHash.of(starts[oldest], ends[oldest]);
             knownFrom = ends[oldest] - 1;
             oldest = slot(1);
             count--;
@@ -74,8 +74,8 @@ final class SkippedCommands {
         }
         starts[slot(count)] = start;
         ends[slot(count++)] = end;
-        sum += StateHash.of(start, end);
-        isSkipping = end == OPEN;
+        digestSum += StateHash.of(start, end);
+        hasOpenRange = end == OPEN;
     }
 
     /**
@@ -102,7 +102,7 @@ final class SkippedCommands {
     }
 
     long digest() {
-        return StateHash.of(knownFrom, sum);
+        return StateHash.of(knownFrom, digestSum);
     }
 
     SkippedCommands copy() {

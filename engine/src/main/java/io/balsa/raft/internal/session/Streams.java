@@ -31,12 +31,12 @@ public final class Streams {
     private static final String REMOVED =
         "the stream's member was removed from its group: read the state, and open a stream at another member";
     /** An orderly stop waits this many election timeouts for ended streams to close their sessions. */
-    private static final int TIMEOUTS_TO_LEAVE = 4;
+    private static final int CLOSE_WAIT_TIMEOUTS = 4;
 
     private final Submissions submissions;
     private final Supplier<Leadership> leadership;
     private final LevelWaits levels;
-    private final long leaveNs;
+    private final long closeWaitNs;
     private final int maxCommandBytes;
     private final Mailbox<StreamAgent<?>> opened = new Mailbox<>(stream -> stream.stop(STOPPED));
     private final List<StreamAgent<?>> running = new ArrayList<>();
@@ -44,11 +44,11 @@ public final class Streams {
     private long cycleNs;
     /** The time of the last cycle that began with a stream that had not ended. */
     private long activeNs;
-    private int active;
+    private int unendedStreams;
 
     public Streams(RaftConfig config, Submissions submissions, Supplier<Leadership> leadership, LevelWaits levels) {
         this.levels = levels;
-        leaveNs = TIMEOUTS_TO_LEAVE * config.electionTimeout().toNanos();
+        closeWaitNs = CLOSE_WAIT_TIMEOUTS * config.electionTimeout().toNanos();
         this.submissions = submissions;
         this.leadership = leadership;
         maxCommandBytes = config.maxCommandBytes() - SessionEntry.COMMAND_HEADER;
@@ -77,7 +77,7 @@ public final class Streams {
         cycleNs = nowNs;
         opened.drainTo(running);
         int work = 0;
-        active = 0;
+        unendedStreams = 0;
         for (int place = running.size() - 1; place >= 0; place--) {
             final StreamAgent<?> stream = running.get(place);
             if (!stream.hasEnded()) {
@@ -92,7 +92,7 @@ public final class Streams {
             if (stream.hasLeft()) {
                 running.remove(place);
             } else if (!stream.hasEnded()) {
-                active++;
+                unendedStreams++;
             }
         }
         return work;
@@ -114,11 +114,11 @@ public final class Streams {
 
     /**
      * Returns whether all streams have ended and closed their sessions, without blocking. Sessions that are still open
-     * are ignored while there is no leader, and once {@code leaveNs} has passed since {@code activeNs}.
+     * are ignored while there is no leader, and once {@code closeWaitNs} has passed since {@code activeNs}.
      */
     public boolean haveEnded() {
-        return opened.isEmpty() && active == 0
-            && (running.isEmpty() || cycleNs - activeNs >= leaveNs || !leadership.get().hasLeader());
+        return opened.isEmpty() && unendedStreams == 0
+            && (running.isEmpty() || cycleNs - activeNs >= closeWaitNs || !leadership.get().hasLeader());
     }
 
     /** Ends all streams, and answers their callers. It must precede {@link Submissions#stop}. */

@@ -12,7 +12,7 @@ import io.balsa.raft.internal.thread.Mailbox;
 final class SubmissionQueue {
     private final RaftConfig config;
     private final CallMeters meters;
-    private final Mailbox<Submission<?>> queue = new Mailbox<>(this::refuse);
+    private final Mailbox<Submission<?>> queue = new Mailbox<>(this::releaseAndRejectAsStopped);
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean refusing;
@@ -38,7 +38,7 @@ final class SubmissionQueue {
         final int allCount = count.incrementAndGet();
         final long allBytes = bytes.addAndGet(submission.bytes());
         if (refusing) { // read again after counting: the loop either waits for this one, or it is refused here
-            refuse(submission);
+            releaseAndRejectAsStopped(submission);
             return;
         }
         if (allCount > config.maxPending() || allBytes > config.proposalBytes()) {
@@ -99,7 +99,7 @@ final class SubmissionQueue {
     }
 
     /** Releases a submission that was already counted, and rejects it as stopped. */
-    private void refuse(Submission<?> submission) {
+    private void releaseAndRejectAsStopped(Submission<?> submission) {
         release(submission);
         reject(submission, SubmitOutcome.Reason.STOPPED);
     }

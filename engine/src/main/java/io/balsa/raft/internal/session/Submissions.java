@@ -33,7 +33,7 @@ import org.agrona.collections.LongArrayQueue;
  *   unsent   pending, unsent   a leader, and room to send           sent (send)
  *   sent     pending           its entry to be applied here         done (deliver, refused)
  *                                                                   unsent, if overdue or the route changes (schedule)
- *                                                                   held, if ownSession has expired (expired)
+ *                                                                   held, if ownSession has expired (onExpired)
  *   done     nowhere           nothing; a stream's attempt may go to blanks, to be used again
  * </pre>
  *
@@ -58,11 +58,11 @@ import org.agrona.collections.LongArrayQueue;
  */
 public final class Submissions {
     private static final long NO_SESSION = 0;
-    private static final int PER_CYCLE = 1024;
+    private static final int MAX_PER_CYCLE = 1024;
     private static final int MAX_DOUBLINGS = 3;
     /** A session of this member may make the group keep at most {@code limits.replies() / SHARES} replies. */
     private static final int SHARES = 16;
-    private static final long TELL_EVERY_NS = 10_000_000_000L;
+    private static final long WARNING_INTERVAL_NS = 10_000_000_000L;
 
     private final SubmissionQueue queue;
     private final LeaderRoute route;
@@ -215,7 +215,7 @@ public final class Submissions {
         while (!early.isEmpty() && early.peek().level() <= leadership.get().level()) {
             begin(early.remove());
         }
-        final int taken = take(nowNs);
+        final int taken = admitQueued(nowNs);
         releaseHeld();
         if (pending.isEmpty()) {
             unsent.clear();
@@ -232,7 +232,7 @@ public final class Submissions {
             });
         }
         int sent = 0;
-        while (sent < PER_CYCLE && route.isOpen() && !unsent.isEmpty() && hasRoomFor(unsent.peek())
+        while (sent < MAX_PER_CYCLE && route.isOpen() && !unsent.isEmpty() && hasRoomFor(unsent.peek())
             && send(unsent.peek(), nowNs)) {
             unsent.remove();
             sent++;
@@ -261,16 +261,16 @@ public final class Submissions {
         }
     }
 
-    /** Admits up to {@code PER_CYCLE} submissions from {@code queue}, and returns their number. */
-    private int take(long nowNs) {
-        for (int taken = 0; taken < PER_CYCLE; taken++) {
+    /** Admits up to {@code MAX_PER_CYCLE} submissions from {@code queue}, and returns their number. */
+    private int admitQueued(long nowNs) {
+        for (int taken = 0; taken < MAX_PER_CYCLE; taken++) {
             final Submission<?> submission = queue.poll();
             if (submission == null) {
                 return taken;
             }
             admit(submission, nowNs);
         }
-        return PER_CYCLE;
+        return MAX_PER_CYCLE;
     }
 
     /**
@@ -374,7 +374,7 @@ public final class Submissions {
     }
 
     /** Returns the pending submission with this origin and ticket, or null. */
-    private Submission<?> namedBy(long itsOrigin, long ticket) {
+    private Submission<?> findPending(long itsOrigin, long ticket) {
         final Submission<?> submission = pending.get(ticket);
         return submission != null && submission.origin == itsOrigin ? submission : null;
     }
@@ -426,11 +426,11 @@ public final class Submissions {
      * pending.
      */
     public void refused(long itsOrigin, long ticket, int leaderId) {
-        final Submission<?> submission = namedBy(itsOrigin, ticket);
+        final Submission<?> submission = findPending(itsOrigin, ticket);
         if (submission != null && submission != opening) {
             pending.remove(submission);
             final boolean isOwnLog = leaderId == nodeId;
-            if (!isOwnLog && (refusal == null || cycleNs - refusal.atNs >= TELL_EVERY_NS)) {
+            if (!isOwnLog && (refusal == null || cycleNs - refusal.atNs >= WARNING_INTERVAL_NS)) {
                 refusal = new Refusal(leaderId, (int) submission.bytes() - SessionEntry.COMMAND_HEADER, cycleNs);
             }
             // Another copy may be in a log, and a network may have made one.
@@ -544,7 +544,7 @@ public final class Submissions {
      * same command id.
      */
     private void deliver(SessionMachine.Answer answer) {
-        final Submission<?> named = namedBy(answer.origin(), answer.ticket());
+        final Submission<?> named = findPending(answer.origin(), answer.ticket());
         if (named != null) {
             deliver(named, answer);
         }
@@ -557,17 +557,17 @@ public final class Submissions {
     }
 
     /**
-     * Removes {@code submission} from {@code pending} and completes it, unless {@link #expired} moves it to a new
+     * Removes {@code submission} from {@code pending} and completes it, unless {@link #onExpired} moves it to a new
      * session. The answer to {@code opening} sets {@code ownSession}, and a stream's attempt may go to {@code blanks}.
      */
     private void deliver(Submission<?> submission, SessionMachine.Answer answer) {
         pending.remove(submission);
         if (submission == opening) {
             opening.answer(answer.outcome());
-            opened(opening.outcome.join());
+            adoptOwnSession(opening.outcome.join());
         } else if (submission.usesOwnSession() && answer.outcome() instanceof SubmitOutcome.Unknown<?> unknown
             && unknown.cause() == SubmitOutcome.Cause.SESSION_EXPIRED) {
-            expired(submission, unknown);
+            onExpired(submission, unknown);
         } else {
             submission.replyBytes = answer.replyBytes();
             finish(submission, answer.outcome());
@@ -578,7 +578,7 @@ public final class Submissions {
     }
 
     /** Adopts the newly opened session as {@code ownSession}. */
-    private void opened(SubmitOutcome<Long> outcome) {
+    private void adoptOwnSession(SubmitOutcome<Long> outcome) {
         ownSession = ((SubmitOutcome.Applied<Long>) outcome).reply();
         opening = null;
     }
@@ -588,7 +588,7 @@ public final class Submissions {
      * was never applied, and holds it for a new session. If a snapshot may cover it, it ends with {@code unknown}. In
      * both cases {@code ownSession} is forgotten if it is still the expired one.
      */
-    private void expired(Submission<?> submission, SubmitOutcome<?> unknown) {
+    private void onExpired(Submission<?> submission, SubmitOutcome<?> unknown) {
         if (submission.session == ownSession) {
             ownSession = NO_SESSION;
         }

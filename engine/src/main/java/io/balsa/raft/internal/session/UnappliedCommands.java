@@ -19,8 +19,8 @@ final class UnappliedCommands {
     /** Sessions that share a slot only cause more look-ups. */
     private static final int SLOTS = 64;
 
-    private final Long2LongHashMap indexes = new Long2LongHashMap(ABSENT);
-    /** The keys of {@link #indexes}, by rising index. */
+    private final Long2LongHashMap indexByKey = new Long2LongHashMap(ABSENT);
+    /** The keys of {@link #indexByKey}, by rising index. */
     private final LongArrayQueue keys = new LongArrayQueue();
     /**
      * Holds pairs of index and key for the commands that are newer than {@link #keys} and not in the hash table yet.
@@ -48,7 +48,7 @@ final class UnappliedCommands {
     boolean add(long session, long sequence, long index, long itsTerm, long appliedIndex) {
         if (itsTerm != term) { // another leader may have replaced the entries
             term = itsTerm;
-            indexes.clear();
+            indexByKey.clear();
             keys.clear();
             unhashed.clear();
             Arrays.fill(highestIndexes, 0);
@@ -71,8 +71,8 @@ final class UnappliedCommands {
     }
 
     private void forgetUpTo(long appliedIndex) {
-        while (!keys.isEmpty() && indexes.get(keys.peekLong()) <= appliedIndex) {
-            indexes.remove(keys.removeLong());
+        while (!keys.isEmpty() && indexByKey.get(keys.peekLong()) <= appliedIndex) {
+            indexByKey.remove(keys.removeLong());
         }
         while (!unhashed.isEmpty() && unhashed.peekLong() <= appliedIndex) {
             unhashed.removeLong();
@@ -82,6 +82,6 @@ final class UnappliedCommands {
 
     /** Adds {@code key} to the hash table and its queue, and returns true. Returns false if it is there already. */
     private boolean putIfAbsent(long key, long index) {
-        return indexes.putIfAbsent(key, index) == ABSENT && keys.offerLong(key);
+        return indexByKey.putIfAbsent(key, index) == ABSENT && keys.offerLong(key);
     }
 }

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 public final class Alarm {
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LONG_WAIT_NS = 5 * PERIOD_NS;
-    private static final Sleeper AWAKE = new Sleeper(null);
+    private static final Sleeper ALWAYS_TIMED = new Sleeper(null);
 
     private final ThreadFactory factory;
     private final AtomicReference<@Nullable Sleeper> newest = new AtomicReference<>();
     private final AtomicBoolean running = new AtomicBoolean();
     private final AtomicInteger users = new AtomicInteger(1);
-    private volatile @Nullable Thread ringer;
+    private volatile @Nullable Thread alarmThread;
     private volatile boolean closed;
 
     /** Represents one wait of one thread. */
@@ -74,7 +74,7 @@ public final class Alarm {
      */
     public Sleeper enter(long timeoutNs) {
         if (!Thread.currentThread().isVirtual() || timeoutNs < LONG_WAIT_NS || closed) {
-            return AWAKE;
+            return ALWAYS_TIMED;
         }
         final Sleeper sleeper = new Sleeper(Thread.currentThread());
         do {
@@ -92,11 +92,11 @@ public final class Alarm {
     private void start() {
         try {
             final Thread thread = factory.newThread(this::run);
-            ringer = thread;
+            alarmThread = thread;
             thread.start();
         } catch (Error noThread) { // each caller sets its own timer then
             running.set(false);
-            ring();
+            wakeSleepers();
         }
     }
 
@@ -106,15 +106,15 @@ public final class Alarm {
             do {
                 Thread.interrupted(); // A set interrupt flag would end each park at once.
                 LockSupport.parkNanos(this, closed ? 0 : PERIOD_NS);
-            } while (ring() && !closed);
+            } while (wakeSleepers() && !closed);
         } finally {
             running.set(false);
-            ring(); // A sleeper may have entered just before running was cleared.
+            wakeSleepers(); // A sleeper may have entered just before running was cleared.
         }
     }
 
     /** Wakes all that wait. Returns whether any has entered since the last call. */
-    private boolean ring() {
+    private boolean wakeSleepers() {
         final Sleeper first = newest.getAndSet(null);
         for (Sleeper sleeper = first; sleeper != null; sleeper = sleeper.earlier) {
             final Thread thread = sleeper.thread;
@@ -135,7 +135,7 @@ public final class Alarm {
             return;
         }
         closed = true;
-        final Thread thread = ringer;
+        final Thread thread = alarmThread;
         if (thread != null) {
             LockSupport.unpark(thread);
             Threads.join(thread, LONG_WAIT_NS);

@@ -40,7 +40,7 @@ public final class FutureThreads implements Executor {
     private final QuickRuns quickRuns;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Runnable dispatch = this::dispatch;
-    private final AtomicLong taken = new AtomicLong();
+    private final AtomicLong takenTasks = new AtomicLong();
     /** Is true while a thread has been woken or started, and has not yet polled {@link #tasks}. */
     private final AtomicBoolean called = new AtomicBoolean();
     private final SynchronousQueue<Boolean> idle = new SynchronousQueue<>();
@@ -186,7 +186,7 @@ public final class FutureThreads implements Executor {
         long count = 0;
         try {
             for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-                taken.incrementAndGet();
+                takenTasks.incrementAndGet();
                 count++;
                 if (!quickRuns.isGuarded()) {
                     callThread(); // if that fails, this thread comes back for the rest
@@ -210,7 +210,7 @@ public final class FutureThreads implements Executor {
             long untilNs = 0;
             while (busy.get() >= processors && !tasks.isEmpty()) {
                 final long nowNs = System.nanoTime();
-                final long count = taken.get();
+                final long count = takenTasks.get();
                 if (count != seen) {
                     seen = count;
                     untilNs = nowNs + stallTimeoutNs();
@@ -262,7 +262,7 @@ public final class FutureThreads implements Executor {
             while (idle.offer(true)) {
                 // each offer wakes one
             }
-            threads.removeIf(thread -> thread == Thread.currentThread() || hasEnded(thread, deadlineNs));
+            threads.removeIf(thread -> thread == Thread.currentThread() || joinBriefly(thread, deadlineNs));
         } while (!threads.isEmpty() && System.nanoTime() - deadlineNs < 0);
     }
 
@@ -270,7 +270,7 @@ public final class FutureThreads implements Executor {
      * Waits for {@code thread} for up to {@code POLL_NS}, but not past {@code deadlineNs}, and returns whether it has
      * ended. A thread that is yet to start counts as alive.
      */
-    private static boolean hasEnded(Thread thread, long deadlineNs) {
+    private static boolean joinBriefly(Thread thread, long deadlineNs) {
         return thread.getState() != Thread.State.NEW
             && Threads.join(thread, Math.min(POLL_NS, deadlineNs - System.nanoTime()));
     }

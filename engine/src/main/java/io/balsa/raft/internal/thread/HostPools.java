@@ -31,11 +31,11 @@ public final class HostPools {
     /** Makes the pools, whose threads have names that begin with {@code name}. */
     public HostPools(String name) {
         loops = new FutureThreads(task -> newLoopThread(name + "-loop", task), Integer.MAX_VALUE, STALL_NS);
-        forces = new FutureThreads(named(name + "-log-"), FORCE_WIDTH, STALL_NS);
-        chores = new FutureThreads(named(name + "-preparer-"), 2, CHORE_STALL_NS);
-        snapshots = new FutureThreads(named(name + "-snapshot-"), 2, CHORE_STALL_NS);
-        futures = new FutureThreads(named(name + "-future-"));
-        alarm = new Alarm(named(name + "-alarm-"));
+        forces = new FutureThreads(daemonFactory(name + "-log-"), FORCE_WIDTH, STALL_NS);
+        chores = new FutureThreads(daemonFactory(name + "-preparer-"), 2, CHORE_STALL_NS);
+        snapshots = new FutureThreads(daemonFactory(name + "-snapshot-"), 2, CHORE_STALL_NS);
+        futures = new FutureThreads(daemonFactory(name + "-future-"));
+        alarm = new Alarm(daemonFactory(name + "-alarm-"));
     }
 
     /**
@@ -49,7 +49,7 @@ public final class HostPools {
         return thread.thread();
     }
 
-    private static ThreadFactory named(String prefix) {
+    private static ThreadFactory daemonFactory(String prefix) {
         return Thread.ofPlatform().name(prefix, 1).daemon().factory();
     }
 

@@ -31,7 +31,7 @@ public final class LoopOwner {
 
     private final AtomicLong state = new AtomicLong(FREE);
     private long calls;
-    private volatile @Nullable Thread resting;
+    private volatile @Nullable Thread parkedWatcher;
     private volatile boolean watched;
     private volatile boolean inBatch;
     /** Counts the watcher's polls. Only the watcher writes it. */
@@ -44,10 +44,10 @@ public final class LoopOwner {
      * it.
      */
     public void beginBatch() {
-        inBatch = true; // a full fence: the watcher sets resting, and then reads this
-        final Thread watching = resting;
+        inBatch = true; // a full fence: the watcher sets parkedWatcher, and then reads this
+        final Thread watching = parkedWatcher;
         if (watching != null) {
-            resting = null;
+            parkedWatcher = null;
             LockSupport.unpark(watching);
         }
     }
@@ -124,11 +124,11 @@ public final class LoopOwner {
      * batch.
      */
     public void awaitCall(long timeoutNs) {
-        resting = Thread.currentThread();
+        parkedWatcher = Thread.currentThread();
         if (!inBatch) {
             LockSupport.parkNanos(this, timeoutNs);
         }
-        resting = null;
+        parkedWatcher = null;
     }
 
     /** Takes the loop from the thread in the call with this number. Returns false if the call has returned. */

@@ -23,13 +23,13 @@ public final class NodeThread {
     private final String name;
     private final Runnable task;
     private final AtomicBoolean inUserCode = new AtomicBoolean();
-    private final Object interrupts = new Object();
+    private final Object interruptLock = new Object();
     private volatile boolean interrupting;
     private volatile Thread thread;
     // These three belong to the thread itself.
     private boolean isInRun;
     private @Nullable Wakeups gathering;
-    private @Nullable Runnable leaving;
+    private @Nullable Runnable leaveLoopStep;
 
     /** Makes an unstarted thread. {@code node} is its owner, as {@link #isOf} compares it. */
     public NodeThread(Object node, String name, Runnable task) {
@@ -78,7 +78,7 @@ public final class NodeThread {
     public static @Nullable NodeThread current() {
         final Thread current = Thread.currentThread();
         // A virtual thread is a caller, which would allocate a map for the thread-local lookup.
-        return current instanceof Own own ? own.owner() : current.isVirtual() ? null : OF_FACTORY.get();
+        return current instanceof Own own ? own.nodeThread() : current.isVirtual() ? null : OF_FACTORY.get();
     }
 
     /** Returns whether the calling thread belongs to {@code node}, and so must not block on that node. */
@@ -89,7 +89,7 @@ public final class NodeThread {
 
     /** Sets the step that {@link #leaveSharedLoop} runs. Call it on this thread, or before the thread starts. */
     public void leaveSharedLoopBy(Runnable step) {
-        leaving = step;
+        leaveLoopStep = step;
     }
 
     /**
@@ -101,7 +101,7 @@ public final class NodeThread {
      */
     public static boolean leaveSharedLoop() {
         final NodeThread own = current();
-        final Runnable step = own == null ? null : own.leaving;
+        final Runnable step = own == null ? null : own.leaveLoopStep;
         if (step != null) {
             releaseWakeups();
             step.run();
@@ -169,7 +169,7 @@ public final class NodeThread {
 
     /** Performs the calling thread's deferred wake-ups and stops deferring. Call it before code that may block. */
     public static void releaseWakeups() {
-        final Wakeups gathering = gathering();
+        final Wakeups gathering = deferredWakeups();
         if (gathering != null) {
             gatherIn(null);
             gathering.flush();
@@ -178,7 +178,7 @@ public final class NodeThread {
 
     /** Unparks a thread: at once, or with the other wake-ups that the calling thread gathers. */
     public static void unpark(Thread thread) {
-        final Wakeups gathering = gathering();
+        final Wakeups gathering = deferredWakeups();
         if (gathering == null) {
             LockSupport.unpark(thread);
         } else {
@@ -191,13 +191,13 @@ public final class NodeThread {
      * pool's call can be deferred at a time, so that of a second pool runs at once.
      */
     static void callPool(Runnable call) {
-        final Wakeups gathering = gathering();
+        final Wakeups gathering = deferredWakeups();
         if (gathering == null || !gathering.add(call)) {
             call.run();
         }
     }
 
-    private static @Nullable Wakeups gathering() {
+    private static @Nullable Wakeups deferredWakeups() {
         final NodeThread own = current();
         return own == null ? null : own.gathering;
     }
@@ -209,7 +209,7 @@ public final class NodeThread {
 
     /** Interrupts the program's code, if the thread is in it. Otherwise the interrupt is dropped. */
     public void interrupt() {
-        synchronized (interrupts) {
+        synchronized (interruptLock) {
             interrupting = true;
             if (isInUserCode()) {
                 if (thread instanceof Own own) {
@@ -225,7 +225,7 @@ public final class NodeThread {
     /** Waits for a concurrent {@link #interrupt} to finish, so that it cannot set the interrupt flag later. */
     private void awaitInterrupt() {
         if (interrupting) {
-            synchronized (interrupts) {
+            synchronized (interruptLock) {
                 assert !interrupting;
             }
         }
@@ -241,16 +241,17 @@ public final class NodeThread {
 
     /** Returns whether this thread is in {@link System#exit}. */
     public boolean isExiting() {
-        return exits(List.of(thread.getStackTrace()));
+        return containsExitCall(List.of(thread.getStackTrace()));
     }
 
     /** Returns whether this thread is in {@link System#exit}, with no frame of the class {@code call} on its stack. */
     public boolean exitsOutside(Class<?> call) {
         final List<StackTraceElement> frames = List.of(thread.getStackTrace());
-        return exits(frames) && frames.stream().noneMatch(frame -> frame.getClassName().equals(call.getName()));
+        return containsExitCall(frames)
+            && frames.stream().noneMatch(frame -> frame.getClassName().equals(call.getName()));
     }
 
-    private static boolean exits(List<StackTraceElement> frames) {
+    private static boolean containsExitCall(List<StackTraceElement> frames) {
         return frames.stream().anyMatch(frame -> frame.getMethodName().equals("exit")
             && frame.getClassName().equals(Runtime.class.getName()));
     }
@@ -267,7 +268,7 @@ public final class NodeThread {
             super(task, name);
         }
 
-        NodeThread owner() {
+        NodeThread nodeThread() {
             return NodeThread.this;
         }
 

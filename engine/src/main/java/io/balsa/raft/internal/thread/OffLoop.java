@@ -54,17 +54,17 @@ public final class OffLoop {
                 finished.add(() -> {
                     busy = false;
                     handed.run();
-                    next();
+                    startNextIfIdle();
                 });
             }));
-            next();
+            startNextIfIdle();
         }
 
         /**
          * Passes the oldest waiting task to {@code executor}, unless an earlier one is running or has an undelivered
          * result.
          */
-        private void next() {
+        private void startNextIfIdle() {
             if (!busy && !waiting.isEmpty()) {
                 busy = true;
                 waiting.remove().run();

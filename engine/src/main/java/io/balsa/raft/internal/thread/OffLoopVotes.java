@@ -34,7 +34,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         this.store = store;
         this.transport = transport;
         bell = transport.bell();
-        writer = Thread.ofPlatform().name(name).daemon().unstarted(this::write);
+        writer = Thread.ofPlatform().name(name).daemon().unstarted(this::runWriter);
     }
 
     /** Starts the writer thread. A vote blocks while that thread is not running. */
@@ -94,7 +94,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
     }
 
     /** Runs the writer thread, which forces each requested vote until {@link #close}. */
-    private void write() {
+    private void runWriter() {
         while (!closed) {
             if (asked) {
                 try {

@@ -17,9 +17,9 @@ public final class PoolShare implements Executor {
 
     private final Executor pool;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isQueued = new AtomicBoolean();
-    private final Queue<Thread> inTurn = new ConcurrentLinkedQueue<>();
-    private final Runnable turn = this::turn;
+    private final AtomicBoolean isTurnQueued = new AtomicBoolean();
+    private final Queue<Thread> runningThreads = new ConcurrentLinkedQueue<>();
+    private final Runnable turn = this::runTurn;
 
     public PoolShare(Executor pool) {
         this.pool = pool;
@@ -37,12 +37,12 @@ public final class PoolShare implements Executor {
             task.run();
             return;
         }
-        queueUp();
+        requestTurn();
     }
 
     /** Submits a turn to the pool, if tasks wait and no turn is queued there. */
-    private void queueUp() {
-        if (!isQueued.get() && !tasks.isEmpty() && isQueued.compareAndSet(false, true)) {
+    private void requestTurn() {
+        if (!isTurnQueued.get() && !tasks.isEmpty() && isTurnQueued.compareAndSet(false, true)) {
             pool.execute(turn);
         }
     }
@@ -51,25 +51,25 @@ public final class PoolShare implements Executor {
      * Runs up to {@code TASKS_PER_TURN} tasks on a thread of the pool. Before each task, which may block, it queues
      * another turn for the remaining ones.
      */
-    private void turn() {
-        isQueued.set(false);
-        inTurn.add(Thread.currentThread());
+    private void runTurn() {
+        isTurnQueued.set(false);
+        runningThreads.add(Thread.currentThread());
         try {
             int left = TASKS_PER_TURN;
             for (Runnable task = tasks.poll(); task != null; task = --left > 0 ? tasks.poll() : null) {
-                queueUp(); // this task may block
+                requestTurn(); // this task may block
                 task.run();
                 Thread.interrupted(); // One task's interrupt flag must not reach the next task.
             }
         } finally {
-            inTurn.remove(Thread.currentThread());
+            runningThreads.remove(Thread.currentThread());
         }
     }
 
     /** Waits up to {@code timeoutNs} until all tasks but the calling one have run. */
     public void await(long timeoutNs) {
         final long deadlineNs = System.nanoTime() + timeoutNs;
-        while ((!tasks.isEmpty() || inTurn.stream().anyMatch(thread -> thread != Thread.currentThread()))
+        while ((!tasks.isEmpty() || runningThreads.stream().anyMatch(thread -> thread != Thread.currentThread()))
             && System.nanoTime() - deadlineNs < 0) {
             LockSupport.parkNanos(this, POLL_NS);
         }

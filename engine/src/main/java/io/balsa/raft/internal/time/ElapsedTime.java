@@ -8,7 +8,7 @@ public final class ElapsedTime {
      * A date that is ahead of the clocks by at most this much stands still instead of going back. The value affects the
      * replicated state.
      */
-    private static final long WAITS_MS = 1_000;
+    private static final long MAX_STANDSTILL_MS = 1_000;
 
     private ElapsedTime() {
     }
@@ -30,11 +30,11 @@ public final class ElapsedTime {
 
     /**
      * Returns {@code dateMs + elapsedMs}, clamped between {@code earliestMs} and {@code latestMs}. A step back of at
-     * most {@code WAITS_MS} is not taken. The result is then {@code dateMs}, even though that exceeds {@code latestMs}.
+     * most {@code MAX_STANDSTILL_MS} is not taken. The result is then {@code dateMs}, even though that exceeds {@code latestMs}.
      * It is never below {@code earliestMs}.
      */
     public static long dateAfter(long dateMs, long elapsedMs, long earliestMs, long latestMs) {
         final long runMs = Math.min(dateMs + elapsedMs, latestMs);
-        return Math.max(earliestMs, runMs < dateMs - WAITS_MS ? runMs : Math.max(dateMs, runMs));
+        return Math.max(earliestMs, runMs < dateMs - MAX_STANDSTILL_MS ? runMs : Math.max(dateMs, runMs));
     }
 }
