@@ -28,15 +28,18 @@ public final class BufferGrowth {
     private final String buffer;
     private final LongSupplier clock;
     private final Executor executor;
+    /** Completes when the allocation under way ends. It is null while there is none. */
     private volatile @Nullable CompletableFuture<Void> attempt;
+    /** The allocated buffer that no caller has taken yet, or null. */
     private @Nullable ByteBuffer ready;
+    /** The error of the last allocation, or null. A denial by the host's budget is no refusal. */
     private @Nullable OutOfMemoryError refusal;
     private long refusedNs;
     private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
     private volatile boolean isOverBudget;
 
     /**
-     * Creates the allocator for one buffer.
+     * Creates the allocator for one buffer, which starts a daemon thread for each allocation.
      *
      * @param node begins the thread's name and the warning
      * @param buffer names the buffer in the warning
@@ -91,7 +94,8 @@ public final class BufferGrowth {
 
     /**
      * Takes the ready buffer, or else may begin an allocation and returns null. With {@code isNeeded}, a request that
-     * the budget denies waits in the budget's queue.
+     * the budget denies waits in the budget's queue. It begins nothing while an allocation is under way, or within
+     * {@code POLL_BACKOFF_NS} of {@code refusal}. Every call updates {@code isOverBudget}.
      */
     private @Nullable ByteBuffer poll(int bytes, IntFunction<ByteBuffer> allocator, boolean isNeeded) {
         final ByteBuffer taken = ready;
@@ -112,7 +116,7 @@ public final class BufferGrowth {
      * request queues for the budget, but the call does not block. The buffer may stem from an earlier request, so check
      * its size.
      *
-     * @throws OutOfMemoryError where it was refused within five seconds
+     * @throws OutOfMemoryError the error of the last allocation, if that failed less than five seconds ago
      */
     public synchronized @Nullable ByteBuffer demand(int bytes, IntFunction<ByteBuffer> allocator) {
         if (refusal != null && clock.getAsLong() - refusedNs < DEMAND_BACKOFF_NS) {
@@ -150,7 +154,8 @@ public final class BufferGrowth {
     }
 
     /**
-     * Calls {@code allocator}, records the result, and completes {@code done}. Lack of memory is logged as a warning.
+     * Calls {@code allocator}, records the result, and completes {@code done}. Lack of memory is recorded as a refusal,
+     * and logged as a warning. Any other exception propagates, and leaves {@code attempt} set.
      */
     private void allocate(int bytes, IntFunction<ByteBuffer> allocator, CompletableFuture<Void> done) {
         try {
@@ -179,7 +184,10 @@ public final class BufferGrowth {
         }
     }
 
-    /** Returns the advice that names the JVM's option or the system's limit behind this error. */
+    /**
+     * Returns the advice that names the JVM's option or the system's limit behind this error. It decides by the error's
+     * message, and advises more heap by default.
+     */
     public static String remedy(OutOfMemoryError error) {
         final String message = String.valueOf(error.getMessage()).toLowerCase(Locale.ROOT);
         if (message.contains("direct buffer")) {

@@ -101,6 +101,7 @@ final class SkippedCommands {
         return (oldest + place) % MAX_RANGES;
     }
 
+    /** Returns a hash of {@code knownFrom} and all ranges, in constant time. */
     long digest() {
         return StateHash.of(knownFrom, digestSum);
     }
@@ -122,6 +123,10 @@ final class SkippedCommands {
         }
     }
 
+    /**
+     * Reads what {@code writeTo} wrote. Throws {@code IOException} if the count is negative or exceeds
+     * {@code MAX_RANGES}.
+     */
     static SkippedCommands read(DataInputStream in) throws IOException {
         final SkippedCommands skipped = new SkippedCommands(in.readLong());
         final int count = in.readInt();

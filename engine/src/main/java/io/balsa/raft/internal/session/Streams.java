@@ -38,7 +38,9 @@ public final class Streams {
     private final LevelWaits levels;
     private final long closeWaitNs;
     private final int maxCommandBytes;
+    /** Holds the new streams until the loop moves them to {@code running}. */
     private final Mailbox<StreamAgent<?>> opened = new Mailbox<>(stream -> stream.stop(STOPPED));
+    /** Holds the streams that the loop runs, including ended ones that are still closing their sessions. */
     private final List<StreamAgent<?>> running = new ArrayList<>();
     private volatile boolean refusing;
     private long cycleNs;
@@ -147,6 +149,7 @@ public final class Streams {
             };
         }
 
+        /** Returns a message that names the founding members for which a new hosted group waits, if there is one. */
         @Override
         public Optional<String> foundingTrouble() {
             return levels.foundingTrouble();
@@ -156,11 +159,13 @@ public final class Streams {
             return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(reason));
         }
 
+        /** Submits a copy of {@code command} as an ordered command, without a timeout. */
         @Override
         public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command) {
             return submissions.attempt(Submission.<R>inOrder(id, command, FOREVER)).outcome;
         }
 
+        /** Returns how many bytes the array given to {@code send} must leave free in front of the command. */
         @Override
         public int headerBytes() {
             return SessionEntry.COMMAND_HEADER;
@@ -179,6 +184,10 @@ public final class Streams {
             return submissions.attempt(attempt);
         }
 
+        /**
+         * Submits the request to close {@code session}, without a timeout. It is rejected at once if the group's
+         * feature level cannot close sessions.
+         */
         @Override
         public CompletableFuture<SubmitOutcome<Long>> closeSession(long session) {
             return submissions.attempt(Submission.ofClose(session, FOREVER)).outcome;

@@ -48,7 +48,9 @@ public final class Submission<T> implements StreamAgent.Attempt {
     public final CompletableFuture<SubmitOutcome<T>> outcome;
     /** Null once the attempt is answered or cancelled. */
     private StreamAgent.Receiver<T> receiver;
+    /** The outcome that was passed to {@code receiver}, or null if there is none. */
     private SubmitOutcome<T> received;
+    /** True for a stream's first attempt at a sequence. */
     private boolean isFirstAttempt;
     /**
      * Changes once for a request, from {@code WAITING} to {@code SENT} or {@code WITHDRAWN}. This decides the race
@@ -59,8 +61,9 @@ public final class Submission<T> implements StreamAgent.Attempt {
     private volatile Thread waiter;
 
     /**
-     * True if it does not count against the bounds of {@link SubmissionQueue}. That holds for a stream's attempts,
-     * which the stream's window bounds, and for the request to close the member's own session.
+     * True if it does not count against the bounds of {@code SubmissionQueue}. That holds for a stream's attempts,
+     * which the stream's window bounds, for its requests about its session, and for the request to close the member's
+     * own session.
      */
     boolean bypassesQueue;
     /** The time at which the loop admitted it. */
@@ -82,7 +85,10 @@ public final class Submission<T> implements StreamAgent.Attempt {
     long routeBytes;
     /** When the entry was last known to be on its way to the leader. */
     long sentNs;
-    /** Counts the repetitions since the route last changed, for the backoff. */
+    /**
+     * Counts how often the entry was rescheduled as overdue since the route last changed, for the backoff. It is
+     * unrelated to a stream's attempts.
+     */
     int attempts;
     /** How often the whole entry was sent, to whichever leader. */
     int copies;
@@ -98,6 +104,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
     /** Its neighbours in {@link PendingSubmissions}. */
     Submission<?> earlier;
     Submission<?> later;
+    /** The next pending submission whose ticket falls into the same hash bucket. */
     Submission<?> nextInBucket;
     /** The next older pending submission whose id has the same hash. */
     Submission<?> nextCopy;
@@ -211,8 +218,8 @@ public final class Submission<T> implements StreamAgent.Attempt {
     }
 
     /**
-     * Returns the feature level that must be committed before this submission is sent. The route itself waits for the
-     * level of sessions.
+     * Returns the feature level that must be committed before this submission is sent. For a plain command or a request
+     * to open a session that is {@code Levels.FIRST}, since the route itself waits for the level of sessions.
      */
     int level() {
         return switch (operation) {
@@ -232,6 +239,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
         return command != null && id != null && !isFirstAttempt;
     }
 
+    /** Returns whether this is a command without a caller's id, which the member's own session therefore carries. */
     boolean usesOwnSession() {
         return command != null && id == null;
     }
@@ -247,7 +255,8 @@ public final class Submission<T> implements StreamAgent.Attempt {
 
     /**
      * Moves {@code stage} to {@code SENT} and returns true, unless the submission is done or withdrawn. After that,
-     * {@link #abandon} reports an unknown outcome instead of a rejection.
+     * {@link #abandon} reports an unknown outcome instead of a rejection. A repeated claim succeeds too, until the
+     * submission is done.
      */
     boolean claimForSending() {
         return !isDone() && leaveWaitingFor(SENT) == SENT;
@@ -280,7 +289,10 @@ public final class Submission<T> implements StreamAgent.Attempt {
             ? new SubmitOutcome.Unknown<>(ifSent) : new SubmitOutcome.Rejected<>(ifUnsent));
     }
 
-    /** Completes the future or calls the receiver, unless the submission is done already. */
+    /**
+     * Completes the future or calls the receiver, unless the submission is done already. It also wakes the thread in
+     * {@code await}.
+     */
     @SuppressWarnings("unchecked") // the ticket ties the answer to this submission's entry
     void answer(SubmitOutcome<?> answer) {
         if (outcome != null) {
@@ -294,6 +306,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
         }
     }
 
+    /** Unparks {@code waiter}, unless it is null or the calling thread. A node's thread may defer the wake-up. */
     private void wakeWaiter() {
         final Thread thread = waiter;
         if (thread != null && thread != Thread.currentThread()) {

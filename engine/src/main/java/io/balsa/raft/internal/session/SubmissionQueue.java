@@ -98,7 +98,7 @@ final class SubmissionQueue {
         queue.close();
     }
 
-    /** Releases a submission that was already counted, and rejects it as stopped. */
+    /** Frees the submission's share of the bounds, and rejects it as stopped. */
     private void releaseAndRejectAsStopped(Submission<?> submission) {
         release(submission);
         reject(submission, SubmitOutcome.Reason.STOPPED);

@@ -59,6 +59,7 @@ import org.agrona.collections.LongArrayQueue;
 public final class Submissions {
     private static final long NO_SESSION = 0;
     private static final int MAX_PER_CYCLE = 1024;
+    /** The wait before an entry is sent again doubles at most this many times. */
     private static final int MAX_DOUBLINGS = 3;
     /** A session of this member may make the group keep at most {@code limits.replies() / SHARES} replies. */
     private static final int SHARES = 16;
@@ -68,11 +69,13 @@ public final class Submissions {
     private final LeaderRoute route;
     private final Backlog backlog;
     private final SessionLimits limits;
+    /** Measures how long a sampled command spends in each stage. */
     private final Stages stages;
     private final Alarm alarm;
     private final Supplier<Leadership> leadership;
     private final int nodeId;
     private final long origin;
+    /** A sent entry first becomes overdue after this time plus a round trip. */
     private final long resendNs;
     /** Holds the submissions whose feature level is not committed yet. */
     private final Queue<Submission<?>> early = new ArrayDeque<>();
@@ -110,6 +113,7 @@ public final class Submissions {
 
     /** Records that another member, as leader, had no memory for a command of {@code commandBytes}. */
     public record Refusal(int leaderId, int commandBytes, long atNs) {
+        /** Returns the warning for the operator, with advice. */
         public String describe() {
             return "the leader, node " + leaderId + ", has no memory for a submitted command of " + commandBytes
                 + " bytes, which ends at once as Unknown(TIMEOUT). Pause before repeating it, and give that node's JVM"
@@ -138,7 +142,10 @@ public final class Submissions {
         return submission;
     }
 
-    /** Waits for the outcome of a submission that was offered, in the caller's thread. */
+    /**
+     * Blocks the calling thread until an offered submission has an outcome, and returns that. A timeout or an interrupt
+     * abandons the submission. It is for callers' threads, not for the loop.
+     */
     public <T> SubmitOutcome<T> await(Submission<T> submission) {
         return submission.await(alarm, () -> obstacle(submission));
     }
@@ -175,9 +182,9 @@ public final class Submissions {
     }
 
     /**
-     * Sends the request to close {@code ownSession}, without waiting for the outcome. Does nothing unless that session
-     * is open, another member leads, and the group's level can close sessions. Then it forgets the session and
-     * runs {@code doWork} once, which may send other entries too.
+     * Submits the request to close {@code ownSession}, and forgets that session without waiting for the outcome. It
+     * runs {@code doWork} once to send the request, which may send other entries too. The whole call does nothing
+     * unless the session is open, another member leads, and the group's level can close sessions.
      */
     public void closeOwnSession() {
         final Leadership known = leadership.get();
@@ -191,7 +198,12 @@ public final class Submissions {
         }
     }
 
-    /** Returns the reason with which {@code submission} is rejected if it times out unsent. Any thread may call it. */
+    /**
+     * Returns the reason with which {@code submission} is rejected if it times out unsent. If its level is not
+     * committed, that is {@code NOT_UPGRADED}, or {@code NO_LEADER} while this member knows no leader or has never
+     * caught up. Otherwise it is {@code OVERLOADED} while {@code isHoldingBack}, and else the route's obstacle. Any
+     * thread may call it.
+     */
     private SubmitOutcome.Reason obstacle(Submission<?> submission) {
         final Leadership known = leadership.get();
         if (known.level() < submission.level()) {
@@ -202,7 +214,8 @@ public final class Submissions {
 
     /**
      * Admits new submissions, and sends unsent ones as far as the route and the backlog allow. Returns the work count.
-     * After a change of the route, all pending entries are sent again.
+     * After a change of the route, all pending entries are sent again. The call also polls and flushes the route,
+     * updates {@code backlog} and {@code abandoned}, and begins the early and held submissions whose wait is over.
      */
     public int doWork(long nowNs) {
         assert checkCounts();
@@ -507,9 +520,9 @@ public final class Submissions {
     }
 
     /**
-     * Returns whether {@code submission} is done or has timed out. If so, this method completes it and releases its
-     * room in {@code queue}, and the caller must remove it. An entry that was sent in full then counts in
-     * {@code abandoned}.
+     * Ends {@code submission} if it is done or has timed out, and returns whether it did; the caller must then remove
+     * it. Ending releases its room in {@code queue}, abandons it unless it is done, and counts its outcome in the
+     * metrics. An entry that was ever sent in full then counts in {@code abandoned}.
      */
     private boolean endIfOver(Submission<?> submission, long nowNs) {
         if (!submission.isDone() && nowNs - submission.takenNs < submission.timeoutNs) {
@@ -527,7 +540,7 @@ public final class Submissions {
 
     /**
      * Completes the local submissions that the session entry at {@code index} answers. It is called for each applied
-     * session entry, whichever member sent it.
+     * session entry, whichever member sent it. If {@code stages} samples that index, it also records the timing.
      */
     public void applied(long index, SessionMachine.Answer answer) {
         if (stages.follows(index)) {
@@ -577,7 +590,10 @@ public final class Submissions {
         }
     }
 
-    /** Adopts the newly opened session as {@code ownSession}. */
+    /**
+     * Sets {@code ownSession} to the reply in {@code outcome}, which must be {@code Applied}, and clears
+     * {@code opening}.
+     */
     private void adoptOwnSession(SubmitOutcome<Long> outcome) {
         ownSession = ((SubmitOutcome.Applied<Long>) outcome).reply();
         opening = null;

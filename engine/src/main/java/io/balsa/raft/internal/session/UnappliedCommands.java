@@ -41,9 +41,9 @@ final class UnappliedCommands {
     }
 
     /**
-     * Records a command that is about to be appended at {@code index}, and forgets those up to {@code appliedIndex}.
-     * Returns false if a command with the same key is still unapplied. If {@code itsTerm} differs from the term of the
-     * last call, all earlier commands are forgotten first.
+     * Records a command that is about to be appended at {@code index}, and returns true. Returns false instead if a
+     * command with the same key is still unapplied. It first forgets the commands up to {@code appliedIndex}, or all
+     * commands if {@code itsTerm} differs from the term of the last call.
      */
     boolean add(long session, long sequence, long index, long itsTerm, long appliedIndex) {
         if (itsTerm != term) { // another leader may have replaced the entries

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets virtual threads begin a long wait without a timer. The JDK schedules and cancels a task on another thread for
- * each timed park, which costs a quarter of a blocking call. Here one thread wakes all that still wait after a tenth of
- * a second, and only those set a timer. It runs while there are callers, apart from the loop, which may hang.
+ * each timed park, which costs a quarter of a blocking call. Here one thread wakes the waiting threads every tenth of a
+ * second, and only those it has woken set a timer. That thread runs while new waits keep coming. It is separate from
+ * the node's loop, since the loop may hang.
  */
 public final class Alarm {
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -21,6 +22,10 @@ public final class Alarm {
     private static final Sleeper ALWAYS_TIMED = new Sleeper(null);
 
     private final ThreadFactory factory;
+    /**
+     * The top of the stack of sleepers that have entered since the last {@code wakeSleepers}, linked by
+     * {@code earlier}.
+     */
     private final AtomicReference<@Nullable Sleeper> newest = new AtomicReference<>();
     private final AtomicBoolean running = new AtomicBoolean();
     private final AtomicInteger users = new AtomicInteger(1);
@@ -29,6 +34,7 @@ public final class Alarm {
 
     /** Represents one wait of one thread. */
     public static final class Sleeper {
+        /** The thread that the alarm has to wake. If it is null, {@code park} sets a timer. */
         private volatile @Nullable Thread thread;
         private @Nullable Sleeper earlier;
 
@@ -113,7 +119,10 @@ public final class Alarm {
         }
     }
 
-    /** Wakes all that wait. Returns whether any has entered since the last call. */
+    /**
+     * Removes all sleepers, and wakes those that still wait, whose later parks set a timer. Returns whether any sleeper
+     * has entered since the last call, even one that has left again.
+     */
     private boolean wakeSleepers() {
         final Sleeper first = newest.getAndSet(null);
         for (Sleeper sleeper = first; sleeper != null; sleeper = sleeper.earlier) {

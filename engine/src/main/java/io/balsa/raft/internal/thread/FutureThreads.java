@@ -43,15 +43,18 @@ public final class FutureThreads implements Executor {
     private final AtomicLong takenTasks = new AtomicLong();
     /** Is true while a thread has been woken or started, and has not yet polled {@link #tasks}. */
     private final AtomicBoolean called = new AtomicBoolean();
+    /** Idle threads wait on this queue, and each successful offer wakes one of them. */
     private final SynchronousQueue<Boolean> idle = new SynchronousQueue<>();
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     /** Counts the threads that will poll {@link #tasks} again. */
     private final AtomicInteger living = new AtomicInteger();
     /** Counts the living threads that are running tasks. */
     private final AtomicInteger busy = new AtomicInteger();
+    /** The thread in {@code standBy}, or null. */
     private volatile @Nullable Thread standby;
     private volatile boolean closed;
 
+    /** Makes a pool for the available processors, with a stall time of {@code STALL_NS} and without a guard. */
     public FutureThreads(ThreadFactory factory) {
         this(factory, Runtime.getRuntime().availableProcessors(), STALL_NS);
     }
@@ -132,6 +135,10 @@ public final class FutureThreads implements Executor {
         }
     }
 
+    /**
+     * Starts a thread that runs {@code serve}, and counts it as living. On an {@code Error} it undoes that, and
+     * rethrows.
+     */
     private void startThread() {
         final Thread thread = factory.newThread(this::serve);
         threads.add(thread);
@@ -172,7 +179,8 @@ public final class FutureThreads implements Executor {
 
     /**
      * Runs tasks until the queue is empty, and returns their number. It first waits in {@code standBy}. Before each
-     * task, which may block, it calls another thread for the rest, unless a guard watches the queue.
+     * task, which may block, it calls another thread for the rest, unless a guard watches the queue. It clears the
+     * interrupt flag after each task, and reports the run to {@code quickRuns}.
      */
     private long runTasks() {
         try {
@@ -202,7 +210,10 @@ public final class FutureThreads implements Executor {
         return count;
     }
 
-    /** Waits while a thread is busy for each processor and the queue moves. */
+    /**
+     * Parks the calling thread until fewer than {@code processors} threads are busy, the queue is empty, or no task has
+     * been taken for {@code stallTimeoutNs}.
+     */
     private void standBy() {
         standby = Thread.currentThread();
         try {
@@ -225,8 +236,9 @@ public final class FutureThreads implements Executor {
     }
 
     /**
-     * Returns how long the queue must stand still before one more thread runs tasks. The time grows with the number of
-     * runnable threads, since one more would only slow them down.
+     * Returns how long the queue must stand still before one more thread runs tasks. That is {@code stallNs} times the
+     * number of the pool's runnable threads, clamped between 1 and {@code MAX_STALLS}, since one more would only slow
+     * them down.
      */
     private long stallTimeoutNs() {
         int runnable = 0;
@@ -240,7 +252,8 @@ public final class FutureThreads implements Executor {
 
     /**
      * Waits until this idle thread is needed. Returns false if it should end instead: after {@code IDLE_SECONDS}, on an
-     * interrupt, or because the pool is closed.
+     * interrupt, or because the pool is closed. If tasks wait and no other thread is called, it sets {@code called} and
+     * returns true at once, even in a closed pool.
      */
     private boolean awaitCall() {
         if (!tasks.isEmpty() && called.compareAndSet(false, true)) {

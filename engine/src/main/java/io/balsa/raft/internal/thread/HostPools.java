@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * Holds the threads that the members of a host share. Each pool starts threads up to its width at once, and more while
- * its queue stands still. A thread ends after ten idle seconds. A member has a fixed number of tasks in each pool,
- * which bounds them; only what the program chains to futures has no such number.
+ * Holds the threads that the members of a host share. Each pool starts threads on demand: without delay up to a number
+ * called its <i>width</i>, and beyond that while its queue stands still. A thread ends after ten idle seconds. A member
+ * has a fixed number of tasks in each pool, which bounds the threads; only the code that the program chains to futures
+ * has no such bound.
  */
 public final class HostPools {
     /** A disk serves the forces that wait together with one flush of its cache. */

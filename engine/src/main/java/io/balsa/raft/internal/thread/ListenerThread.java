@@ -62,7 +62,11 @@ public final class ListenerThread {
         }
     }
 
-    /** Consumes a signal, or returns false if the thread should leave. A pooled thread never waits here. */
+    /**
+     * Consumes a signal and returns true, or clears {@code isRunning} and returns false if there is none. Without a
+     * pool it first waits for a signal or for {@code end}, and ignores interrupts. A pooled thread never waits here,
+     * and clears {@code thread} when it finds no signal.
+     */
     private synchronized boolean awaitSignal() {
         while (!isSignalled && !isEnding && pool.isEmpty()) {
             try {
@@ -80,7 +84,10 @@ public final class ListenerThread {
         return isRunning;
     }
 
-    /** Lets the thread end once all is delivered. */
+    /**
+     * Lets the dedicated thread end once no signal is pending, and does not wait for that. With a pool it has no
+     * effect.
+     */
     public synchronized void end() {
         isEnding = true;
         notifyAll();

@@ -19,8 +19,8 @@ import org.agrona.concurrent.IdleStrategy;
  *   ASLEEP   the loop waits
  * </pre>
  *
- * <p>Where the transport or the log cannot wake the loop, it sleeps about as long as it has had nothing to do, so that
- * what was answered soon is noticed soon, and a short time at most.
+ * <p>Where the transport or the log cannot wake the loop, the loop sleeps about as long as it has been idle, up to
+ * {@code maxNapNs}. So it notices a quick answer quickly.
  *
  * <p>With an idle strategy of the program's the loop is never {@code ASLEEP}: it polls, and nobody has to wake it.
  */
@@ -33,6 +33,7 @@ public final class LoopIdle {
     private static final long MAX_THRIFTY_NAP_NS = 2_000_000;
 
     private final AtomicInteger state = new AtomicInteger();
+    /** The transport's means to sleep and be woken. It is empty if the transport or the log cannot wake the loop. */
     private final Optional<Transport.Bell> bell;
     private final Optional<IdleStrategy> strategy;
     private final long maxNapNs;
@@ -52,7 +53,10 @@ public final class LoopIdle {
         this(log, bell, thrifty, Optional.empty());
     }
 
-    /** Waits by {@code strategy}, if there is one. */
+    /**
+     * Makes an idler like the other constructor. If {@code strategy} is present, {@code rest} uses it instead of
+     * sleeping.
+     */
     public LoopIdle(Predicate<Runnable> log, Optional<Transport.Bell> bell, boolean thrifty,
                     Optional<IdleStrategy> strategy) {
         this.strategy = strategy;
@@ -78,7 +82,8 @@ public final class LoopIdle {
     /**
      * Sleeps for up to {@code restNs} after an idle cycle at {@code nowNs}, unless {@link #wake} was called since
      * {@link #begin}. With an idle strategy, idles once by that strategy instead. Before a sleep it clears the thread's
-     * interrupt flag.
+     * interrupt flag. Without {@code bell}, the sleep is also limited to the time since {@code worked}, clamped between
+     * {@code MIN_NAP_NS} and {@code maxNapNs}.
      */
     public void rest(long nowNs, long restNs) {
         if (strategy.isPresent()) {

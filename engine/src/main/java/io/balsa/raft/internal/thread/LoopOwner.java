@@ -30,6 +30,7 @@ public final class LoopOwner {
     private static final long BACK = -2;
 
     private final AtomicLong state = new AtomicLong(FREE);
+    /** The number of the latest call of the state machine, counted from 1. */
     private long calls;
     private volatile @Nullable Thread parkedWatcher;
     private volatile boolean watched;
@@ -68,7 +69,10 @@ public final class LoopOwner {
         return state.compareAndSet(calls, FREE);
     }
 
-    /** Publishes the result; the calling thread has no further part in the loop. */
+    /**
+     * Sets the state to {@code BACK}, which publishes the stored result to the new owner without waking it. The former
+     * owner calls it, and must not touch the loop's state afterwards.
+     */
     public void leave() {
         state.set(BACK);
     }

@@ -7,7 +7,10 @@ public final class NodeLog {
     private final System.Logger logger;
     private final String nodeName;
 
-    /** @param logger a {@link GuardedLogger}, so that callers never wait for a log handler */
+    /**
+     * Makes a log for the named node. {@code logger} should be a {@link GuardedLogger}, so that callers never wait for
+     * a log handler.
+     */
     public NodeLog(System.Logger logger, String nodeName) {
         this.logger = logger;
         this.nodeName = nodeName;

@@ -24,6 +24,7 @@ public final class NodeThread {
     private final Runnable task;
     private final AtomicBoolean inUserCode = new AtomicBoolean();
     private final Object interruptLock = new Object();
+    /** True while a call of {@code interrupt} holds {@code interruptLock}. */
     private volatile boolean interrupting;
     private volatile Thread thread;
     // These three belong to the thread itself.
@@ -60,7 +61,10 @@ public final class NodeThread {
         });
     }
 
-    /** Returns the thread that runs the task, or would without a factory. */
+    /**
+     * Returns the thread that runs the task. Until a factory's thread has begun the task, that is the thread which the
+     * constructor made.
+     */
     public Thread thread() {
         return thread;
     }
@@ -135,8 +139,9 @@ public final class NodeThread {
     }
 
     /**
-     * Counts the calling thread as in the program's code until {@link #leaveRun}, so a run of calls shares one fence.
-     * Between those calls the thread must use neither files nor sockets.
+     * Marks the calling thread as in user code until {@code leaveRun}, so that consecutive calls of user code share one
+     * memory fence. Between those calls the thread must use neither files nor sockets. Has no effect on a thread that
+     * belongs to no node.
      */
     public static void enterRun() {
         final NodeThread own = current();
@@ -159,7 +164,10 @@ public final class NodeThread {
         }
     }
 
-    /** Makes the calling node thread defer its wake-ups of other threads into {@code wakeups}. Null ends that. */
+    /**
+     * Makes the calling node thread defer its wake-ups of other threads into {@code wakeups}. Null ends that. It does
+     * not flush the wake-ups deferred so far, and has no effect on a thread that belongs to no node.
+     */
     public static void gatherIn(@Nullable Wakeups wakeups) {
         final NodeThread own = current();
         if (own != null) {
@@ -197,6 +205,9 @@ public final class NodeThread {
         }
     }
 
+    /**
+     * Returns what {@code gatherIn} has set for the calling thread, or null if that thread does not defer its wake-ups.
+     */
     private static @Nullable Wakeups deferredWakeups() {
         final NodeThread own = current();
         return own == null ? null : own.gathering;
@@ -207,7 +218,7 @@ public final class NodeThread {
         return inUserCode.get();
     }
 
-    /** Interrupts the program's code, if the thread is in it. Otherwise the interrupt is dropped. */
+    /** Interrupts this thread if it is in user code. Otherwise the interrupt is dropped. */
     public void interrupt() {
         synchronized (interruptLock) {
             interrupting = true;
@@ -251,12 +262,16 @@ public final class NodeThread {
             && frames.stream().noneMatch(frame -> frame.getClassName().equals(call.getName()));
     }
 
+    /** Returns whether one of {@code frames} is in {@code Runtime.exit}. */
     private static boolean containsExitCall(List<StackTraceElement> frames) {
         return frames.stream().anyMatch(frame -> frame.getMethodName().equals("exit")
             && frame.getClassName().equals(Runtime.class.getName()));
     }
 
-    /** Returns this thread's topmost stack frame outside the JDK, for a message. */
+    /**
+     * Returns this thread's topmost stack frame outside the JDK, for a message. Returns "an unknown place" if there is
+     * none.
+     */
     public String place() {
         return Stream.of(thread.getStackTrace()).filter(frame -> !frame.getClassName().matches("(java|jdk|sun)\\..*"))
             .map(StackTraceElement::toString).findFirst().orElse("an unknown place");

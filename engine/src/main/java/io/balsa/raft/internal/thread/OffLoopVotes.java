@@ -22,10 +22,13 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
     private final Optional<Transport.Bell> bell;
     private final Thread writer;
 
+    /** This field and the next two hold the request for the writer thread. Setting {@code asked} publishes them. */
     private long term;
     private int votedFor;
     private boolean promotes;
+    /** The failure of the last request, or null. Clearing {@code asked} publishes it. */
     private RuntimeException failure;
+    /** True from the request for a vote until the writer thread has stored it or failed. */
     private volatile boolean asked;
     private volatile boolean closed;
 
@@ -52,11 +55,16 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         return store.votedFor();
     }
 
+    /**
+     * Has the writer thread force the term and the vote to disk, and blocks until it has. Meanwhile the calling thread
+     * keeps calling {@code transport.doWork}. A failure of the store is thrown here.
+     */
     @Override
     public void persist(long currentTerm, int candidateId) {
         persist(currentTerm, candidateId, false);
     }
 
+    /** Stores the vote and blocks as {@code persist} does, and makes this member a voter in the same write. */
     @Override
     public void promote(long currentTerm, int candidateId) {
         persist(currentTerm, candidateId, true);
@@ -93,7 +101,11 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         }
     }
 
-    /** Runs the writer thread, which forces each requested vote until {@link #close}. */
+    /**
+     * Runs the writer thread, which forces each requested vote until {@link #close}. After each vote it clears
+     * {@code asked} and rings {@code bell}, if present. What the store throws goes to {@code failure}, wrapped in a
+     * {@code StorageException} unless it is a {@code RuntimeException}.
+     */
     private void runWriter() {
         while (!closed) {
             if (asked) {

@@ -40,7 +40,7 @@ public final class PoolShare implements Executor {
         requestTurn();
     }
 
-    /** Submits a turn to the pool, if tasks wait and no turn is queued there. */
+    /** Submits {@code runTurn} to the pool, if tasks wait and no turn is queued there. */
     private void requestTurn() {
         if (!isTurnQueued.get() && !tasks.isEmpty() && isTurnQueued.compareAndSet(false, true)) {
             pool.execute(turn);
@@ -49,7 +49,7 @@ public final class PoolShare implements Executor {
 
     /**
      * Runs up to {@code TASKS_PER_TURN} tasks on a thread of the pool. Before each task, which may block, it queues
-     * another turn for the remaining ones.
+     * another turn for the remaining ones. It clears the interrupt flag after each task.
      */
     private void runTurn() {
         isTurnQueued.set(false);
@@ -66,7 +66,10 @@ public final class PoolShare implements Executor {
         }
     }
 
-    /** Waits up to {@code timeoutNs} until all tasks but the calling one have run. */
+    /**
+     * Waits up to {@code timeoutNs} until no task of this group is queued, or running on another thread. An interrupt
+     * does not end the wait, and a timeout is not reported.
+     */
     public void await(long timeoutNs) {
         final long deadlineNs = System.nanoTime() + timeoutNs;
         while ((!tasks.isEmpty() || runningThreads.stream().anyMatch(thread -> thread != Thread.currentThread()))

@@ -24,23 +24,31 @@ final class QuickRuns {
 
     private final long tickNs;
     private final LongSupplier clock;
+    /** Counts the quick runs of several tasks since the last {@code endSeries}. */
     private final AtomicLong series = new AtomicLong();
     private final AtomicReference<@Nullable Thread> guard = new AtomicReference<>();
 
-    /** With a tick of 0 there is never a guard. */
+    /**
+     * Makes a tracker whose guard wakes every {@code tickNs}; with 0 there is never a guard. {@code clock} gives
+     * nanoseconds.
+     */
     QuickRuns(long tickNs, LongSupplier clock) {
         this.tickNs = tickNs;
         this.clock = clock;
     }
 
-    /** Returns the start of a run, for {@link #end}. */
+    /**
+     * Returns the time of {@code clock}, which the caller passes to {@code end} as the start of its run. It changes no
+     * state.
+     */
     long begin() {
         return clock.getAsLong();
     }
 
     /**
      * Records a run: a slow one resets the series, and a quick one of several tasks extends it. A single task wakes no
-     * second thread, so it is no reason for a guard.
+     * second thread, so it is no reason for a guard. A run is slow if it took longer than
+     * {@code (tasks + 1) * QUICK_TASK_NS}, and then also wakes the guard. A run without tasks is ignored.
      */
     void end(long beganNs, long tasks) {
         if (tasks > 0 && clock.getAsLong() - beganNs > (tasks + 1) * QUICK_TASK_NS) {

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs a task once on a pooled {@link NodeThread}. An interrupt reaches that task, and never the thread's next one. */
 public final class SideTask implements Runnable {
     private final Runnable task;
+    /**
+     * The thread that is running the task. It is null before and after the run, and if that thread belongs to no node.
+     */
     private @Nullable NodeThread runner;
     private boolean hasBegun;
     private boolean hasEnded;

@@ -41,7 +41,10 @@ public record Stop(String reason, Throwable trace) {
         }
     }
 
-    /** Returns the first line of a text, cut to the length that suits a message. */
+    /**
+     * Returns the first line of {@code text}. A line longer than {@code MAX_CHARS} is cut there, and three dots are
+     * appended.
+     */
     public static String oneLine(String text) {
         final String line = text.lines().findFirst().orElse("");
         return line.length() <= MAX_CHARS ? line : line.substring(0, MAX_CHARS) + "...";

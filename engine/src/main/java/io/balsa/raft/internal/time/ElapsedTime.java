@@ -14,9 +14,10 @@ public final class ElapsedTime {
     }
 
     /**
-     * Advances the state machine's date by {@link #dateAfter}, and then its time by {@code elapsedMs}. If the time is
-     * still 0 or no timer is set, the time also jumps forward to at least {@code earliestMs}. The true date lies
-     * between {@code earliestMs} and {@code latestMs}, and {@code index} is that of the log's time entry.
+     * Calls {@code machine.onDate} with the result of {@code dateAfter}, which may be an earlier date, and then
+     * {@code machine.onTime} with the time advanced by {@code elapsedMs}. If the time is still 0 or no timer is set,
+     * the time also jumps forward to at least {@code earliestMs}. The true date lies between {@code earliestMs} and
+     * {@code latestMs}, and {@code index} is that of the log's time entry.
      */
     public static void tell(Timed machine, long index, long elapsedMs, long earliestMs, long latestMs) {
         final long dateMs = dateAfter(machine.date(), elapsedMs, earliestMs, latestMs);
@@ -29,9 +30,9 @@ public final class ElapsedTime {
     }
 
     /**
-     * Returns {@code dateMs + elapsedMs}, clamped between {@code earliestMs} and {@code latestMs}. A step back of at
-     * most {@code MAX_STANDSTILL_MS} is not taken. The result is then {@code dateMs}, even though that exceeds {@code latestMs}.
-     * It is never below {@code earliestMs}.
+     * Returns {@code dateMs + elapsedMs}, clamped between {@code earliestMs} and {@code latestMs}. If that would move
+     * the date back by at most {@code MAX_STANDSTILL_MS}, it returns {@code dateMs} instead, even though that exceeds
+     * {@code latestMs}. The result is never below {@code earliestMs}.
      */
     public static long dateAfter(long dateMs, long elapsedMs, long earliestMs, long latestMs) {
         final long runMs = Math.min(dateMs + elapsedMs, latestMs);
