@@ -87,7 +87,7 @@ final class MemberMemory {
     void poll(long nowNs) {
         final long applied = parts.state.applier.appliedIndex();
         final long lastIndex = parts.log.lastIndex();
-        final boolean releasesAll = isReleaseDue(applied + lastIndex + parts.reads.count(), nowNs);
+        final boolean releasesAll = pollIdleness(applied + lastIndex + parts.reads.count(), nowNs);
         if (parts.sessions != null && !parts.loopOwner.isAway()) {
             parts.sessions.machine.settleReplies();
         }
@@ -117,7 +117,7 @@ final class MemberMemory {
      * Returns true once in {@link #IDLE_NS} for as long as {@code newActivity} stays the same. It also updates
      * {@code isIdle}.
      */
-    private boolean isReleaseDue(long newActivity, long nowNs) {
+    private boolean pollIdleness(long newActivity, long nowNs) {
         if (newActivity == activity && nowNs - activeNs < IDLE_NS) {
             return false;
         }

@@ -58,7 +58,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     private static final long STATUS_TIMEOUT_MS = 1_000;
     private static final long STATUS_POLL_NS = 20_000;
     /** The longest that a close waits for a member's listeners, and again for its leader listeners and its futures. */
-    private static final long LOG_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CALLBACK_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
 
     final Wiring<R> parts;
     final DutyCycle cycle;
@@ -449,14 +449,14 @@ public abstract class NodeRunner<R extends @Nullable Object> {
             node.interrupt();
         }
         for (final NodeRunner<?> node : stillRunningAfter(timeoutNs, late)) {
-            node.warnOfThreadThatStays();
+            node.warnOfStuckThread();
         }
-        final long deadlineNs = System.nanoTime() + 3 * LOG_NS;
+        final long deadlineNs = System.nanoTime() + 3 * CALLBACK_WAIT_NS;
         for (final NodeRunner<?> node : nodes) {
             if (node.ended) {
-                node.listeners.awaitEnd(Math.min(LOG_NS, deadlineNs - System.nanoTime()));
-                node.leaderListeners.awaitEnd(Math.min(LOG_NS, deadlineNs - System.nanoTime()));
-                node.awaitFutures(Math.min(LOG_NS, deadlineNs - System.nanoTime()));
+                node.listeners.awaitEnd(Math.min(CALLBACK_WAIT_NS, deadlineNs - System.nanoTime()));
+                node.leaderListeners.awaitEnd(Math.min(CALLBACK_WAIT_NS, deadlineNs - System.nanoTime()));
+                node.awaitFutures(Math.min(CALLBACK_WAIT_NS, deadlineNs - System.nanoTime()));
             }
         }
         if (!nodes.isEmpty() && (nodes.getFirst().ended || !late.isEmpty())) {
@@ -472,14 +472,14 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         final long deadlineNs = System.nanoTime() + timeoutNs;
         final List<NodeRunner<?>> late = new ArrayList<>();
         for (final NodeRunner<?> node : nodes) {
-            if (node.mayWait() && !node.haveEnded(deadlineNs)) {
+            if (node.mayWait() && !node.awaitShutdown(deadlineNs)) {
                 late.add(node);
             }
         }
         return late;
     }
 
-    private void warnOfThreadThatStays() {
+    private void warnOfStuckThread() {
         final String what = ended ? "is closed except for " : "cannot close its files yet: it waits for ";
         threads().stream().findFirst().ifPresent(stays -> log.warn(what + stays.thread().getName()
             + ", which has not come back from " + stays.place() + "; the rest follows when that returns"));
@@ -489,7 +489,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
      * Waits until the member has ended and its threads have left it. Returns false at {@code deadlineNs}. It may shut
      * the member down itself; see {@code endInPlaceOfLoop}.
      */
-    private boolean haveEnded(long deadlineNs) {
+    private boolean awaitShutdown(long deadlineNs) {
         boolean over;
         do {
             over = awaitThreads() && ended;

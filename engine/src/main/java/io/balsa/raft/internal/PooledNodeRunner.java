@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> implements HostedMember {
     private static final long POLL_NS = 5_000_000;
     /** A shutdown that ran out of memory is retried after this time. */
-    private static final long END_AGAIN_NS = 1_000_000_000;
+    private static final long SHUTDOWN_RETRY_NS = 1_000_000_000;
     /** Caps the time charged for a visit outside user code, since such a visit has mostly waited for a core. */
     private static final long MAX_ENGINE_VISIT_NS = 5_000_000;
 
@@ -126,7 +126,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         }
         leave();
         if (!ended) { // otherwise the visit stays under way, so that no other begins
-            visits.end(host.clock.getAsLong(), END_AGAIN_NS);
+            visits.end(host.clock.getAsLong(), SHUTDOWN_RETRY_NS);
         }
     }
 

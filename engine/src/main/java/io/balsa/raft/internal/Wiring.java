@@ -121,12 +121,12 @@ public final class Wiring<R> {
             () -> this.nowNs, resources);
         effects.answerTo(calls.proposals, calls.reads);
         levels = new LevelWaits(config, core, configurations, identity.upgrades, leadership::get, this::isCaughtUp,
-            this::awaitCommitted);
+            this::readBarrier);
         sessions = stateMachine instanceof SessionMachine<R> machine
             ? new SessionParts<>(config, storage, machine, core, configurations, peers, state, calls, leadership,
                 levels, this::isCaughtUp, random, resources.alarm())
             : null;
-        feeds = new Feeds(new FeedOrigin(storage.identity().clusterId(), core, configurations, this::awaitCommitted),
+        feeds = new Feeds(new FeedOrigin(storage.identity().clusterId(), core, configurations, this::readBarrier),
             config.maxPending(), core, log, state.applier, stateMachine);
         drain = new Drain(calls, sessions);
         receiver = new SnapshotReceiver(core, peers.outbox, peers.links, storage.snapshots(), state.snapshots,
@@ -148,7 +148,7 @@ public final class Wiring<R> {
      * Starts a linearizable read. Its future completes on the loop. A successful outcome means that this member has
      * applied all that was committed before the call.
      */
-    private CompletableFuture<LookOutcome<Boolean>> awaitCommitted() {
+    private CompletableFuture<LookOutcome<Boolean>> readBarrier() {
         return looks.ask(() -> true, Reading.ANYWHERE, proposals);
     }
 
