@@ -37,11 +37,15 @@ final class LoopForces {
     private boolean isAllowed;
     private boolean isPlanned;
     private long plannedNs;
+    /** The number of the latest force that has begun. */
     private long count;
+    /** How many more batches go to the log thread although the loop could force them. */
     private int overlapsLeft;
+    /** The end of the {@code QUIET_NS} that follow the latest read. */
     private long busyUntilNs;
     private long reads;
     private long heartbeats;
+    /** A heartbeat before this time, half an interval after the last one, counts as a read. */
     private long nextHeartbeatNs;
 
     LoopForces(RaftLog log, LoopOwner loopOwner, long heartbeatNs, LongSupplier clock) {
@@ -103,7 +107,9 @@ final class LoopForces {
     }
 
     /**
-     * Forces the batch at the end of a cycle. A failure is kept, and thrown by the next {@code plan}.
+     * Forces the planned batch on the calling thread, at the end of a cycle. If the plan is older than
+     * {@code MAX_DELAY_NS}, it still forces this batch, and leaves the next {@code BATCHES_OF_OVERLAP} to the log
+     * thread. A failure is kept, and thrown by the next {@code plan}.
      *
      * @return false when the loop was taken meanwhile: the calling thread must not touch the node any more
      */

@@ -29,6 +29,7 @@ final class MemberMemory {
     private final MemoryShares shares;
     private final MemoryBudget.Share tail;
     private final MemoryBudget.Share proposals;
+    /** The parts that copy entries into buffers of their own, which grow on demand. */
     private final List<Shrinkable> copies = new ArrayList<>();
     /** Null where the log has no buffers to give back. */
     private final MemoryBudget.Borrower log;
@@ -40,6 +41,7 @@ final class MemberMemory {
     private long activeNs;
     private long stallCheckNs;
     private boolean isIdle;
+    /** Whether the log is to refuse new entries, so that all become durable and it can give its tail back. */
     private boolean isDraining;
     /** When the tail was last given back or found not recalled. The length of a recall counts from here. */
     private long tailUnrecalledNs;
@@ -48,7 +50,8 @@ final class MemberMemory {
 
     /**
      * Makes the member's parts borrow from the budgets of {@code host}. If {@code proposalBytes} exceeds
-     * {@code MAX_SHARED_PROPOSAL_BYTES}, its tail, proposals and forwarded entries stay outside these budgets.
+     * {@code MAX_SHARED_PROPOSAL_BYTES}, its tail, proposals and forwarded entries stay outside these budgets. It also
+     * has the host reserve room for the member's largest entry.
      */
     MemberMemory(Wiring<?> parts, MemoryShares.Source host) {
         this.parts = parts;
@@ -114,8 +117,8 @@ final class MemberMemory {
     }
 
     /**
-     * Returns true once in {@link #IDLE_NS} for as long as {@code newActivity} stays the same. It also updates
-     * {@code isIdle}.
+     * Records {@code newActivity}, updates {@code isIdle}, and returns whether the member should release all its grown
+     * buffers now. That is the case once in {@code IDLE_NS} for as long as {@code newActivity} stays the same.
      */
     private boolean pollIdleness(long newActivity, long nowNs) {
         if (newActivity == activity && nowNs - activeNs < IDLE_NS) {
@@ -128,9 +131,9 @@ final class MemberMemory {
     }
 
     /**
-     * Gives the tail back when that is due. A log that has begun to drain goes on with it, also if the recall ends. It
-     * is due if {@code releasesAll} is set, or if it is recalled and either is done or has been recalled for
-     * {@code RECALL_NS}. The last case makes the log drain.
+     * Asks the log to give its tail back if {@code releasesAll} is set, or if the tail is recalled and {@code isDone}
+     * is set. The log does so only if all entries are durable. After a recall of {@code RECALL_NS} the log drains: it
+     * refuses new entries until it has given the tail back, even if the recall ends meanwhile.
      *
      * @param isDone whether the borrowed tail has taken entries, and all are applied
      */

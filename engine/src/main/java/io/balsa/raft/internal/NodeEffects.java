@@ -62,6 +62,7 @@ final class NodeEffects implements Effects, Rows.Table {
     private Reads reads;
     private long elections;
     private int leader = Outcome.Rejected.NO_LEADER;
+    /** The latest configuration in the log, which may be uncommitted. */
     private Members newest;
 
     NodeEffects(RaftLog log, VoteStore votes, PeerParts peers, StateParts<?> state, int windowBytes, Members newest,
@@ -84,6 +85,7 @@ final class NodeEffects implements Effects, Rows.Table {
         links.rows().register(this);
     }
 
+    /** Gives the peer in {@code row} a new, empty window. */
     @Override
     public void clear(int row) {
         windows[row] = new Window(windowBytes);
@@ -115,6 +117,7 @@ final class NodeEffects implements Effects, Rows.Table {
         links.repeatHandshake(); // withdraws the request to join or to be named
     }
 
+    /** Tells a peer that is being rebuilt that it must hold the log up to {@code confirmedIndex} to vote again. */
     @Override
     public void sendReadmission(int to, long term, long confirmedIndex) {
         outbox.readmission(links.rowOf(to), term, confirmedIndex);
@@ -122,7 +125,7 @@ final class NodeEffects implements Effects, Rows.Table {
 
     /**
      * Appends {@code entries} from position {@code from} on, the first at {@code index}. They must be
-     * {@code ReceivedEntries}.
+     * {@code ReceivedEntries}. It starts a latency sample at {@code index}, unless {@code stages} is taking one.
      */
     @Override
     public void append(long index, EntryBatch entries, int from) {
@@ -139,11 +142,13 @@ final class NodeEffects implements Effects, Rows.Table {
         AppendCheck.requireAt(index, log.append(term, RaftLog.NO_OP, nothing, 0, 0));
     }
 
+    /** Returns whether the log has room for an empty entry now. */
     @Override
     public boolean mayAppendNoOp() {
         return log.roomFor(0) == RaftLog.Room.YES;
     }
 
+    /** Returns whether the log has room for the encoded {@code configuration} now. */
     @Override
     public boolean mayAppend(Configuration configuration) {
         return log.roomFor(((Members) configuration).membership().encode().length) == RaftLog.Room.YES;
@@ -253,6 +258,7 @@ final class NodeEffects implements Effects, Rows.Table {
         };
     }
 
+    /** Returns whether the transport has undelivered bytes for the peer on its {@code APPEND} stream. */
     @Override
     public boolean isDelivering(int to) {
         return outbox.undeliveredBytes(links.rowOf(to), Transport.APPEND) > 0;

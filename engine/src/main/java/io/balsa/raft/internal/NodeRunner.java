@@ -64,7 +64,9 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     final DutyCycle cycle;
     final String name;
     final Warnings warnings;
+    /** Becomes false when the member is asked to close or has failed. The shutdown follows. */
     volatile boolean running = true;
+    /** Becomes true when the shutdown has closed transport and storage, or the threads could not start. */
     volatile boolean ended;
 
     private final NodeLog log;
@@ -73,6 +75,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     private final CompletableFuture<Optional<String>> end = new CompletableFuture<>();
     private final LongSupplier clock;
     private final long startedNs;
+    /** Counts the requests for a status. {@code statusAnswered} is the count that {@code status} answers. */
     private final AtomicLong statusAsked = new AtomicLong();
     private volatile long statusAnswered;
     private volatile RaftStatus status;
@@ -101,6 +104,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         parts.events.tellReadinessTo(leaderListeners::publish);
     }
 
+    /** Returns the member's name for threads and log lines: the group's name, a hyphen and the node id. */
     static String nameOf(RaftConfig config, Storage storage) {
         return storage.groupName() + "-" + config.nodeId();
     }
@@ -154,7 +158,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     /** Interrupts the program's code that runs for this member. */
     abstract void interrupt();
 
-    /** Waits until the futures of a member that has ended are complete. */
+    /** Waits up to {@code timeoutNs} until the futures of a member that has ended are complete. */
     abstract void awaitFutures(long timeoutNs);
 
     /** Runs {@code task} on a snapshot thread, and wakes the loop afterwards. */
@@ -188,8 +192,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     }
 
     /**
-     * Shuts the member down: resigns, answers all pending calls, closes transport and storage, and tells the listeners.
-     * Each step runs even if an earlier one throws. {@code thrown} is the failure that stops the member, or null.
+     * Shuts the member down: resigns, answers all pending calls, stores the commit index and a state on disk unless the
+     * member has failed, closes transport and storage, and tells the listeners. It then sets {@code ended}, calls
+     * {@code afterEnd}, and completes the future of {@code ended()}. Each step runs even if an earlier one throws.
+     * {@code thrown} is the failure that stops the member, or null.
      */
     final void end(@Nullable Throwable thrown) {
         attempt(() -> {
@@ -402,7 +408,8 @@ public abstract class NodeRunner<R extends @Nullable Object> {
 
     /**
      * Transfers the leadership, and retries until {@code deadlineNs} while another member may still take it. The
-     * deadline is by {@code System.nanoTime}. Missing it logs a warning.
+     * deadline is by {@code System.nanoTime}. Missing it logs a warning. It does nothing unless this member leads, and
+     * an interrupt ends the retries.
      */
     private void stopLeading(long deadlineNs) {
         boolean again = true;
@@ -417,6 +424,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         }
     }
 
+    /** Warns that this member stops as the leader, since no leadership transfer succeeded in time. */
     final void warnOfNoSuccessor() {
         log.warn("stops as the leader, since no other member took over in time: the group pauses for an "
             + "election; before the next stop, check that the others have caught up and run this version");
@@ -479,6 +487,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         return late;
     }
 
+    /**
+     * Warns that the first of {@code threads()} holds up the close, and says where it is. Logs nothing if there is
+     * none.
+     */
     private void warnOfStuckThread() {
         final String what = ended ? "is closed except for " : "cannot close its files yet: it waits for ";
         threads().stream().findFirst().ifPresent(stays -> log.warn(what + stays.thread().getName()

@@ -19,13 +19,16 @@ final class PeerMeters implements Rows.Table {
     private final RaftCore core;
     private final Row[] followers = new Row[Rows.MAX];
     private final AtomicLong contactNs = new AtomicLong();
+    /** The term in which a leader was last heard, or -1 if none was. */
     private long leaderTerm = -1;
     private long leaderCommit;
     private long leaderHeardNs;
 
     private static final class Row {
         final DurationRecorder roundTrips = new DurationRecorder();
+        /** The newest round whose round-trip time was recorded. */
         long round;
+        /** The number of AppendEntries that the follower has rejected. */
         long backtracks;
         boolean diskFull;
     }
@@ -74,7 +77,8 @@ final class PeerMeters implements Rows.Table {
 
     /**
      * Returns the time that has passed since this member last heard a leader or led; 0 while it leads. A former leader
-     * counts from the last answer of a follower.
+     * counts from the last answer of a follower. Before any contact, the time counts from 0 on the clock of
+     * {@code nowNs}.
      */
     long leaderContactNs(long nowNs) {
         return core.role() == Role.LEADER ? 0 : nowNs - leaderHeardNs;

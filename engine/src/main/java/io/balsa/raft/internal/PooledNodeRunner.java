@@ -54,6 +54,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
     private final long takeOverNs;
     /** This lock prevents an interrupt from reaching a thread that has moved on to another member. */
     private final Object interrupts = new Object();
+    /** Is the thread that runs the current visit, or null between visits. */
     private volatile @Nullable NodeThread visitor;
     /** Is the thread that is still in a slow call of the state machine after {@link #takeFromSlowCall}, or null. */
     private volatile @Nullable NodeThread caller;
@@ -106,7 +107,10 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return thread != null && thread.isInUserCode();
     }
 
-    /** Runs one duty cycle, or shuts the member down if it was closed or has failed. Throws nothing. */
+    /**
+     * Runs one duty cycle, or shuts the member down if it was closed or has failed. Throws nothing. Before a shutdown,
+     * the host's loop moves to another thread. An unfinished shutdown is retried after {@code SHUTDOWN_RETRY_NS}.
+     */
     void visit() {
         final NodeThread self = NodeThread.current();
         visitor = self;
@@ -133,7 +137,8 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
     /**
      * Runs one duty cycle. Returns false if the member was closed meanwhile, and the caller must shut it down.
      * Otherwise the visit is over: this method has answered requests for the status and scheduled the next visit, or
-     * the watcher has ended the visit during a slow call.
+     * the watcher has ended the visit during a slow call. A visit that this method ends is charged to {@code visits}
+     * with its duration, unless it began during an earlier visit's slow call.
      */
     private boolean runCycle(@Nullable NodeThread self) {
         final long begunNs = host.clock.getAsLong();
@@ -309,6 +314,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return host.pools.snapshots;
     }
 
+    /** Returns the host's pools, so all members of a host have the same owner. */
     @Override
     Object threadOwner() {
         return host.pools;
@@ -342,8 +348,8 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
     }
 
     /**
-     * Waits up to {@code POLL_NS}, and returns whether the member has ended and all its remaining threads are exiting
-     * the JVM.
+     * Waits up to {@code POLL_NS}, and returns whether the member has ended and has no threads left, apart from those
+     * in {@code System.exit}.
      */
     @Override
     boolean awaitThreads() {
@@ -353,6 +359,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return ended && threads().stream().allMatch(NodeThread::isExiting);
     }
 
+    /** Returns {@code visitor} and then {@code caller}, each unless it is null. */
     @Override
     List<NodeThread> threads() {
         return Stream.of(visitor, caller).filter(Objects::nonNull).toList();

@@ -49,11 +49,13 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     private final FutureThreads futures;
     private volatile NodeThread first;
     private volatile NodeThread second;
+    /** Is whichever of {@code first} and {@code second} runs the loop now. */
     private volatile NodeThread loop;
     /** Is freed before the shutdown, so that the shutdown can allocate even when the heap is full. */
     @SuppressWarnings("UnusedVariable") // only its space is used
     private byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
+    /** Builds the member without starting it. The apply budget may stretch only if it has its default value. */
     private SingleRunner(RaftConfig config, Storage storage, OffLoopVotes votes, Transport transport,
                          StateMachine<R> stateMachine, Optional<IdleStrategy> strategy, System.Logger logger,
                          LongSupplier clock) {
@@ -106,7 +108,8 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
 
     /**
      * Starts the vote thread, the watcher and the loop. With a {@code factory}, which makes the last two, the loop
-     * never forces the log itself, and the snapshot threads start at once and stay.
+     * never forces the log itself, and the snapshot threads start at once and stay. If the watcher or the loop cannot
+     * start, it stops the other threads, sets {@code ended} and rethrows.
      */
     private void startThreads(Optional<ThreadFactory> factory) {
         votes.start();
@@ -205,8 +208,9 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     }
 
     /**
-     * Runs duty cycles. Returns true when this thread is to watch now, false when it is to end. After a close or a
-     * failure, it shuts the member down before it returns.
+     * Runs duty cycles and the forces that they plan, and sleeps after an idle cycle. Returns true if this thread lost
+     * the loop in a call of the state machine, and is the watcher now. Returns false if the thread is to end: it lost
+     * the loop in a force, or it has shut the member down after a close or a failure.
      */
     private boolean drive() {
         @Nullable
@@ -275,17 +279,20 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         return loop.isCurrent() || (!running && !mayWait());
     }
 
+    /** Stops the vote thread. */
     @Override
     void beforeStorageCloses() {
         votes.close();
     }
 
+    /** Wakes the watcher so that it ends, and shuts the snapshot threads down without waiting for them. */
     @Override
     void afterEnd() {
         LockSupport.unpark((loop == first ? second : first).thread());
         offLoop.shutdown(); // the storage is closed: what still runs comes to its end by itself
     }
 
+    /** Waits briefly for the loop and the watcher, and returns whether each has ended or is in {@code System.exit}. */
     @Override
     boolean awaitThreads() {
         final boolean firstIsOver = first.awaitEnd();
@@ -297,6 +304,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         return Stream.of(loop, first, second).distinct().filter(one -> one.thread().isAlive()).toList();
     }
 
+    /** Interrupts the loop and the watcher, each only if it is in user code. */
     @Override
     void interrupt() {
         first.interrupt();

@@ -47,6 +47,7 @@ public final class Applier<R> implements Shrinkable {
      * The watching thread notices any call that lasts this many times {@code slowNs}, unless the whole process pauses.
      */
     private static final int UNSEEN = 4;
+    /** {@code allowStretching} lets a cycle's budget grow to this, or to half of {@code slowNs} if that is less. */
     private static final long MAX_STRETCH_NS = 10_000_000;
 
     private final RaftLog log;
@@ -224,8 +225,9 @@ public final class Applier<R> implements Shrinkable {
 
     /**
      * Applies committed entries and makes the other calls that are due, until the cycle's budget is spent. It takes at
-     * least one step if any is due. While a call is away, it only checks for that call's result. It throws
-     * {@code RaftException} if a call other than a look has failed.
+     * least one step if any is due. While a call is away, it only wakes the callers that were answered before, and
+     * handles that call's result or checks whether it is stuck. It throws {@code RaftException} if a call other than a
+     * look has failed.
      *
      * @return the number of steps taken, or {@link #LOOP_IS_GONE}
      */
@@ -288,7 +290,7 @@ public final class Applier<R> implements Shrinkable {
     /**
      * Runs the first that is due of a restore, a checkpoint, a freeze, a {@link Look} and a run of entries. Returns the
      * number of steps taken, or {@link #LOOP_IS_GONE}. A state on disk that has changes gets a checkpoint before a
-     * freeze.
+     * freeze. If only cancelled looks were due, it calls nothing and returns 1.
      */
     private int callNext() {
         if (toRestore != null) {
@@ -320,8 +322,9 @@ public final class Applier<R> implements Shrinkable {
     }
 
     /**
-     * Applies entries that were read together, while time is left and nothing else is due. Returns their number, or
-     * {@link #LOOP_IS_GONE}.
+     * Applies at least one entry, and goes on through the batch in {@code entries} while time is left and nothing else
+     * is due. It first reads a new batch from the log if needed, and wakes the answered callers at the end. Returns the
+     * number of entries applied, or {@link #LOOP_IS_GONE}.
      */
     private int applyRun() {
         if (!entries.goTo(appliedIndex + 1)) {
@@ -346,7 +349,11 @@ public final class Applier<R> implements Shrinkable {
         return done;
     }
 
-    /** Applies the entry after {@code appliedIndex}. Returns false if this thread has lost the loop. */
+    /**
+     * Applies the entry after {@code appliedIndex}. Returns false if this thread has lost the loop. A configuration
+     * entry updates the level. An entry that concerns only the engine needs no call of the state machine, unless a
+     * state hash is due.
+     */
     private boolean applyNext() {
         if (entries.kind() == RaftLog.CONFIGURATION) {
             call.level = levelAt.applyAsInt(appliedIndex + 1);
@@ -362,7 +369,8 @@ public final class Applier<R> implements Shrinkable {
 
     /**
      * Runs the prepared call and handles its result. Returns false if this thread has lost the loop meanwhile, which
-     * leaves the result to the new owner.
+     * leaves the result to the new owner. While entries apply quickly, their callers' wake-ups are deferred in
+     * {@code wakeups}; any other call flushes those.
      */
     private boolean runCall() {
         isInCall = true;
@@ -495,7 +503,8 @@ public final class Applier<R> implements Shrinkable {
 
     /**
      * Moves the applied index to the snapshot's, and tells the checkpoints and submissions. Throws
-     * {@code RaftException} if the restore failed or its state hash contradicts the snapshot's.
+     * {@code RaftException} if the restore failed or its state hash contradicts the snapshot's. A restore to another
+     * index that was scheduled meanwhile stays due.
      */
     private void finishRestore() {
         if (call.failure instanceof RaftException said) {

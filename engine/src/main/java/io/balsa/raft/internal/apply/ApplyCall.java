@@ -42,6 +42,7 @@ public class ApplyCall<R> {
     private final StateDigests digests;
     private final SessionEntry sessionEntry = new SessionEntry();
     private NodeLog log = new NodeLog(LOGGER, Storage.DEFAULT_GROUP_NAME);
+    /** The level that was last passed to {@code StateMachine.onLevel}, or 0 before the first call. */
     private int toldLevel;
     /** This stays set after a command that threw. */
     private boolean isInCommand;
@@ -53,9 +54,10 @@ public class ApplyCall<R> {
     int level = Levels.FIRST;
     /** Whether the entry is a command without a session, even one that is passed over. */
     boolean appliesCommand;
-    /** Whether the program has named this entry, so that its command is kept from the state machine. */
+    /** Whether {@code passedOver} contains this entry, so that its command is kept from the state machine. */
     boolean passesOver;
     PassedOver passedOver = PassedOver.NONE;
+    /** Whether {@code stateHash} is computed after this entry. */
     boolean digestsState;
     /** The start of the {@link Stopwatch} lap that contains this call. */
     long startedNs;
@@ -63,6 +65,7 @@ public class ApplyCall<R> {
     Look<?> look;
     /** This is null unless the state is on disk. */
     MarkedState marked;
+    /** The configuration that a checkpoint stores with the state. */
     private Optional<Membership.Entry> members = Optional.empty();
 
     R reply;
@@ -71,6 +74,7 @@ public class ApplyCall<R> {
     long stateHash;
     boolean contradictsSnapshot;
     Optional<StateMachine.View> view = Optional.empty();
+    /** The result of a checkpoint: the step that makes it durable. */
     OnDisk.Force force;
     Throwable failure;
     /** Identifies the command of an entry that failed; empty for other entries. */
@@ -236,7 +240,7 @@ public class ApplyCall<R> {
 
     /**
      * Returns whether entries of {@code entryKind} need a call of the state machine although they are no plain
-     * commands.
+     * commands. That holds for session entries, and {@code TimedCall} adds its own.
      */
     boolean isFor(byte entryKind) {
         return entryKind == RaftLog.SESSION;
