@@ -50,7 +50,9 @@ public final class HostRunner {
      * thread has mostly just waited for a core.
      */
     private static final int PASSES_IN_ENGINE = 5;
+    /** The interval at which the watcher logs the members' warnings. */
     private static final long LOGGING_NS = 250_000_000;
+    /** How long a stop waits for the threads of each pool. */
     private static final long POOL_END_NS = 1_000_000_000;
     private static final long NO_VISIT = 0;
 
@@ -77,6 +79,7 @@ public final class HostRunner {
     private volatile @Nullable PooledNodeRunner<?> memberOnLoop;
     private volatile boolean watcherRests;
     private volatile boolean visitsAllBesideLoop;
+    /** Set when {@code stop} is first called; {@code running} stays true until the members were stopped. */
     private volatile boolean closing;
     private volatile boolean running = true;
     private volatile boolean loopHasEnded;
@@ -108,6 +111,7 @@ public final class HostRunner {
         return pools;
     }
 
+    /** Returns the time on the host's clock, which starts at 0 when this runner is built. */
     private long nowNs() {
         return System.nanoTime() - startedNs;
     }
@@ -139,8 +143,8 @@ public final class HostRunner {
     /**
      * Starts a member, which closes its storage at its end. After a failure the storage is still the caller's.
      * {@code addresses} is used only for peers that the transport does not know yet. With
-     * {@code followsSnapshotLength}, the log between two snapshots is at least as long as the earlier one. Throws as
-     * {@code requirePlaceFor} does.
+     * {@code followsSnapshotLength}, the log between two snapshots is at least as long as the earlier snapshot. Throws
+     * as {@code requirePlaceFor} does.
      */
     public <R> NodeRunner<R> add(RaftConfig config, boolean followsSnapshotLength, Storage storage,
                                  Map<Integer, String> addresses, StateMachine<R> stateMachine) {
@@ -200,7 +204,8 @@ public final class HostRunner {
 
     /**
      * Runs turns until the host ends, or until this thread loses the loop. Anything thrown is kept in {@code failure}
-     * and ends the loop for good.
+     * and ends the loop for good. It sleeps after an idle turn. After a stop, one more turn sends the members' last
+     * frames.
      */
     private void drive() {
         try {
@@ -235,7 +240,10 @@ public final class HostRunner {
     private final class Visitor implements Predicate<PooledNodeRunner<?>> {
         private long visit = NO_VISIT;
 
-        /** Runs or dispatches the member's visit, and returns whether the calling thread still runs the loop. */
+        /**
+         * Runs the member's visit, and returns whether the calling thread still runs the loop. The visit goes to
+         * another thread if the member needs its own, or {@code visitsAllBesideLoop} is set.
+         */
         @Override
         public boolean test(PooledNodeRunner<?> member) {
             if (member.needsOwnThread() || visitsAllBesideLoop) {
@@ -261,7 +269,10 @@ public final class HostRunner {
         });
     }
 
-    /** Continues the loop on another thread, if the loop is still in the visit with this number. */
+    /**
+     * Continues the loop on another thread, if the loop is still in the visit with this number. That visit keeps its
+     * thread, and its member enters {@code besideLoop}.
+     */
     private void passLoopOn(long visit) {
         final PooledNodeRunner<?> member = memberOnLoop;
         if (visit != NO_VISIT && member != null && visit == visitOnLoop.get()) {
@@ -272,6 +283,7 @@ public final class HostRunner {
         }
     }
 
+    /** Ends the watcher's idle sleep in {@code awaitPoll}. It does not shorten the interval between two polls. */
     private void wakeWatcher() {
         if (watcherRests) {
             watcherRests = false;
@@ -281,7 +293,8 @@ public final class HostRunner {
 
     /**
      * Runs the watcher thread: starts the loop, relieves it of slow visits, logs warnings, and closes the transport at
-     * the end. If the loop fails, it also ends all members.
+     * the end. If the loop fails, it also ends all members. When groups block together, it moves all visits to other
+     * threads for {@code POLLS_BESIDE_LOOP} polls.
      */
     private void watch() {
         pools.loops.execute(drive);
@@ -321,7 +334,10 @@ public final class HostRunner {
         transport.close();
     }
 
-    /** Returns whether the loop was passed on so often in a row that all visits should run on other threads. */
+    /**
+     * Returns whether the loop was passed on so often in a row that all visits should run on other threads. Two passes
+     * suffice if the visited member is in user code; otherwise it takes {@code PASSES_IN_ENGINE}.
+     */
     private boolean groupsBlockTogether(long passesInRow) {
         final PooledNodeRunner<?> member = memberOnLoop;
         return passesInRow >= (member != null && member.isInUserCode() ? 2 : PASSES_IN_ENGINE);
@@ -361,7 +377,10 @@ public final class HostRunner {
         besideLoop.computeIfPresent(member, (key, same) -> key.visits().isUnderWay() && !key.ended ? same : null);
     }
 
-    /** Ends the member's visit if it is stuck in a slow call, and wakes the loop so that further visits can run. */
+    /**
+     * Ends the member's visit if it is stuck in a slow call, and wakes the loop so that further visits can run. The
+     * call itself goes on.
+     */
     private void watchCallOf(PooledNodeRunner<?> member) {
         if (member.takeFromSlowCall(nowNs())) {
             idle.wake();
@@ -403,7 +422,10 @@ public final class HostRunner {
         }
     }
 
-    /** Stops the members, then the loop, the watcher and the pools, and completes {@code closed}. */
+    /**
+     * Stops the members, then the loop, the watcher and the pools, and completes {@code closed}. It first asks the
+     * other hosts to hand this one no more leaderships.
+     */
     private void stopAll(Duration timeout) {
         try {
             loop.refuseLeaderships();

@@ -21,9 +21,11 @@ public final class HostedCycle {
      * burst of heartbeats fits the transport's window.
      */
     private static final int MEMBERS_PER_BEAT = 128;
+    /** Beats are shifted in steps of the heartbeat interval divided by 2 to this power. */
     private static final int PHASE_BITS = 4;
     /** A follower prolongs a long rest by at most this, so that the next heartbeat comes before its own timer. */
     private static final long MAX_SLACK_NS = 16_000_000;
+    /** A follower prolongs a long rest by its length divided by this, up to {@code MAX_SLACK_NS}. */
     private static final int SLACKS_PER_REST = 8;
     /** A leader's majority counts as silent when the answers to a heartbeat are overdue by this time. */
     private static final long MAX_SILENCE_NS = 1_000_000_000;
@@ -38,12 +40,16 @@ public final class HostedCycle {
     private final long heartbeatNs;
     private final long electionTimeoutNs;
     private long nextBeatNs;
+    /** The host's time at the start of the last cycle, from which {@code restNs} counts. */
     private long begunNs;
     private long restNs;
     /** Is true while the member leads and its majority is silent, so that a place would only hold up other groups. */
     private boolean lacksMajority;
 
-    /** Creates the cycle, and makes the member's proposals depend on a place in the host's command window. */
+    /**
+     * Creates the cycle, and makes the member's proposals depend on a place in the host's command window. It chooses
+     * the shift of the beats by the number of the host's members.
+     */
     public HostedCycle(Wiring<?> parts, DutyCycle cycle, HostLoop<?> loop, Visits visits) {
         this.cycle = cycle;
         this.visits = visits;
@@ -59,13 +65,15 @@ public final class HostedCycle {
     }
 
     /**
-     * Runs one cycle. Afterwards it updates the member's place in the window, and computes the rest that
-     * {@code endVisit} schedules. At a beat, a leader also tells the window whether its majority answers heartbeats in
-     * time, unless that majority has been silent for two election timeouts.
+     * Runs one cycle. At a beat it first makes the periodic work due, and reports a delay above {@code LATE_BEAT_NS} to
+     * the core, so that CheckQuorum does not count it as the followers' silence. After the cycle it updates the
+     * member's place in the window, and computes the rest that {@code endVisit} schedules. At a beat, a leader also
+     * tells the window whether its majority answers heartbeats in time, unless that majority has been silent for two
+     * election timeouts.
      *
      * @param hostNs   the time on the host's clock
      * @param memberNs the time on the member's clock
-     * @return false if the calling thread has lost the member in a call of the state machine
+     * @return false if another thread took over the member during a slow call of the state machine
      */
     public boolean run(long hostNs, long memberNs) {
         begunNs = hostNs;
@@ -96,7 +104,8 @@ public final class HostedCycle {
 
     /**
      * Ends the visit and schedules the next one, after a {@link #run} that returned true. A follower that knows its
-     * leader may rest past the next beat; any other member is visited by then.
+     * leader may rest past the next beat, and prolongs a rest of more than half a heartbeat interval (see
+     * {@code MAX_SLACK_NS}). Any other member is visited by the next beat.
      */
     public void endVisit() {
         if (core.role() != Role.FOLLOWER || core.leaderId() < 0) {
