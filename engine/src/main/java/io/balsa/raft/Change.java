@@ -90,6 +90,7 @@ public sealed interface Change {
     /**
      * Returns whether the members are as this change wants them. {@code Add}, {@code Replace}, {@code Remove} and
      * {@code Cancel} also require that no change of voters is under way. Only {@code Move} compares the address.
+     * {@code Upgrade} is done once the group has at least this program's newest feature level.
      */
     default boolean isDone(Membership now) {
         final boolean settled = now.members().stream().noneMatch(member -> member.voted() || member.willVote());
@@ -189,7 +190,7 @@ public sealed interface Change {
 
     /**
      * Sets {@code willVote} for the target voters: the current voters, plus {@code joining}, minus {@code leaving}. It
-     * clears {@code voted} for all members.
+     * clears {@code voted}, which marks the old voters of a joint configuration, for all members.
      */
     private static Membership voting(Membership now, Optional<Integer> joining, Optional<Integer> leaving) {
         return changed(now, member -> member.with(member.votes(), false, joining.filter(id -> id == member.id())

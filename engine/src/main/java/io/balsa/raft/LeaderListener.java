@@ -17,7 +17,7 @@ public interface LeaderListener {
     /** Reports that this member leads in this term, and has applied all commands of earlier terms. */
     void onReady(long term);
 
-    /** Reports that the leadership of this term is over, also because the member has stopped. */
+    /** Reports that the leadership of this term is over. It is also called if the member stops while it leads. */
     default void onEnded(long term) {
     }
 }

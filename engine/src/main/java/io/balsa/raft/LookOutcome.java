@@ -19,7 +19,10 @@ public sealed interface LookOutcome<T extends @Nullable Object> {
     record Seen<T extends @Nullable Object>(long index, T value) implements LookOutcome<T> {
     }
 
-    /** The function did not run, or the node stopped meanwhile; one can always ask again, here or elsewhere. */
+    /**
+     * The function did not run, or the node stopped meanwhile; one can always ask again, here or elsewhere.
+     * {@code leaderHint} is the id of the presumed leader, or {@code Outcome.Rejected.NO_LEADER}.
+     */
     record NotReadable<T extends @Nullable Object>(Outcome.Reason reason, int leaderHint) implements LookOutcome<T> {
     }
 

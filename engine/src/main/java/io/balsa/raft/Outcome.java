@@ -36,7 +36,7 @@ public sealed interface Outcome<R extends @Nullable Object> {
         TOO_LARGE,
         /** The leader's disk is full. */
         DISK_FULL,
-        /** The node is closed or has stopped; {@link RaftStatus#failure()} says why. */
+        /** The node is closed or has stopped. If it stopped by itself, {@link RaftStatus#failure()} says why. */
         STOPPED
     }
 

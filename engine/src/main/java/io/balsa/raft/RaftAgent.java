@@ -156,7 +156,10 @@ public final class RaftAgent<R> {
         return parts.streamWindow();
     }
 
-    /** Enables the group's change feed permanently. See {@link RaftNode#enableFeed}. Any thread. */
+    /**
+     * Enables the group's change feed permanently. The reply is the log index after which the group records which
+     * commands had no effect. See {@link RaftNode#enableFeed}. Any thread.
+     */
     public CompletableFuture<SubmitOutcome<Long>> enableFeed(Duration timeout) {
         return parts.submissions().offer(Submission.ofFeed(timeout)).outcome;
     }
@@ -300,7 +303,9 @@ public final class RaftAgent<R> {
     }
 
     /**
-     * Returns the fencing token for the next membership change, or empty unless this member leads.
+     * Returns the fencing token for the next membership change, or empty unless this member leads. A change that
+     * carries the token writes an entry only while the token is current, so that a late copy cannot undo a later
+     * change.
      *
      * @hidden
      */

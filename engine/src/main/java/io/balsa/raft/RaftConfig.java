@@ -391,7 +391,8 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
 
         /**
          * Sets after how many bytes of entries a snapshot is taken; 256 MiB by default, and 0 for only on request. On a
-         * host, the call also stops that distance from growing with the length of the snapshots.
+         * {@code BalsaHost}, which runs many groups, the call also stops that distance from growing with the length of
+         * the snapshots.
          */
         public Builder snapshotEveryBytes(long snapshotEveryBytes) {
             this.snapshotEveryBytes = snapshotEveryBytes;

@@ -95,6 +95,7 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
      * Counts the commands and reads that were offered to this node, by outcome.
      *
      * @param pending           commands and reads that wait for their outcome
+     * @param reads             the reads that were served, which excludes {@code readsRefused}
      * @param linearizableReads the durations of sampled reads that needed the leader's confirmation
      * @param boundedReads      the same of reads with {@link Reading#atMost}
      */

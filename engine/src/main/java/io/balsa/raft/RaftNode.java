@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code submit} and {@code stream} need a state machine that {@link ExactlyOnce} has wrapped; without one, use
  * {@link #propose(byte[], Duration) propose} at the leader. A call that ends in {@code Async} returns a future.
  *
- * <p>Any thread may call a node; blocking calls are made for virtual threads. All consensus work happens in the node's
+ * <p>Any thread may call a node; blocking calls are suited to virtual threads. All consensus work happens in the node's
  * <em>loop</em>, which one platform thread runs at a time. A standalone node starts and owns two threads for it: while
  * one is held in a slow call of the state machine, the other takes the loop over. A member on a {@code BalsaHost}
  * shares the loop and the threads of that host. Calls that wait for an outcome throw {@code IllegalStateException} if a
@@ -69,7 +69,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     public static final int OVERLOADED = Proposals.OVERLOADED;
     /** Means that {@link #offer} refused the command, since it exceeds {@link RaftConfig#maxCommandBytes()}. */
     public static final int TOO_LARGE = Proposals.TOO_LARGE;
-    /** Means that {@link #offer} or {@code offerRead} refused the request, since the node is closed or has stopped. */
+    /**
+     * Means that {@link #offer} or {@code offerRead} refused the request, since the node is closed or has stopped.
+     * During a graceful {@code stop}, commands already get this code.
+     */
     public static final int STOPPED = Proposals.STOPPED;
 
     private final NodeRunner<R> runner;
@@ -175,11 +178,12 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     }
 
     /**
-     * Proposes a command at the leader without waiting or allocating. The command's bytes are copied before this
-     * returns. Commands offered by one thread enter the log in the order offered; after one was rejected a later one
-     * may still be accepted. The outcome goes to {@code completion}, which is called only if the command is accepted. A
-     * follower accepts it too, and reports {@code NOT_LEADER} there. A view from {@code guardedBy} does allocate, and
-     * throws if its guard refuses the command.
+     * Proposes a command at the leader without waiting for the outcome. The call neither blocks nor allocates, unless
+     * the queue of requests has to grow. The command's bytes are copied before this returns. Commands offered by one
+     * thread enter the log in the order offered; after one was rejected a later one may still be accepted. The outcome
+     * goes to {@code completion}, which is called only if the command is accepted. A follower accepts it too, and
+     * reports {@code NOT_LEADER} to {@code completion}. A view from {@code guardedBy} does allocate, and throws if its
+     * guard refuses the command.
      *
      * @return {@link #ACCEPTED}, {@link #OVERLOADED}, {@link #TOO_LARGE} or {@link #STOPPED}
      */
@@ -456,7 +460,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Requests a call of {@code completion} once this member's state is as fresh as {@code reading} requires. This
-     * method neither waits nor allocates.
+     * method neither blocks nor allocates, unless the queue of requests has to grow.
      *
      * @return {@link #ACCEPTED}, {@link #OVERLOADED} or {@link #STOPPED}
      */
@@ -568,9 +572,9 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Changes the members of the group, and waits until that is complete. Voters change by joint consensus, in which a
-     * majority of the old voters and one of the new must agree, so the group goes on serving; newcomers are sent the
-     * log before they vote. Any member may be asked: a follower forwards the change to its leader, which carries it out
-     * once at most.
+     * majority of the old voters and a majority of the new ones must agree, so the group goes on serving; newcomers are
+     * sent the log before they vote. Any member may be asked: a follower forwards the change to its leader, which
+     * carries it out once at most.
      *
      * @return {@link ChangeOutcome.Unknown} after {@code timeout} or an interrupt: the change goes on, and may be asked
      *     for again
@@ -661,7 +665,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Transfers leadership without the pause of an election; callers wait for about a heartbeat. Commands that reach
      * this node in the last moments are refused as by a follower. After {@code timeout} or an interrupt the result is
-     * present, although the transfer may still happen.
+     * not empty, although the transfer may still happen.
      *
      * @param to the id of the next leader; empty to let the leader choose among the voters that answer and have disk
      *     space. It prefers one that has applied what is committed, and then the longest log
@@ -718,7 +722,10 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         runner.listeners().remove(listener);
     }
 
-    /** Adds a listener for this member's leadership. It is called at once if the member is a ready leader now. */
+    /**
+     * Adds a listener for this member's leadership. It is called at once if the member is a ready leader now, as
+     * {@code LeaderListener.onReady} defines it.
+     */
     public void addLeaderListener(LeaderListener listener) {
         runner.leaderListeners().add(listener);
     }
@@ -848,7 +855,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
 
     /**
      * Stops the node at once, answers all pending requests as {@code STOPPED}, and closes storage and transport. See
-     * {@link #stop} for a graceful stop.
+     * {@link #stop} for a graceful stop. A proposed command that is already in the log ends as indeterminate, since the
+     * group may still commit it.
      *
      * <p>If the state machine is in a slow call, this method logs a warning and still does all that. It waits for the
      * call last, so that nothing of the node runs afterwards. A call of the state machine or of a completion is

@@ -54,8 +54,8 @@ public final class Reading {
      *
      * <p>The monotonic clock stands still in a suspended computer, so a {@link RaftNode} adds what its wall clock has
      * gained. That helps only if the wall clock is corrected before the process runs again, and a {@link RaftAgent} has
-     * none. Otherwise a read <b>can be older</b> by the length of the suspension, for up to {@code age} after it. Where
-     * that does harm, read with {@link #ANYWHERE}.
+     * no wall clock. Otherwise a read <b>can be older</b> by the length of the suspension, for up to {@code age} after
+     * it. Where that does harm, read with {@link #ANYWHERE}.
      *
      * @throws IllegalArgumentException when {@code age} is not positive
      */

@@ -106,7 +106,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         }
 
         /**
-         * Returns the encoded length of a reply; the agent calls it as it takes the outcome of an attempt. With the
+         * Returns the encoded length of the reply with which a future of {@code submit} has just completed. With the
          * default, 0, large replies leave the window as it is.
          */
         default int replyBytes() {
@@ -493,7 +493,8 @@ public final class StreamAgent<R extends @Nullable Object> {
     }
 
     /**
-     * Asks to open or confirm the session and returns 1, or returns 0 while the session is busy. The answer
+     * Asks to open or confirm the session and returns 1, or returns 0 while an earlier request about the session is
+     * unanswered. To confirm that the session is still open, the stream repeats its last applied command. The answer
      * {@code NOT_UPGRADED} ends the stream; other unsuccessful outcomes lead to a pause and a retry.
      */
     private int prepareSession() {

@@ -31,7 +31,9 @@ public final class WarmUp {
     static final String PROPERTY = "balsa.warmUp";
     /** HotSpot first compiles a method after some 200 calls. Three times as many rounds gain nothing more. */
     private static final int ROUNDS = 400;
+    /** One round in this many submits its commands at a follower, and the others at the leader. */
     private static final int ROUNDS_PER_FOLLOWER_ROUND = 4;
+    /** A pair is one command that is submitted singly and one that is submitted through a stream. */
     private static final int MAX_PAIRS_PER_ROUND = 7;
     private static final int SAMPLE_BYTES = 64;
     /** The scratch group takes about 3 MiB. The rest is a margin for the starting member, which allocates meanwhile. */
@@ -67,8 +69,9 @@ public final class WarmUp {
     }
 
     /**
-     * Returns the result of {@code start}, and runs the warm-up meanwhile, unless it is turned off, the heap is
-     * short, or this is not the JVM's first call. A failure of the warm-up is only logged.
+     * Returns the result of {@code start}, and runs the warm-up meanwhile, unless it is turned off, the heap is short,
+     * or this is not the JVM's first call. A failure of the warm-up is only logged. Once {@code start} has returned,
+     * this waits up to a second for the warm-up to finish, and then up to five more for it to stop.
      *
      * @param machines makes throw-away state machines with sessions
      * @param commands encodes a sample command for each number from 0 on

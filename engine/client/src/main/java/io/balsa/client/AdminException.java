@@ -2,7 +2,7 @@ package io.balsa.client;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Reports that the ports refused a call of {@link Admin}, or did not answer it in time. */
+/** Reports that the members' client ports refused a call of {@link Admin}, or did not answer it in time. */
 @NullMarked
 public final class AdminException extends ClientException {
     private static final long serialVersionUID = 1L;

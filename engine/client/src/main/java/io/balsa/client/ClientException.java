@@ -13,7 +13,10 @@ public class ClientException extends RaftException {
 
     private final Kind kind;
 
-    /** Classifies failures by what the caller should do about them. */
+    /**
+     * Classifies failures by what the caller should do about them. A port is the {@code ClientPort} through which a
+     * node serves clients.
+     */
     public enum Kind {
         /** A port or the client itself has too much work. Pause, and ask less often. */
         OVERLOADED,

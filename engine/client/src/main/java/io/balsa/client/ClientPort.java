@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * socket, buffers and thread, so clients never reach the sockets of Raft. Any member serves: a follower passes commands
  * on. Where each member {@linkplain io.balsa.raft.RaftConfig#advertise() advertises} its port as {@code host:port},
  * clients learn all ports, and which is the leader's.
+ *
+ * <p>Clients send commands through <i>streams</i>, so the port refuses the commands of a group that it serves without
+ * streams.
  */
 @NullMarked
 public final class ClientPort implements AutoCloseable {
@@ -113,7 +116,7 @@ public final class ClientPort implements AutoCloseable {
         }
 
         /**
-         * Serves a node's group, without streams: its feed, its administration and its queries. Streams that another
+         * Serves the feed, the administration and the queries of a node's group, but no streams. Streams that another
          * call of {@code serve} has enabled for the node stay enabled.
          */
         public Builder serve(RaftNode<?> node) {
@@ -225,12 +228,12 @@ public final class ClientPort implements AutoCloseable {
     }
 
     /**
-     * Serves further nodes, each in place of an earlier node of its group. The port drops a hosted member by itself
+     * Serves further nodes, each in place of any earlier node of its group. The port drops a hosted member by itself
      * once that has ended. Any thread.
      *
      * <pre>{@code port.add(more -> more.serve(node).answer(node, SUM, tally::sum));}</pre>
      *
-     * @param nodes calls only {@code serve} and {@code answer}
+     * @param nodes receives a new builder, on which it may call only {@code serve} and {@code answer}
      * @throws IllegalArgumentException when the configuration cannot work
      * @throws IllegalStateException    when the port is closed, or a state machine that is served with streams lacks
      *     sessions

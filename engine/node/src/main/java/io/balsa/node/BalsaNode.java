@@ -228,8 +228,8 @@ public final class BalsaNode {
 
     /**
      * Skips the command in one log entry, so that a group can recover from a command that crashes every state machine.
-     * Set it on every member, and only if no member has applied the entry. Each call adds an entry. The call may be
-     * removed once every member's log begins after the entry.
+     * Set it on every member, and only if no member has applied the entry. Each call adds to the entries that are
+     * skipped. The call may be removed once every member's log begins after the entry.
      *
      * @throws IllegalArgumentException when the index or the term is below 1
      * @see RaftConfig#passedOver()
@@ -289,8 +289,8 @@ public final class BalsaNode {
     }
 
     /**
-     * Changes the defaults of {@link RaftConfig}, such as {@code raft -> raft.thrifty(true)}. The last call counts, and
-     * warns when it replaces another.
+     * Changes the defaults of {@link RaftConfig}, such as {@code raft -> raft.thrifty(true)}. A start runs
+     * {@code change} more than once. The last call of this method counts, and warns when it replaces another.
      */
     public BalsaNode raft(Consumer<RaftConfig.Builder> change) {
         warnIfRepeated("raft", raftChange.isPresent());
@@ -299,8 +299,8 @@ public final class BalsaNode {
     }
 
     /**
-     * Changes the defaults of {@link AeronConfig}, such as where to listen. The last call counts, and warns when it
-     * replaces another.
+     * Changes the defaults of {@link AeronConfig}, such as where to listen. A start may run {@code change} more than
+     * once. The last call of this method counts, and warns when it replaces another.
      */
     public BalsaNode network(Consumer<AeronConfig.Builder> change) {
         refuseOnHost("network", "change the host's network, before it opens");
@@ -509,8 +509,8 @@ public final class BalsaNode {
 
     /**
      * Returns the ids of the founding members, for a log that holds no membership yet. The list of hosts can change, so
-     * a hosted member prefers the ids that its directory stores to {@code given}. Before it returns {@code given}, it
-     * runs {@code checkGivenMembers}, which may throw.
+     * a hosted member prefers the ids that its directory stores to {@code given}, if they include its own. Before it
+     * returns {@code given}, it runs {@code checkGivenMembers}, which may throw.
      */
     private Set<Integer> founders(MmapStorage storage, Set<Integer> given) {
         final Set<Integer> stored = hosting.isPresent() ? storage.requiredIds() : Set.of();

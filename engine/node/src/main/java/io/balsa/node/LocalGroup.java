@@ -83,7 +83,7 @@ public final class LocalGroup<M extends AutoCloseable> implements AutoCloseable 
         return Elections.awaitLeader(nodes.values());
     }
 
-    /** Returns the member of {@link #leaderId}. */
+    /** Waits for a leader as {@link #leaderId} does, and returns that member. */
     public M leader() {
         return member(leaderId());
     }

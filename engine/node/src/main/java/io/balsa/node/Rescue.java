@@ -33,8 +33,8 @@ import org.agrona.DirectBuffer;
  *
  * <p><b>Acknowledged commands may be missing</b>, since the lost members may have committed them without the survivor.
  * The survivor cannot know which of its last entries were committed, so all are applied: a command whose outcome was
- * unknown may be in the state. Of several survivors, the one with the highest term and then the highest index has the
- * most complete log.
+ * unknown may be in the state. Of several survivors, the one whose last entry has the highest term, and then the
+ * highest index, has the most complete log.
  */
 public final class Rescue {
     private static final System.Logger LOGGER = GuardedLogger.of(Rescue.class);
@@ -80,6 +80,7 @@ public final class Rescue {
      * @param machine a new instance of the members' state machine; it must implement {@link StateMachine#freeze}. One
      *     that is {@link io.balsa.raft.spi.OnDisk} must be opened on a copy of the survivor's state, which it changes
      * @throws IllegalStateException without {@link #oldMembersAreStopped}
+     * @throws IllegalArgumentException when {@code file} lies in the survivor's directory
      * @throws LogCorruptException when the directory is damaged
      * @throws RaftException when the survivor runs or holds nothing, the state machine throws, or the disk fails
      */

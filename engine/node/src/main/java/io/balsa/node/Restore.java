@@ -123,7 +123,7 @@ public final class Restore {
     /**
      * Makes the directories of all members or of some, durably. The backup is verified on the way and stays as it is.
      *
-     * @param directories by member; they must not exist or be empty. All are made or none, unless this process is
+     * @param directories by member; each must be absent or empty. All are made or none, unless this process is
      *                    killed while it gives them their names. Empty folders {@code log} and {@code snapshots}, such
      *                    as mount points or links, stay and get their files. What a killed restore left in a directory
      *                    without finishing it is deleted

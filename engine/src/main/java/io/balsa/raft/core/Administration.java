@@ -1,6 +1,9 @@
 package io.balsa.raft.core;
 
-/** Handles an operator's requests to a leader: membership changes (thesis §4) and leadership transfers (§3.10). */
+/**
+ * Handles an operator's requests to a leader: membership changes (thesis §4) and leadership transfers (§3.10). It also
+ * lets the leader's host hasten heartbeats, report late ones, and ask whether a majority has answered.
+ */
 public final class Administration {
     /**
      * {@link #change} returns this if the caller should retry in the next cycle. The newest configuration is

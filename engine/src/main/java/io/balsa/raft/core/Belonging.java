@@ -22,7 +22,7 @@ public final class Belonging {
         this.election = election;
     }
 
-    /** Returns whether this server is a newcomer that waits to be named as a member. */
+    /** Returns whether this server is a newcomer that waits for a configuration to list its storage id as a voter's. */
     public boolean asksToJoin() {
         return rights.asksToJoin();
     }

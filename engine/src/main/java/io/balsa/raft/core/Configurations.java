@@ -6,6 +6,8 @@ import java.util.List;
 /**
  * Holds the configurations in the log by index, and the one in force at the log's base. A configuration is in force
  * from when it is appended, committed or not (thesis §4.1). If its entry is truncated, the previous one applies again.
+ *
+ * <p>A storage id, or {@code storeId}, identifies a server's directory, and so exposes one that was wiped.
  */
 public final class Configurations {
     private record At(long index, Configuration configuration) {

@@ -27,7 +27,7 @@ public interface Effects {
     void sendReadmission(int to, long term, long confirmedIndex);
 
     /**
-     * Appends {@code entries} to the log, from offset {@code from} on.
+     * Appends {@code entries} to the log, skipping those before offset {@code from} of the batch.
      *
      * @param index the log index of the entry at that offset
      */

@@ -31,7 +31,10 @@ final class Election implements Rows.Table {
     private long cycleTerm;
     private int cycleVote;
 
-    /** Starts the election timer. No leader counts as alive until one is heard. */
+    /**
+     * Starts the election timer. No leader counts as alive until one is heard. It also registers this table with
+     * {@code rows}.
+     */
     Election(RaftState state, LogTerms log, Rows rows, Electorate electorate, Effects effects,
              RandomGenerator random, Settings settings, long nowNs) {
         this.state = state;
@@ -91,8 +94,8 @@ final class Election implements Rows.Table {
     }
 
     /**
-     * Draws a new election timeout from [T, 2T), so that split votes are rare (§5.2). The timer of a sole voter expires
-     * at once.
+     * Draws a new election timeout from [T, 2T), so that split votes are rare (§5.2). T is {@code timeoutNs}. The timer
+     * of a sole voter expires at once.
      */
     void restartTimer(long nowNs) {
         deadlineNs = electorate.isMajority(Electorate.SELF) ? nowNs : nowNs + timeoutNs + random.nextLong(timeoutNs);
@@ -109,8 +112,8 @@ final class Election implements Rows.Table {
     }
 
     /**
-     * Returns whether this server leads, or has heard a leader within an election timeout. Such a server does not help
-     * to depose the leader (thesis §4.2.3).
+     * Returns whether this server leads, or has heard a leader within the shortest election timeout. Such a server does
+     * not help to depose the leader (thesis §4.2.3).
      */
     boolean leaderIsAlive(long nowNs) {
         return state.is(Role.LEADER) || nowNs - heardFromLeaderNs < timeoutNs;
@@ -121,7 +124,10 @@ final class Election implements Rows.Table {
         return heardFromLeaderNs + 2 * timeoutNs;
     }
 
-    /** Returns {@link #leaderIsAlive} as of the beginning of this cycle. */
+    /**
+     * Returns {@link #leaderIsAlive} for the time at which this cycle began. The role and the leader's last message are
+     * the current ones.
+     */
     boolean leaderIsAliveNow() {
         return leaderIsAlive(cycleNs);
     }

@@ -3,8 +3,9 @@ package io.balsa.raft.core;
 import java.util.Arrays;
 
 /**
- * Decides what a majority is, for votes, copies of entries, rounds and all else that is counted: one of the voters and,
- * in the joint phase of a change, also one of the voters before it (thesis §4.3). Without voters there is none.
+ * Decides what a majority is, for votes, copies of entries, rounds and all else that is counted. It takes more than
+ * half of the voters and, in the joint phase of a change, also more than half of the old voters (thesis §4.3). Without
+ * voters there is no majority.
  *
  * <p>A set of servers is a mask over the rows of {@link Peers}; {@link #SELF} is this server. It counts itself only in
  * the sets that name it. A <em>row</em> is a peer's index in those tables.

@@ -13,7 +13,10 @@ final class FollowerReplication {
     /** This log is known to equal the present leader's up to this index. */
     private long verifiedIndex;
     private long acknowledgedIndex;
-    /** The highest round that this leader has sent. Answers echo it, so that the leader can confirm reads. */
+    /**
+     * The highest round, that is, send time of an AppendEntries, received from the present leader. Answers echo it, so
+     * that the leader can confirm reads.
+     */
     private long newestRound;
     /** Whether a snapshot, or an accepted message without new entries, has yet to be answered. */
     private boolean answerIsOwed;
@@ -40,7 +43,7 @@ final class FollowerReplication {
      * Appends those of {@code entries} that the log lacks, after truncating any conflicting suffix. The answer leaves
      * later, in {@link #acknowledge}. Appended configurations take effect at once, and {@code verifiedIndex} rises to
      * the end of the message. A {@code prevLogIndex} before the log's base counts as a match. Even a refused message
-     * raises {@code newestRound}.
+     * raises {@code newestRound}. The caller sends the rejection, or advances the commit index.
      *
      * @return false if the log lacks the entry {@code (prevLogIndex, prevLogTerm)}; the log is then unchanged
      */

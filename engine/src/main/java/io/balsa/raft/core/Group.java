@@ -5,7 +5,8 @@ package io.balsa.raft.core;
  * change gives rows to the new servers, and is passed on to {@link Electorate} and {@link Effects}.
  *
  * <p>A <em>row</em> is a peer's index in the tables of {@code Rows}, and its bit in a mask. A data directory is
- * <em>named</em> once a configuration lists its storage id.
+ * <em>named</em> once a configuration lists its storage id. A <em>second founding</em> means that this directory
+ * founded a group that already existed.
  */
 final class Group {
     private final RaftState state;
@@ -28,7 +29,10 @@ final class Group {
     private final long storeId;
     /** Whether a configuration of this log has named this directory. */
     private boolean wasNamed;
-    /** Whether the storage records that this directory's naming is committed. That ends when it is replaced. */
+    /**
+     * Whether the storage records that this directory's naming is committed. It becomes false when the newest
+     * configuration lists another storage id for this server.
+     */
     private boolean isNamingKept;
     /** Whether the newest configuration is an entry that omits this server's id. */
     private boolean lacksSelf;
@@ -127,7 +131,10 @@ final class Group {
         }
     }
 
-    /** Returns the mask of {@code servers}, and assigns a row to each peer that lacks one. */
+    /**
+     * Returns the mask of {@code servers}, and assigns a row to each peer that lacks one. This server's bit is
+     * {@code Electorate.SELF}.
+     */
     private long rowsOf(int... servers) {
         long those = 0;
         for (final int server : servers) {
@@ -173,7 +180,10 @@ final class Group {
         return preferredRows;
     }
 
-    /** Returns whether the newest configuration, committed or not, lists neither future nor outgoing voters. */
+    /**
+     * Returns whether the newest configuration, committed or not, lists neither future nor outgoing voters. So no
+     * change is in its joint phase or waits for it.
+     */
     boolean isSettled() {
         return settled;
     }
@@ -315,7 +325,10 @@ final class Group {
         removed = secondFounding;
     }
 
-    /** Returns whether votes and acknowledgements with this storage id count for this server. */
+    /**
+     * Returns whether votes and acknowledgements with this storage id count for this server. Any id counts if the
+     * newest configuration lists none for this server.
+     */
     boolean isOwnStore(long storeId) {
         return newest().isStoreOf(state.selfId, storeId);
     }

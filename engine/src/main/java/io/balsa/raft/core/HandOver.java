@@ -1,11 +1,11 @@
 package io.balsa.raft.core;
 
 /**
- * Transfers leadership without a pause for callers (thesis §3.10). Commands go on until the successor keeps pace and
- * can serve at once. Then they are refused, for an election timeout at most, until the successor has the whole log and
- * this server has answered all of it. The successor is then told to campaign. If it fails to win within another
- * timeout, this leader takes commands again. A hand-over ends with the leadership. A <em>row</em> is a peer's index in
- * the tables of {@code Rows}.
+ * Transfers leadership without a pause for callers (thesis §3.10). Commands go on until the successor keeps pace
+ * ({@code CatchUp.isClose}) and has applied what was committed when the transfer began. Then they are refused, for an
+ * election timeout at most, until the successor has the whole log and this server has committed and applied all of it.
+ * The successor is then told to campaign. If it fails to win within another timeout, this leader takes commands again.
+ * A hand-over ends with the leadership. A <em>row</em> is a peer's index in the tables of {@code Rows}.
  */
 final class HandOver {
     /**

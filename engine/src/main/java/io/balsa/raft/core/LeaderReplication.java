@@ -227,9 +227,9 @@ final class LeaderReplication {
     }
 
     /**
-     * Sends one message with entries from {@code nextIndex} on. Returns as {@link Effects#sendAppendEntries} does. It
-     * raises {@code toldIndex} to the commit index that the message conveys, and leaves {@code nextIndex} to the
-     * caller.
+     * Sends one message with entries from {@code nextIndex} up to {@code lastIndex} at most, or an empty one if
+     * {@code lastIndex} is lower. Returns as {@link Effects#sendAppendEntries} does. It raises {@code toldIndex} to the
+     * commit index that the message conveys, and leaves {@code nextIndex} to the caller.
      */
     private long send(int row, long round, long lastIndex) {
         final long prevLogIndex = peers.nextIndex[row] - 1;
@@ -264,11 +264,11 @@ final class LeaderReplication {
     }
 
     /**
-     * Records a follower's acknowledgement, and starts streaming if it answers the probe. Returns whether
-     * {@code matchIndex} has advanced. Throws {@code SafetyViolation} if {@code verifiedIndex}, up to which the
-     * follower's log matches whether durable or not, is below {@code matchIndex} or beyond this log. Every valid answer
-     * updates {@code heardNs}. One that only advances {@code matchIndex} to just before the probe brings the next probe
-     * forward.
+     * Records a follower's acknowledgement, and starts streaming if it answers the probe. Returns whether the
+     * follower's stored {@code matchIndex} has advanced. Throws {@code SafetyViolation} if {@code verifiedIndex}, up to
+     * which the follower's log matches whether durable or not, is below the argument {@code matchIndex} or beyond this
+     * log. Every valid answer updates {@code heardNs}. One that only advances {@code matchIndex} to just before the
+     * probe brings the next probe forward.
      */
     boolean onSuccess(int row, long matchIndex, long verifiedIndex, long nowNs) {
         if (matchIndex > verifiedIndex || verifiedIndex > log.lastIndex()) {
@@ -292,10 +292,11 @@ final class LeaderReplication {
     }
 
     /**
-     * Goes back to probing after the last common entry, unless the rejection is stale. {@code runs} locate that entry
-     * at once, where the paper steps back one by one. A voter's rejection is only a hint: it leaves {@code matchIndex}
-     * unchanged, and {@code nextIndex} above it. A non-voter that rejects an entry which it had acknowledged has its
-     * {@code matchIndex} reset to 0. Even a stale rejection updates {@code heardNs}.
+     * Goes back to probing after the last common entry, unless the rejection is stale. The {@code runs} of equal terms
+     * in the follower's log locate that entry at once, where the paper steps back one by one. A voter's rejection is
+     * only a hint: it leaves {@code matchIndex} unchanged, and {@code nextIndex} above it. A non-voter that rejects an
+     * entry which it had acknowledged has its {@code matchIndex} reset to 0. Even a stale rejection updates
+     * {@code heardNs}.
      */
     void onRejection(int row, long prevLogIndex, long lastLogIndex, TermRuns runs, long nowNs) {
         peers.heardNs[row] = nowNs;

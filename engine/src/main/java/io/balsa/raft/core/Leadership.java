@@ -219,7 +219,8 @@ final class Leadership {
 
     /**
      * Handles a successful answer to AppendEntries, which may extend the lease and advance the commit index. A peer
-     * that answers with {@code voter} false counts toward no majority.
+     * that answers with {@code voter} false counts toward no majority. The follower's log agrees with this one up to
+     * {@code verifiedIndex}, but only {@code matchIndex} counts toward a commit.
      */
     void onAppendSuccess(int row, long round, long matchIndex, long verifiedIndex, boolean voter, long nowNs) {
         final boolean countsAgain = recordVoterStatus(row, voter, verifiedIndex, nowNs);
@@ -232,7 +233,8 @@ final class Leadership {
 
     /**
      * Handles a follower's rejection of {@code prevLogIndex}. The rejection still counts as an echo of {@code round},
-     * but extends no lease.
+     * but extends no lease. {@code lastLogIndex} and {@code runs} describe the follower's log, so that the leader finds
+     * where to resume.
      */
     void onAppendRejection(int row, long round, long prevLogIndex, long lastLogIndex, TermRuns runs, boolean voter,
                            long nowNs) {

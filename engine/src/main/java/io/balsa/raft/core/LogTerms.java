@@ -101,7 +101,10 @@ public final class LogTerms {
         return runTerm[runOf(index)];
     }
 
-    /** Adds {@code count} entries of {@code term}, which are not persisted yet. */
+    /**
+     * Adds {@code count} entries of {@code term}, which are not persisted yet. The term must be at least
+     * {@code lastTerm()}.
+     */
     void append(long term, long count) {
         assert term >= lastTerm() : "terms never fall along the log: " + lastTerm() + " then " + term;
         if (term != lastTerm() || runs == 1) { // the base's own run ends with it
@@ -116,8 +119,8 @@ public final class LogTerms {
     }
 
     /**
-     * Removes the entries from {@code index} on, which must be above the base, and caps {@code persistedIndex} at the
-     * new end.
+     * Removes the entries from {@code index} on, and caps {@code persistedIndex} at the new end. The index must be
+     * above the base and at most {@code lastIndex}.
      */
     void truncateFrom(long index) {
         assert baseIndex() < index && index <= lastIndex;
@@ -130,7 +133,7 @@ public final class LogTerms {
 
     /**
      * Forgets what is before {@code index}, which becomes the base. An index at or below the present base changes
-     * nothing.
+     * nothing. The index must not exceed {@code lastIndex}.
      */
     void compactTo(long index) {
         if (index <= baseIndex()) {

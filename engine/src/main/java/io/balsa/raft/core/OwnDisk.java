@@ -2,8 +2,10 @@ package io.balsa.raft.core;
 
 /**
  * Decides when this server's disk makes it unfit to lead. A leader commits through its followers while its own disk is
- * slow (thesis §10.2.1). It should step down if its disk stays stuck, which uses up a spare server, or is full while
- * others have room, since it then accepts no commands.
+ * slow (thesis §10.2.1). It should step down if its disk stays stuck, since the group then tolerates one failure fewer,
+ * or is full while others have room, since it then accepts no commands.
+ *
+ * <p>A <i>row</i> is a peer's index in the tables of {@code Peers}.
  */
 final class OwnDisk {
     /** Election timeouts that others are given to campaign before a server whose disk is full or stuck. */

@@ -24,7 +24,10 @@ final class Peers implements Rows.Table {
      * peer that got its row after this leader's election, until it answers as a voter.
      */
     final boolean[] counts = new boolean[Rows.MAX];
-    /** The index that a non-voter must reach to count again. It covers the leader's log when it learned of the loss. */
+    /**
+     * The least index that a non-voter must reach to count again. It covers the leader's log as of when the leader
+     * learned that the peer is no voter.
+     */
     final long[] lossIndex = new long[Rows.MAX];
     /** True for a server that said its disk takes no more entries. */
     final boolean[] full = new boolean[Rows.MAX];
@@ -107,8 +110,9 @@ final class Peers implements Rows.Table {
 
     /**
      * Resets all rows after an election: {@code nextIndex} is just past the leader's log, and {@code matchIndex} is 0
-     * (Figure 2). Every peer starts out probed, counted as a voter, and heard at {@code nowNs}. What was known of its
-     * loss, readiness, applied index and round trip is kept.
+     * (Figure 2). Every peer starts out in the probing state, counted as a voter, and heard at {@code nowNs}. Its
+     * {@code lossIndex}, {@code ready}, {@code appliedIndex}, {@code roundTripNs} and {@code stalledNs} are kept, as is
+     * {@code followerRows}.
      *
      * @param longAgoNs a time so far back that the first probes are due at once
      */

@@ -91,7 +91,8 @@ final class Priorities implements Rows.Table {
 
     /**
      * Records a message of the leader. Once this server has followed it for {@code firstWaitNs} in one term, the
-     * leader's back-off is reset, provided that some voter has a higher priority than this server.
+     * leader's element of {@code waitNs} returns to {@code firstWaitNs}, provided that some voter has a higher priority
+     * than this server.
      */
     void onLeaderHeard(long nowNs) {
         if (followedTerm != state.currentTerm) {

@@ -8,7 +8,8 @@ package io.balsa.raft.core;
  * then, and has room for more. What a new leader assumes of its peers is no evidence.
  *
  * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. A <i>round</i> is the send time that an
- * AppendEntries carries and its answer echoes.
+ * AppendEntries carries and its answer echoes. A <i>newcomer</i> is a future voter that is not among the current
+ * voters.
  */
 final class QuorumProbe {
     /**

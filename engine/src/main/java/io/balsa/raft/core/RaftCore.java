@@ -7,12 +7,14 @@ import java.util.random.RandomGenerator;
  * Raft, as a function from inputs to {@link Effects}: the same inputs in the same order always cause the same effects
  * in the same order. This class decides <em>which</em> rules apply, and in what order. Read it next to Figure 2.
  *
- * <p>One thread at a time. Every input carries the time, in nanoseconds of one monotonic clock that starts at 0 or
- * above: rounds are named by it. A driver passes all inputs of a cycle and then calls {@link #onTime} once: answers and
- * entries leave there, so that one message stands for everything that arrived together.
+ * <p>One thread at a time. The parameter {@code nowNs} is the time, in nanoseconds of one monotonic clock that starts
+ * at 0 or above: rounds are named by it. A driver calls {@code onCycle}, passes all inputs of the cycle and then calls
+ * {@link #onTime} once: acknowledgements and entries leave there, so that one message stands for everything that
+ * arrived together.
  *
  * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. The parameters {@code from} and
- * {@code server} are ids. A <i>round</i> is the send time that an AppendEntries carries and its answer echoes.
+ * {@code server} are ids. A <i>round</i> is the send time that an AppendEntries carries and its answer echoes. An
+ * <i>incarnation</i> is one run of a server, from a start to its stop.
  */
 public final class RaftCore {
     /** {@link #propose} and {@link #requestRead} return this on a server that does not lead. */
@@ -103,8 +105,9 @@ public final class RaftCore {
     // ---- time, disk, clients ---------------------------------------------------------------------------------------
 
     /**
-     * Begins a cycle, before its inputs. Without this call, the promises of a lease never end. If the last cycle forced
-     * a new term or vote to disk, the election timer is extended to allow for that.
+     * Begins a cycle, before its inputs. Without this call, this server's promise not to vote or campaign during a
+     * leader's lease never ends. If the last cycle forced a new term or vote to disk, the election timer is extended to
+     * allow for that.
      */
     public void onCycle(long nowNs) {
         promise.onCycle(nowNs);
@@ -118,9 +121,9 @@ public final class RaftCore {
 
     /**
      * Ends a cycle. A leader replicates or steps down. Any other server acknowledges entries, and campaigns if it may
-     * lead and its election timeout has elapsed. A follower that cannot campaign forgets a silent leader. In every role
-     * it first polls the state of the disk and the right to vote. A leader or candidate that was told of its removal
-     * steps down.
+     * lead and its election timeout has elapsed. A full or stuck disk delays the campaign if there are other voters. A
+     * follower that cannot campaign forgets a silent leader. In every role it first polls the state of the disk and the
+     * right to vote. A leader or candidate that was told of its removal steps down.
      */
     public void onTime(long nowNs) {
         begin();
@@ -191,8 +194,8 @@ public final class RaftCore {
     }
 
     /**
-     * Records whether the log refuses entries until the disk catches up. This applies if entries count before they are
-     * forced.
+     * Records whether the log refuses entries until the disk catches up. This applies if entries are acknowledged
+     * before they are forced, as with {@code Durability.MEMORY_QUORUM}.
      */
     public void onDiskBehind(boolean behind) {
         ownDisk.fallBehind(behind);
@@ -224,8 +227,8 @@ public final class RaftCore {
     }
 
     /**
-     * Returns whether this server has a priority, a working disk and a state machine that keeps up. Call it in every
-     * cycle, since it also samples the state machine's progress.
+     * Returns whether this server has a priority above 0, a working disk and a state machine that keeps up. Call it in
+     * every cycle, since it also samples the state machine's progress.
      */
     public boolean isReadyToLead(long nowNs) {
         return group.hasPriority() && readiness.isReady(nowNs);

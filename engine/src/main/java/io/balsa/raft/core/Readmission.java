@@ -5,10 +5,10 @@ package io.balsa.raft.core;
  * and votes. Counted too early, it could elect a leader that lacks committed entries, or vote twice in one term. If
  * entries count before they are forced, this applies to every server that ends without a clean stop.
  *
- * <p>Until then it follows without counting. Its acknowledgements end at or before the leader's last entry at the time
- * the leader learns of the loss, if the leader's term is at least that of all others. It is safe once both it and a
- * majority without it hold that entry. Each candidate that it voted for has reached the term of that vote, so the
- * others' terms bound its votes: it never votes in those terms again.
+ * <p>Until it is readmitted, it follows without counting. Its forgotten acknowledgements end at or before the leader's
+ * last entry at the time the leader learns of the loss, if the leader's term is at least that of all others. It is safe
+ * once both it and a majority without it hold that entry. Each candidate that it voted for has reached the term of that
+ * vote, so the others' terms bound its votes: it never votes in those terms again.
  *
  * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
@@ -16,6 +16,7 @@ final class Readmission implements Rows.Table {
     private final RaftState state;
     private final Electorate electorate;
     private final boolean forgotVotes;
+    /** The mask of the peers, voters or not, whose terms {@code onTerm} has recorded in {@code termOf}. */
     private long heardRows;
     private boolean pending;
     private final long[] termOf = new long[Rows.MAX];

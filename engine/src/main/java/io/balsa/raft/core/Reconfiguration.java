@@ -13,8 +13,8 @@ import java.util.Arrays;
  *  settled    the new voters decide, the others are told and go
  * </pre>
  *
- * {@link CatchUp} says who is close. A server that lost its promises is never close, since it could not vote.
- * {@link QuorumProbe} says whether both majorities are there.
+ * {@link CatchUp} says who is close. A server that lost its promises, that is, its vote or acknowledged entries, is
+ * never close, since it could not vote. {@link QuorumProbe} says whether both majorities are there.
  *
  * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
@@ -31,9 +31,12 @@ final class Reconfiguration implements Rows.Table {
     private final Effects effects;
     private final long timeoutNs;
 
-    /** The storage id of a newcomer, which has promised nothing; else 0. */
+    /** The storage id of each peer whose handshake says that it has promised nothing yet, by row; else 0. */
     private final long[] newStore = new long[Rows.MAX];
-    /** A removed server that echoes a later round than this one has been told that it is removed. */
+    /**
+     * A removed server that echoes a later round than this one has been told that it is removed. The value is
+     * {@code Long.MAX_VALUE} until that server holds the committed configuration.
+     */
     private final long[] toldAfterRound = new long[Rows.MAX];
     private long firstIndexOfTerm;
     /** Whether the last call of {@code append} found no room in the log. */
@@ -61,14 +64,17 @@ final class Reconfiguration implements Rows.Table {
         toldAfterRound[row] = Long.MAX_VALUE;
     }
 
-    /** Records the storage id of the peer in {@code row} if it is a newcomer; otherwise {@code storeId} is 0. */
+    /**
+     * Records the storage id of the peer in {@code row} in {@code newStore}. The caller passes 0 unless the peer has
+     * promised nothing yet.
+     */
     void onNewcomer(int row, long storeId) {
         newStore[row] = storeId;
     }
 
     /**
-     * Stops telling this peer of its removal: it now has other storage, whose log may be of another founding. It does
-     * nothing for a peer that is still a member.
+     * Stops telling this peer of its removal: it now has other storage, whose log may be from a separate bootstrap of
+     * the group. It does nothing for a peer that is still a member.
      */
     void onOtherDirectory(int row) {
         if (!group.isMember(row)) {

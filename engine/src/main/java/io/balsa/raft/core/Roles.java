@@ -1,6 +1,10 @@
 package io.balsa.raft.core;
 
-/** Changes this server's term and role (Figure 4). */
+/**
+ * Changes this server's term and role (Figure 4 of the Raft paper). The <em>vote promise</em> keeps this server from
+ * voting and campaigning while a leader's lease may rely on its answer. A newcomer, or a server that lost its stored
+ * state, lacks <em>voting rights</em> until it is admitted as a voter.
+ */
 final class Roles {
     private final RaftState state;
     private final Effects effects;
@@ -92,9 +96,10 @@ final class Roles {
     }
 
     /**
-     * Starts a pre-vote or an election after the election timeout, if the vote promise and the voting rights allow it.
-     * Hearing a leader ends a campaign, so the promise is checked only here. A refusal by the voting rights restarts
-     * the election timer. A pre-vote forgets the leader; a sole voter wins it and the election within this call.
+     * Starts a pre-vote, or an election if pre-votes are off, provided that the vote promise and the voting rights
+     * allow it. The caller checks that the election timeout has passed. Hearing a leader ends a campaign, so the
+     * promise is checked only here. A refusal by the voting rights restarts the election timer. A pre-vote forgets the
+     * leader; a sole voter wins it and the election within this call.
      */
     void campaign(long nowNs) {
         if (promise.holds()) {

@@ -110,8 +110,8 @@ final class Rounds implements Rows.Table {
     }
 
     /**
-     * Gives the new voters of a joint phase one timeout to be heard. A newcomer answers as a voter only once it has the
-     * entry that begins the phase.
+     * Suspends CheckQuorum for one election timeout, so that the new voters of a joint phase can be heard. A newcomer
+     * answers as a voter only once it has the entry that begins the phase.
      */
     void awaitNewVoters(long nowNs) {
         graceEndNs = nowNs + electionTimeoutNs;
@@ -137,8 +137,9 @@ final class Rounds implements Rows.Table {
     }
 
     /**
-     * Returns whether no majority has echoed a round of the last election timeout, allowing for round trips. It is
-     * false during the time that {@code awaitNewVoters} or {@code onLateHeartbeat} grants.
+     * Returns whether no majority has echoed a round of the last election timeout. That span is extended by twice the
+     * longest round trip, and at most doubled. The result is false during the time that {@code awaitNewVoters} or
+     * {@code onLateHeartbeat} grants.
      */
     boolean quorumIsLost(long nowNs) {
         if (nowNs < graceEndNs) {

@@ -24,7 +24,10 @@ public record Settings(int selfId, int[] peerIds, long electionTimeoutNs, long h
                        long diskStallNs, boolean preVote, boolean checkQuorum, boolean noOpPerTerm, boolean voter,
                        boolean rebuilt, boolean forgotVotes, boolean unsafeRecovery,
                        boolean joining, long storeId) {
-    /** Creates the settings of a server that is no newcomer, in a group whose members are fixed. */
+    /**
+     * Creates the settings of a server that is no newcomer, in a group whose members are fixed. Its {@code storeId} is
+     * 0.
+     */
     public Settings(int selfId, int[] peerIds, long electionTimeoutNs, long heartbeatNs, long resendNs,
                     long diskStallNs, boolean preVote, boolean checkQuorum, boolean noOpPerTerm, boolean voter,
                     boolean rebuilt, boolean forgotVotes, boolean unsafeRecovery) {

@@ -1,9 +1,10 @@
 package io.balsa.raft.core;
 
 /**
- * Restarts a group in which too many servers lost their promises for {@link Readmission} to find a majority. A power
- * cut does that if entries count before they are forced. The commit index is then unknown, so an operator must ask for
- * the recovery on each such server, and accepts the loss of entries that no disk kept.
+ * Restarts a group in which too many servers may have forgotten votes or acknowledged entries for {@link Readmission}
+ * to find a majority. A power cut does that if entries count towards a commit before they are forced to disk. The
+ * commit index is then unknown, so an operator must ask for the recovery on each such server, and accepts the loss of
+ * entries that no disk kept.
  *
  * <p>Every committed entry that some disk kept survives. A recovered log is an earlier state of its server's log, so by
  * Leader Completeness (§5.4.3) the most up-to-date one holds all such entries, also those in snapshots. A server

@@ -8,6 +8,7 @@ final class Voting {
     private final Election election;
     private final VotingRights rights;
     private final Roles roles;
+    /** Keeps this server from voting while a leader may hold a lease that rests on this server's answer. */
     private final VotePromise promise;
     private final boolean preVoteIsOn;
 
@@ -26,10 +27,11 @@ final class Voting {
     /**
      * Answers a request for a vote or a pre-vote. Either is refused if {@code VotingRights} forbids it or a
      * {@code VotePromise} holds; otherwise {@code grantVote} or {@code wouldVote} decides. With Pre-Vote on, a server
-     * whose leader is alive ignores a request for a real vote in a newer term, except in a leadership transfer. A new
-     * term or vote is durable before the answer leaves. A newcomer may vote if {@code admitted} is set, which means
-     * that the candidate lists its storage id as a voter's, and becomes a voter by a real vote. {@code handOver} marks
-     * a transfer, in which a real vote also overrides the {@code VotePromise}.
+     * whose leader is alive ignores a request for a real vote in a newer term, except in a leadership transfer. Any
+     * other request for a real vote makes it adopt a newer term, even if it refuses. A new term or vote is durable
+     * before the answer leaves. A newcomer may vote if {@code admitted} is set, which means that the candidate lists
+     * its storage id as a voter's, and becomes a voter by a real vote. {@code handOver} marks a transfer, in which a
+     * real vote also overrides the {@code VotePromise}.
      */
     void onRequestVote(int from, long term, long lastLogIndex, long lastLogTerm, boolean preVote, boolean admitted,
                        boolean handOver, long nowNs) {

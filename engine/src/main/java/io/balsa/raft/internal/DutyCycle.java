@@ -38,6 +38,8 @@ import io.balsa.raft.spi.Storage;
  * session table.
  *
  * <p>A <i>look</i> is a read-only function that runs between two commands. A <i>level</i> is the group's feature level.
+ * A <i>host</i> runs members of many groups in one process. A leader <i>holds</i> a batch by delaying the write and the
+ * replication of its entries for at most the batch interval.
  */
 public final class DutyCycle {
     /**
@@ -64,7 +66,7 @@ public final class DutyCycle {
     private final LoopForces forces;
     private final BatchInterval interval;
     private final long heartbeatNs;
-    /** True if entries count towards a quorum before they are forced to disk. */
+    /** True under a memory quorum, where entries count towards a quorum before they are forced to disk. */
     private final boolean countsInMemory;
     private final RaftLog.PersistedConsumer onPersisted;
 
@@ -269,8 +271,8 @@ public final class DutyCycle {
     }
 
     /**
-     * Takes the callers' commands, reads and waits for a level. A leader appends the commands, including forwarded
-     * ones; a follower forwards its submissions. Returns the work count.
+     * Takes the callers' commands, their reads, and their requests to wait for a level. A leader appends the commands,
+     * including forwarded ones; a follower forwards its submissions. Returns the work count.
      */
     private int takeCalls(long nowNs) {
         int work = parts.levels.doWork(nowNs);

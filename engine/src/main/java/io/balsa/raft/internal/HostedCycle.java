@@ -8,7 +8,9 @@ import io.balsa.raft.internal.host.Visits;
 
 /**
  * Fits a member's duty cycle to its host: commands need a place in the {@link CommandWindow}, and heartbeats go in step
- * with those of other groups. Belongs to the thread that visits the member.
+ * with those of other groups. Belongs to the thread that visits the member. In a <i>visit</i>, a thread of the host
+ * does the member's pending work; a <i>rest</i> is the time until the next one. A <i>place</i> is a permit to append
+ * commands, which only a limited number of the host's leaders hold at once.
  *
  * <p>A <i>beat</i> is a multiple of the heartbeat interval on the host's clock. The first cycle after it sends the
  * heartbeats and does the periodic checks, so idle groups share one wake-up and a few datagrams. A beat only brings

@@ -62,6 +62,10 @@ public final class Inbox implements Transport.FrameHandler {
 
     private final RaftCore core;
     private final RaftLog log;
+    /**
+     * Tracks each peer's incarnation, which lasts from one start to its stop, and its promise: its highest term and its
+     * durable index in that term.
+     */
     private final Links links;
     private final Outbox outbox;
     private final StateChecks checks;
@@ -80,6 +84,7 @@ public final class Inbox implements Transport.FrameHandler {
     /** Null where the state machine has no sessions. */
     private final ForwardedEntries forwarded;
     private final DeferredAppends deferred;
+    /** Holds the changes of members that this member passes to the leader. */
     private final ForwardedChanges passedOn;
     private final PeerChanges peerChanges;
     private final long clusterId;
@@ -158,7 +163,7 @@ public final class Inbox implements Transport.FrameHandler {
         return meters;
     }
 
-    /** Returns the number of frames dropped so far. */
+    /** Returns the number of frames dropped so far, without those that {@code deferred} drops instead of queuing. */
     long dropped() {
         return dropped;
     }

@@ -32,7 +32,7 @@ final class LoopForces {
     private final AtomicLong underWay = new AtomicLong(NONE);
     private final Runnable begin = this::begin;
     private final LongSupplier clock;
-    /** What a force threw, whether or not its thread has lost the loop. The next {@code plan} rethrows it. */
+    /** What a force threw, whether or not its thread has lost the loop. Every later {@code plan} rethrows it. */
     private volatile Throwable failure;
     private boolean isAllowed;
     private boolean isPlanned;

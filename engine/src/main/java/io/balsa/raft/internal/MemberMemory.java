@@ -21,7 +21,10 @@ final class MemberMemory {
     private static final long RECALL_NS = 300_000_000;
     /** An entry that travels in parts is given up once it has stood still for at least this long. */
     private static final long STALL_NS = 5_000_000_000L;
-    /** The default of a hosted member. A program that raises it, or the log's sizes, wants that memory used. */
+    /**
+     * The largest {@code proposalBytes} with which a member still shares all budgets of its host. A program that goes
+     * beyond it, or raises the log's sizes, wants that memory used.
+     */
     private static final int MAX_SHARED_PROPOSAL_BYTES = 4 << 20;
 
     private final Wiring<?> parts;
@@ -85,7 +88,8 @@ final class MemberMemory {
     /**
      * Reports the member's buffers to the host's budgets, and shrinks those that are idle or recalled. It is called at
      * the end of each cycle. It also drops the bytes of sessions' replies whose memory other members need, and once in
-     * {@code STALL_NS} abandons entries whose parts have stalled.
+     * {@code STALL_NS} abandons entries whose parts have stalled. While the member is idle, its unsent frames and
+     * {@code copies} are counted and shrunk only once in {@code IDLE_NS}.
      */
     void poll(long nowNs) {
         final long applied = parts.state.applier.appliedIndex();
@@ -132,8 +136,8 @@ final class MemberMemory {
 
     /**
      * Asks the log to give its tail back if {@code releasesAll} is set, or if the tail is recalled and {@code isDone}
-     * is set. The log does so only if all entries are durable. After a recall of {@code RECALL_NS} the log drains: it
-     * refuses new entries until it has given the tail back, even if the recall ends meanwhile.
+     * is set. The log does so only if all entries are durable. Once a recall has lasted for {@code RECALL_NS}, the log
+     * drains: it refuses new entries until it has given the tail back, even if the recall ends meanwhile.
      *
      * @param isDone whether the borrowed tail has taken entries, and all are applied
      */

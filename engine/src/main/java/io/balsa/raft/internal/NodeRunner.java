@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * Lets callers wait for a member's loop, and ends the member. A subclass runs the duty cycle: on threads of its own, or
  * on those of a host.
  *
- * <p>A <i>completion</i> is a caller's callback that receives an outcome.
+ * <p>A <i>completion</i> is a caller's callback that receives an outcome. A <i>host</i> runs members of many groups in
+ * one process. The <i>duty cycle</i> is one pass of the loop.
  */
 @NullMarked
 public abstract class NodeRunner<R extends @Nullable Object> {
@@ -192,10 +193,11 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     }
 
     /**
-     * Shuts the member down: resigns, answers all pending calls, stores the commit index and a state on disk unless the
-     * member has failed, closes transport and storage, and tells the listeners. It then sets {@code ended}, calls
-     * {@code afterEnd}, and completes the future of {@code ended()}. Each step runs even if an earlier one throws.
-     * {@code thrown} is the failure that stops the member, or null.
+     * Shuts the member down. It resigns, and has another thread answer all pending calls. Meanwhile it closes the
+     * transport, stores the commit index and a state on disk unless the member has failed, and closes the storage.
+     * After waiting for the answers it tells the listeners. It then sets {@code ended}, calls {@code afterEnd}, and
+     * completes the future of {@code ended()}. Each step runs even if an earlier one throws. {@code thrown} is the
+     * failure that stops the member, or null.
      */
     final void end(@Nullable Throwable thrown) {
         attempt(() -> {
@@ -358,8 +360,8 @@ public abstract class NodeRunner<R extends @Nullable Object> {
     }
 
     /**
-     * Asks the loop for a fresh status. Returns the last known one after a second, or if the caller cannot wait. A
-     * member that has ended returns its final status at once.
+     * Asks the loop for a fresh status. Returns the last known one after a second, or at once if the loop may be
+     * waiting for the calling thread. A member that has ended returns its final status at once.
      */
     public RaftStatus status() {
         final long asked = statusAsked.incrementAndGet();
@@ -430,7 +432,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
             + "election; before the next stop, check that the others have caught up and run this version");
     }
 
-    /** Has the loop end the node, and does not wait for that. */
+    /** Calls {@code expectClose} and asks the loop to shut the member down, without waiting for that. */
     final void beginClose() {
         expectClose();
         running = false;

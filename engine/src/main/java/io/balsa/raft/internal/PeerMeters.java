@@ -22,6 +22,7 @@ final class PeerMeters implements Rows.Table {
     /** The term in which a leader was last heard, or -1 if none was. */
     private long leaderTerm = -1;
     private long leaderCommit;
+    /** When a leader was last heard, or when a follower last answered this member as its leader. */
     private long leaderHeardNs;
 
     private static final class Row {
@@ -58,7 +59,8 @@ final class PeerMeters implements Rows.Table {
     /**
      * Notes a follower's answer. The round that it echoes is the leader's clock at the time of sending. The answer is
      * ignored unless this member leads {@code term}. A rejection counts as a backtrack, and only the first success of a
-     * newer round gives a round-trip time.
+     * newer round gives a round-trip time. Success and rejection both record {@code diskFull} and set
+     * {@code leaderHeardNs}.
      */
     void onResult(int row, long term, long round, boolean success, boolean diskFull, long nowNs) {
         if (term != core.currentTerm() || core.role() != Role.LEADER) {
@@ -89,7 +91,9 @@ final class PeerMeters implements Rows.Table {
         contactNs.setRelease(nowNs - leaderContactNs(nowNs));
     }
 
-    /** Returns when the loop last led or heard a leader. Any thread may call it. */
+    /**
+     * Returns when the loop last led or heard a leader, as of the last {@code publishContact}. Any thread may call it.
+     */
     long contactNs() {
         return contactNs.getAcquire();
     }

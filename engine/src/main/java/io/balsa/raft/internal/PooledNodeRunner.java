@@ -51,6 +51,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
     private final GroupTransport transport;
     private final HostedCycle hostedCycle;
     private final PoolShare futures;
+    /** How long one call of the state machine may last before the watcher ends its visit. */
     private final long takeOverNs;
     /** This lock prevents an interrupt from reaching a thread that has moved on to another member. */
     private final Object interrupts = new Object();
@@ -93,8 +94,8 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
      * a vote, is closing, or is slow and can call its state machine. Clears the transport's note of election frames.
      * Only the loop calls it.
      *
-     * <p>Forcing a vote on the loop would pass the loop on, and all groups would wait until its next thread is
-     * scheduled. With busy cores, those waits would add up to further elections.
+     * <p>Forcing a vote on the loop would move the loop to another thread, and all groups would wait until its next
+     * thread is scheduled. With busy cores, those waits would add up to further elections.
      */
     boolean needsOwnThread() {
         return transport.takeElectionNews() || !running
@@ -180,8 +181,9 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
 
     /**
      * Ends a visit that has been in one call of the state machine for half a heartbeat interval, so that later visits
-     * send heartbeats while the call goes on. Returns whether it ended the visit. Only the watcher calls it. Each call
-     * also sets {@code wasInUserCode} if the visit is in user code.
+     * send heartbeats while the call goes on. Returns whether it ended the visit. If so, it charges the time to
+     * {@code visits}, and {@code visitor} becomes {@code caller}. Only the watcher calls it. Each call also sets
+     * {@code wasInUserCode} if the visit is in user code.
      */
     boolean takeFromSlowCall(long nowNs) {
         if (isInUserCode()) {
@@ -326,7 +328,10 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
         return !mayWait();
     }
 
-    /** Runs {@code answers} on the host's pool, in place of a new thread. */
+    /**
+     * Runs {@code answers} on the host's pool, in place of a new thread. Returns a step that waits up to
+     * {@code ANSWERS_NS} for the task, and then interrupts it, or runs it if it has not begun.
+     */
     @Override
     Runnable answerBeside(Runnable answers) {
         final SideTask task = new SideTask(answers);

@@ -37,13 +37,14 @@ import org.jspecify.annotations.Nullable;
 public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R> {
     /** One thread each writes, sends and receives snapshots. They also force a state that is kept on disk. */
     private static final int OFF_LOOP_THREADS = 3;
-    /** The watcher sleeps for this time while the member applies nothing. */
+    /** The longest time that the watcher waits, before a poll, for the member to begin applying entries. */
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int RESERVE_BYTES = 256 << 10;
     private static final Duration DEFAULT_APPLY_BUDGET = RaftConfig.of(0, List.of(0)).applyBudget();
 
     private final OffLoopVotes votes;
     private final ThreadPoolExecutor offLoop;
+    /** The least time that a call of the state machine or a force lasts before the watcher takes the loop. */
     private final long takeOverNs;
     private final LoopIdle idle;
     private final FutureThreads futures;
@@ -55,7 +56,10 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     @SuppressWarnings("UnusedVariable") // only its space is used
     private byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
-    /** Builds the member without starting it. The apply budget may stretch only if it has its default value. */
+    /**
+     * Builds the member without starting it. If {@code applyBudget} has its default value, a cycle's time for applying
+     * may grow beyond it while entries are left over.
+     */
     private SingleRunner(RaftConfig config, Storage storage, OffLoopVotes votes, Transport transport,
                          StateMachine<R> stateMachine, Optional<IdleStrategy> strategy, System.Logger logger,
                          LongSupplier clock) {

@@ -42,8 +42,8 @@ import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.VoteStore;
 
 /**
- * Recovers a member from its storage, builds its parts and connects them. The parts belong to the loop; other threads
- * call only those methods that say so.
+ * Recovers a member from its storage, builds its parts and connects them. The parts belong to the loop, which is the
+ * thread that currently runs the member's cycles; other threads call only those methods that say so.
  */
 public final class Wiring<R> {
     // The parts that the facades call.

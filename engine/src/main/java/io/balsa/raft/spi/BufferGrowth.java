@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * JDK sleeps for half a second before it refuses direct memory. After a refusal it backs off, since each refusal also
  * costs a garbage collection. Any thread may call it.
  *
+ * <p>A <i>refusal</i> is an {@code OutOfMemoryError}. A <i>host</i> runs members of many groups in one process, within
+ * one memory budget.
+ *
  * @hidden
  */
 @NullMarked

@@ -13,7 +13,10 @@ public interface GroupFate {
     GroupFate UNKNOWN = new GroupFate() {
     };
 
-    /** Returns whether this host or another has deleted the member's generation. */
+    /**
+     * Returns whether this host or another has deleted the member's generation. A generation is a number that tells
+     * apart the successive groups of one name.
+     */
     default boolean isDeleted() {
         return false;
     }

@@ -139,7 +139,7 @@ public final class MemoryBudget {
         }
 
         /**
-         * Records how much the member holds now, whatever the budget allows. Memory that this frees is granted to
+         * Records how much the member holds now, even if that exceeds the budget. Memory that this frees is granted to
          * waiting shares.
          */
         public void hold(long bytes) {
@@ -151,7 +151,7 @@ public final class MemoryBudget {
             }
         }
 
-        /** Adds {@code bytes} to the holding, whatever the budget allows. They may be negative. */
+        /** Adds {@code bytes} to the holding, even if that exceeds the budget. They may be negative. */
         public void add(long bytes) {
             if (isOpen) {
                 synchronized (MemoryBudget.this) {
@@ -248,8 +248,9 @@ public final class MemoryBudget {
         }
 
         /**
-         * Repays all that was borrowed. Unless it {@code keepsTurn}, the member also leaves the queue. With
-         * {@code keepsTurn}, a grant that {@code borrowInTurn} has yet to fetch stays held.
+         * Repays all that this share holds, including what {@code hold} and {@code add} recorded. Unless it
+         * {@code keepsTurn}, the member also leaves the queue. With {@code keepsTurn}, a grant that
+         * {@code borrowInTurn} has yet to fetch stays held.
          */
         public void repay(boolean keepsTurn) {
             synchronized (MemoryBudget.this) {

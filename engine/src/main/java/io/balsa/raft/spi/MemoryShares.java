@@ -28,7 +28,7 @@ public record MemoryShares(Share replies, Share tail, Share proposals, Share cop
         /** Returns the shares of the member that uses this transport. */
         MemoryShares shares();
 
-        /** Lets the member receive {@code bytes} at a time, whatever the budget allows. */
+        /** Lets the queue of received frames accept {@code bytes} of entries even when the budget is spent. */
         void reserveForEntry(int bytes);
 
         /** Returns the queue of received frames to its first size, if it is empty. */

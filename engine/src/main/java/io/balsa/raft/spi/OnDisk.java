@@ -16,7 +16,8 @@ import org.jspecify.annotations.NullMarked;
  * {@link StateMachine#stateHash}, {@link Timed#now}, {@link Timed#date} and {@link Timed#wakeAt} return.
  *
  * <p>The state machine must implement {@link StateMachine#freeze}, which is called with all changes committed, and
- * {@link StateMachine#restore}, which follows {@link #clear} and may commit its parts without a mark.
+ * {@link StateMachine#restore}, which follows {@link #clear} and may commit its parts without a mark. A <i>view</i> is
+ * the frozen state that {@code freeze} returns for a snapshot.
  *
  * <p>These methods are called as those of the state machine are, one at a time. Whatever they throw stops the node.
  * Close the database after the node, and drop the open transaction then. Closing a node waits only for a limited time,

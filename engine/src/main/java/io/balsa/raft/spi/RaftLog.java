@@ -137,8 +137,8 @@ public interface RaftLog extends AutoCloseable {
      * most one entry, the newest. Entries recovered at open are durable already, and are not reported.
      *
      * <p>Under {@link Durability#FORCED} that is what is durable. Nothing is reported while a truncation or a reset is
-     * not durable yet: an entry before it may equal, in index and term, one appended behind it. After that, an entry
-     * that was truncated may still be reported; the term tells it from its successor.
+     * not durable yet: an entry that it removed may equal, in index and term, one appended afterwards. After that, an
+     * entry that was truncated may still be reported; the term tells it from its successor.
      *
      * <p>Under {@link Durability#MEMORY_QUORUM} it is what was appended, at the first call after it. An entry of kind
      * {@link #CONFIGURATION}, and what follows it, is reported once that entry is durable: after all members lose

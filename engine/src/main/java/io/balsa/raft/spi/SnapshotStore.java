@@ -11,11 +11,11 @@ import org.agrona.MutableDirectBuffer;
  * Stores the snapshots of one node, which allow the log to be compacted (§7). The newest two are kept, whole and
  * durable; a snapshot that is being written or received is not one of them yet.
  *
- * <p>Every method may wait for a disk, so none is called on the loop thread once the node runs, except {@link #open}:
- * it is part of a call of the state machine, which the loop does not wait for if it lasts. One thread calls
- * {@link #save} while another reads, receives and restores. {@link #newest} and {@link #open} may be called by any
- * number of further threads, virtual ones among them, as those of clients that fetch snapshots: neither waits for
- * another call, however long that one's disk takes.
+ * <p>Every method but {@code newest} and {@code isNewestMissing} may wait for a disk. Of those that may wait, only
+ * {@link #open} is called on the loop thread once the node runs: it is part of a call of the state machine, which the
+ * loop does not wait for if it lasts. One thread calls {@link #save} while another reads, receives and restores.
+ * {@link #newest} and {@link #open} may be called by any number of further threads, virtual ones among them, as those
+ * of clients that fetch snapshots: neither waits for another call, however long that one's disk takes.
  */
 public interface SnapshotStore {
     /**
@@ -81,7 +81,8 @@ public interface SnapshotStore {
     InputStream open(Snapshot snapshot);
 
     /**
-     * Copies bytes {@code from .. from + length} of a snapshot, to be sent to another node's {@link Receiving}.
+     * Copies {@code length} bytes of a snapshot, starting at {@code from}, to be sent to another node's
+     * {@link Receiving}.
      *
      * @throws StorageException when the snapshot is gone, or cannot be read
      */

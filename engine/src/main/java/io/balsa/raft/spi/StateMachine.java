@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The node calls it from one thread at a time, though not always from the same one, and what one call wrote the next
  * one sees: it needs no lock of its own, and must keep nothing in thread locals. A call may be slow. The node goes on
  * meanwhile: it leads, votes, stores, and answers reads of what is applied; only this command and those after it wait.
- * However many slow calls follow each other, timers, the feed and snapshots get a turn between two of them, and
+ * However many slow calls follow each other, timers, the {@code Feed} and snapshots get a turn between two of them, and
  * commands and read functions share the time. A call that itself waits for a later command waits for ever.
  *
  * <p>The state lives in memory and is rebuilt at start, from the newest snapshot and the log after it, so it must be
@@ -56,9 +56,10 @@ public interface StateMachine<R extends @Nullable Object> {
     }
 
     /**
-     * Returns the version of {@link #stateHash()}, a constant from 0 to 65,535. Raise it whenever the digest of a state
-     * changes: members and snapshots are compared only within one version. Adding or removing the digest needs no new
-     * version. Versions above 0 are compared from {@link Levels#HASH_VERSIONS} on, and by 32 bits. The default is 0.
+     * Returns the version of {@link #stateHash()}, a constant from 0 to 65,535. Raise it whenever a new release
+     * computes another digest for the same state: members and snapshots are compared only within one version. Adding or
+     * removing the digest needs no new version. Versions above 0 are compared from {@link Levels#HASH_VERSIONS} on, and
+     * by 32 bits. The default is 0.
      */
     default int stateHashVersion() {
         return 0;

@@ -18,13 +18,13 @@ import org.jspecify.annotations.NullMarked;
  * | index of the members 8 | their length 4 | members | sessions | CRC32C of all before 4 |      big-endian
  * </pre>
  *
- * @param storeId   the directory whose log continues this state
+ * @param storeId   the id of the storage directory whose log continues this state
  * @param index     the last entry whose effect the state holds
  * @param term      that entry's term
  * @param stateHash as in a {@linkplain SnapshotStore.Snapshot snapshot}
  * @param time      {@link Timed#now} of the state; 0 for a state machine that is told no time
  * @param date      {@link Timed#date}, likewise
- * @param members   as of that entry; empty while the group goes by its founders
+ * @param members   the membership as of that entry; empty while the group has its initial configuration
  * @param sessions  the table of sessions, in a form of the engine's own; no bytes if there is none
  */
 @NullMarked

@@ -177,7 +177,7 @@ public interface Storage extends AutoCloseable {
      * Checks that {@code ids} are the founding members that this directory stores, and stores them if it has none. The
      * engine calls this at each start before the node takes part, unless the log or a snapshot holds the membership. A
      * node that counted majorities of another set could lead alone, and what it acknowledged would be lost. A storage
-     * that does not override it leaves that to the program.
+     * that does not override this method leaves the check to the program.
      *
      * @param ids of all members, this one among them
      * @throws RaftException when they differ, or cannot be read or kept

@@ -50,8 +50,9 @@ public final class ThreadOptions {
     }
 
     /**
-     * Returns these options with a factory, which may pin its threads or set their priority. It returns a new platform
-     * thread that runs the given task once. The member names and starts the thread; the program must not interrupt it.
+     * Returns these options with a factory, which may pin its threads or set their priority. The factory must return a
+     * new platform thread that runs the given task once. The member names and starts the thread; the program must not
+     * interrupt it.
      */
     public ThreadOptions withFactory(ThreadFactory factory) {
         return new ThreadOptions(Objects.requireNonNull(factory, "factory"), strategies);

@@ -136,7 +136,10 @@ final class CborInput {
         return value;
     }
 
-    /** Reads a floating-point item with the initial byte {@code first}, and returns its {@code count} raw bytes. */
+    /**
+     * Reads a floating-point item with the initial byte {@code first}, and returns the {@code count} bytes after that
+     * one as a big-endian number.
+     */
     long bits(int first, int count) {
         expect(skip(first), "a floating-point number");
         return readBigEndian(count);

@@ -56,8 +56,8 @@ final class CborOutput {
     }
 
     /**
-     * Begins an array or a map, which {@link #end} closes. {@code kind} is its opening byte. Nesting beyond
-     * {@code Cbor.MAX_DEPTH} throws {@code IllegalArgumentException}.
+     * Begins an array or a map of indefinite length, which {@link #end} closes. {@code kind} is its opening byte.
+     * Nesting beyond {@code Cbor.MAX_DEPTH} throws {@code IllegalArgumentException}.
      */
     void begin(int kind) {
         if (++depth > Cbor.MAX_DEPTH) {

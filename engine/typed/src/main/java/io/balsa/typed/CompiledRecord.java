@@ -20,7 +20,7 @@ import org.agrona.LangUtil;
 /**
  * Writes, checks and reads one record by trees of method handles. The JIT inlines each tree, so a value needs neither
  * boxes nor an array of arguments. Bytes, errors and calls of the constructor are those of {@link RecordShape}'s
- * reflection: members change over at different times, and must not diverge.
+ * reflection: the members of a group switch from reflection to this class at different times, and must not diverge.
  */
 final class CompiledRecord {
     /** Limits the width of a compiled record: a method handle takes 254 argument slots, and a long needs two. */

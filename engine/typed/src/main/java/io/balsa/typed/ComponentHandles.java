@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the method handles for one component of a {@link CompiledRecord}. They store a primitive as {@link Scalars}
- * does, without its box. This is a record because the JIT takes the fields of a bound record for constants.
+ * does, without its box. This is a record because the JIT takes the fields of a bound record for constants. The
+ * <i>absent</i> value is the one that is not stored: zero, false, an empty optional, or else null.
  *
- * @param name the bytes of the stored name, with their head
+ * @param name the bytes of the stored name, with their CBOR head
  * @param type the field's type
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -64,6 +64,7 @@ public final class RecordCodec<T> implements Codec<T> {
     private final JavaType type;
     private final String name;
     private final StorableTypes types;
+    /** Writes and reads the values of {@code type} in the exact form. */
     private final Shape shape;
     private final boolean formerMayLoseValues;
     /** The codec of the former form. It is created lazily, since a new group never needs it. */

@@ -90,8 +90,8 @@ final class RecordShape implements Shape {
 
     /**
      * Writes {@code record}, and checks that its constructor preserves it unless {@code out} has that check off. The
-     * check follows the write. It gives the constructor unmodifiable views of the components, and then copies if that
-     * fails. If both fail, it throws {@code IllegalArgumentException}.
+     * check follows the write. It gives the constructor unmodifiable views of the components, and tries again with
+     * copies of them if that fails. If both fail, it throws {@code IllegalArgumentException}.
      */
     @Override
     public void writePresent(Object record, CborOutput out) {
@@ -178,8 +178,9 @@ final class RecordShape implements Shape {
     }
 
     /**
-     * Reads an open map to its end into {@code values}, and makes the record of them. An entry overwrites its
-     * component's element, also if its name is repeated. The other elements keep the caller's values.
+     * Reads the remaining entries of a map that {@code in} has begun into {@code values}, and makes the record of them.
+     * An entry overwrites its component's element, also if its name is repeated. The other elements keep the caller's
+     * values.
      */
     Object readRest(CborInput in, @Nullable Object[] values) {
         while (in.hasNext()) {

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a value without parts.
+ * Writes and reads a value without parts, such as a number, as CBOR.
  *
  * @param absent the zero of a primitive, else null
  * @param edges  gives the values that {@link #sample} chooses from
@@ -48,7 +48,9 @@ record Scalar<T>(Class<T> type, BiConsumer<CborOutput, T> writer, Function<CborI
         return value instanceof byte[] bytes ? bytes.clone() : value;
     }
 
-    /** Returns one of {@code edges}, or null if there are none. It ignores {@code room}. */
+    /**
+     * Returns one of {@code edges}, or null if there are none. It ignores {@code room}, the remaining nesting depth.
+     */
     @Override
     public @Nullable Object sample(RandomGenerator random, int room) {
         final List<T> values = edges.get();

@@ -14,7 +14,12 @@ import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
-/** Holds the shapes of the JDK's plain values. Those of times are in {@link TimeScalars}. */
+/**
+ * Holds the shapes of the JDK's plain values. Those of times are in {@link TimeScalars}.
+ *
+ * <p>A <i>shape</i> writes and reads the values of one type, and supplies random samples of it. The <i>former form</i>
+ * is the encoding used below {@code Levels.EXACT_RECORDS}.
+ */
 final class Scalars {
     private static final Map<Class<?>, Scalar<?>> ALL = new HashMap<>();
     /** The types of {@code ALL} that the former form, which is Jackson's, keeps without loss. */

@@ -5,9 +5,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads the values of one declared type in the exact form. {@link StorableTypes} makes the shapes once, so a
- * value costs no look-up of types or annotations. What cannot be written or read throws
- * {@link IllegalArgumentException}.
+ * Writes and reads the values of one declared type in the exact form, the newer of {@code RecordCodec}'s two CBOR
+ * encodings. {@link StorableTypes} makes the shapes once, so a value costs no look-up of types or annotations. What
+ * cannot be written or read throws {@link IllegalArgumentException}.
  */
 interface Shape {
     /** Writes a value that is not null. */

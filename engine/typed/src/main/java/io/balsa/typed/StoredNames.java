@@ -16,9 +16,10 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 /**
  * Holds the names under which a record's components, an enum's constants or an interface's cases are stored.
  *
- * <p>Members that share a name in a program's JSON must still be told apart when decoded, so they are written as in
- * {@code done/ARCHIVED}. Every member is also read by such a name, so programs with and without the clash read what the
- * others write. The bare name then needs an alias: a choice by position would change with a reordering.
+ * <p>Members that share a name in a program's JSON must still be told apart when decoded, so they are written with a
+ * qualified name: the stored name, a slash and the declared name, as in {@code done/ARCHIVED}. Every member is also
+ * read by such a name, so programs with and without the clash read what the others write. A shared name without that
+ * suffix is read only if a member has it as an alias: a choice by position would change with a reordering.
  */
 final class StoredNames {
     private final String typeName;

@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #look look} reads by lease or from an older state, and {@link #raft raft} has the status, the listeners and
  * the members. Any thread may call it.
  *
+ * <p>{@code RecordCodec} has two encodings: the <i>former form</i>, which cannot hold every value, and the <i>exact
+ * form</i>. The group's <i>level</i> is the version of the features that it has committed to use. An upgrade raises it,
+ * and the exact form needs {@code Levels.EXACT_RECORDS}.
+ *
  * @param <C> the commands
  * @param <R> the replies
  */
@@ -117,8 +121,8 @@ public final class TypedNode<C, R> implements GuardedNode<R>, AutoCloseable {
 
     /**
      * Applies a command exactly once, from any member, without waiting. See
-     * {@link RaftNode#submitAsync(byte[], Duration)}. A command that cannot be stored throws as in {@code submit}; one
-     * that needs an upgrade of the group fails the future with that exception.
+     * {@link RaftNode#submitAsync(byte[], Duration)}. A command that cannot be stored throws as in {@code submit}. If
+     * only the level of the group prevents storing it, the {@code IllegalArgumentException} fails the future instead.
      */
     public CompletableFuture<SubmitOutcome<R>> submitAsync(C command, Duration timeout) {
         return commands.submitAsync(null, command, timeout);

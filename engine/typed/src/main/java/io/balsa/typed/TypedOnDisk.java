@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Applies typed commands to a state {@link OnDisk} that may exceed the heap. Its snapshots are streams of bytes in the
- * state machine's own format.
+ * state machine's own format. Here, to commit means to commit the state's own transaction, not a Raft entry.
  *
  * @param <C> the commands
  * @param <R> the replies
@@ -22,7 +22,10 @@ public interface TypedOnDisk<C, R> extends TypedMachine<C, R, byte[]>, OnDisk {
     /** Returns a view of the committed state that later commands leave unchanged; see {@link StateMachine#freeze}. */
     StateMachine.View freeze();
 
-    /** Fills the cleared state with what a view wrote. It may commit parts of it, without a checkpoint mark. */
+    /**
+     * Fills the cleared state with what a view wrote. It may commit parts of it, without a checkpoint mark, the token
+     * that identifies the last applied entry.
+     */
     void restore(InputStream state) throws IOException;
 
     /**

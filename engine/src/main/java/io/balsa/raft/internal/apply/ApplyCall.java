@@ -44,7 +44,7 @@ public class ApplyCall<R> {
     private NodeLog log = new NodeLog(LOGGER, Storage.DEFAULT_GROUP_NAME);
     /** The level that was last passed to {@code StateMachine.onLevel}, or 0 before the first call. */
     private int toldLevel;
-    /** This stays set after a command that threw. */
+    /** Whether a command or a session entry is being applied. It stays set if that threw, for {@code cure}. */
     private boolean isInCommand;
 
     Kind kind = Kind.APPLY;
@@ -59,19 +59,21 @@ public class ApplyCall<R> {
     PassedOver passedOver = PassedOver.NONE;
     /** Whether {@code stateHash} is computed after this entry. */
     boolean digestsState;
-    /** The start of the {@link Stopwatch} lap that contains this call. */
+    /** The start of the {@link Stopwatch} lap that contains this call. A lap is a run of calls timed together. */
     long startedNs;
     SnapshotStore.Snapshot snapshot;
     Look<?> look;
-    /** This is null unless the state is on disk. */
+    /** The state on disk, which a checkpoint commits and a restore clears. It is null for a state in memory. */
     MarkedState marked;
     /** The configuration that a checkpoint stores with the state. */
     private Optional<Membership.Entry> members = Optional.empty();
 
+    /** The reply to a command without a session. It is null for other entries, and for one that is passed over. */
     R reply;
-    /** This is null unless the entry was a session's. */
+    /** The result of a well-formed session entry, or null after any other entry. */
     SessionMachine.Answer answer;
     long stateHash;
+    /** Whether the restored state's hash contradicts the snapshot's, and the state machine declared no losses. */
     boolean contradictsSnapshot;
     Optional<StateMachine.View> view = Optional.empty();
     /** The result of a checkpoint: the step that makes it durable. */
@@ -198,7 +200,8 @@ public class ApplyCall<R> {
 
     /**
      * Restores the state from {@code snapshot}, after clearing a state on disk, and sets {@code stateHash} and
-     * {@code contradictsSnapshot}. If the state machine declares losses, a differing hash only logs a warning.
+     * {@code contradictsSnapshot}. If {@code StateMachine.restoreWithLosses} returns a description of lost data, a
+     * differing hash only logs a warning.
      */
     private void restore() throws IOException {
         final Optional<String> losses;

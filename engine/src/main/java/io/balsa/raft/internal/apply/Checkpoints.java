@@ -11,7 +11,8 @@ import io.balsa.raft.spi.OnDisk;
 import io.balsa.raft.spi.StorageException;
 
 /**
- * Decides when a state on disk is committed, and runs its forces beside the loop. It belongs to the loop.
+ * Decides when an {@code OnDisk} state machine commits its open transaction, and runs its forces outside the loop
+ * thread. The object belongs to the loop thread.
  *
  * <p>A <i>checkpoint</i> is such a commit, and its <i>mark</i> names the last entry that it covers. A <i>force</i>
  * makes it durable.
@@ -49,7 +50,7 @@ public final class Checkpoints {
      * Creates a schedule whose forces run on {@code lane}.
      *
      * @param snapshotEveryBytes makes checkpoints more frequent, if it is below 16 MiB and not 0
-     * @param onForced           is told the index of each mark that has become durable
+     * @param onForced           is told the index of each mark that {@code forceNext} has made durable
      */
     public Checkpoints(long snapshotEveryBytes, OffLoop.Lane lane, LongConsumer onForced, long nowNs) {
         everyBytes = snapshotEveryBytes == 0 ? MAX_BYTES : Math.min(snapshotEveryBytes, MAX_BYTES);

@@ -21,7 +21,7 @@ public final class Clocks implements Rows.Table {
     static final long UNKNOWN = Long.MIN_VALUE;
     /** {@link #latestMs} returns this if too few clocks are known. */
     static final long UNBOUNDED = Long.MAX_VALUE;
-    /** Keeps the rounding of two clocks from moving the date back and forth against the time. */
+    /** The margin that {@code latestMs} adds, so that the rounding of clocks does not move the date back and forth. */
     private static final long ROUNDING_MS = 5;
     private static final long NS_PER_MS = 1_000_000;
 
@@ -178,7 +178,8 @@ public final class Clocks implements Rows.Table {
 
     /**
      * Returns whether the true date may be over an election timeout ahead of both {@code writtenMs} and
-     * {@link #agreedMs}. It is also true if too few clocks are known.
+     * {@link #agreedMs}. It is also true if too few clocks are known. {@code writtenMs} is the latest time written to
+     * the log.
      */
     boolean lags(long writtenMs) {
         final long timeMs = Math.max(writtenMs, agreedMs());

@@ -21,13 +21,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  * For a state machine that counts lifetimes, from {@link Levels#MONOTONIC_TIME} on, it writes how much has elapsed.
  * Otherwise it writes the time of {@link Clocks}, if that is later than what was written before.
  *
- * <p>A new leader writes none before the entry that opens its term is applied: only then it has seen all times that its
- * predecessors wrote. Commands wait for that, since the last time in the log of an idle group may be days old. It
- * counts from the moment at which it applied their last entry, so no span of time is counted twice.
+ * <p>A new leader writes none before the entry that opens its term is applied: only then has it seen all times that its
+ * predecessors wrote. Commands wait for that, since the last time in the log of an idle group may be days old. The
+ * leader counts elapsed time from the moment at which it applied their last entry, so no span of time is counted twice.
  *
- * <p>The agreed time, {@code agreedMs}, is the time that the wall clocks of a majority have reached. A call of the
- * state machine is away when it was so slow that another thread has taken over the loop. A level is the group-wide
- * version of the stored formats and features. A row is a peer's index in this node's tables.
+ * <p>The agreed time, {@code agreedMs}, is the time that the wall clocks of a majority have reached. A state machine
+ * counts lifetimes if it asks for timers that follow the monotonic clock. Its time may then fall behind the date, which
+ * is the calendar time. A call of the state machine is away when it was so slow that another thread has taken over the
+ * loop. A level is the group-wide version of the stored formats and features. A row is a peer's index in this node's
+ * tables.
  */
 public final class ClusterTime {
     private static final long NS_PER_MS = 1_000_000;

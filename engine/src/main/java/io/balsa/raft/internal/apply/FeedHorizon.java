@@ -19,6 +19,7 @@ final class FeedHorizon {
     private final SessionMachine<?> sessions;
     private boolean usesCopy;
     private long copiedIndex;
+    /** The copy knows only the commands after this index. */
     private long copiedKnownFrom = Long.MAX_VALUE;
     private LongPredicate copiedSkips = index -> false;
 

@@ -13,7 +13,7 @@ import io.balsa.raft.spi.Membership;
 
 /**
  * Decides whether a position of the feed belongs to this founding of the group, and names the founding in new
- * positions. Only a committed id counts. It belongs to the loop.
+ * positions. Only a committed id counts. Only the node's loop may use this class.
  *
  * <p>The feed hands applied log entries to consumers. A founding is the start of a new group. Its id is stored in the
  * membership, and tells apart two groups that were started under one cluster id.

@@ -20,7 +20,10 @@ final class FeedRequest {
     final List<Feed.Entry<byte[]>> entries = new ArrayList<>();
 
     long deadlineNs;
-    /** The index of the last log entry that was read for this request; {@code term} is its term. */
+    /**
+     * The index of the last log entry that was read for this request, or that of {@code from} before the first;
+     * {@code term} is its term.
+     */
     long index;
     long term;
     /** The size of the log entries read so far, plus {@code Applier.ENTRY_BYTES} for each. */
@@ -53,7 +56,8 @@ final class FeedRequest {
     /**
      * Completes {@code outcome} with a batch of the gathered entries, which may be empty. {@code origin} becomes the
      * {@code clusterId} of the batch's position. The answer is {@code Gone} instead if {@code gone} is set and the
-     * request has not moved, so a consumer first gets all entries before the gap.
+     * request has not moved, so a consumer first gets all entries before the gap. Stages that are chained to
+     * {@code outcome} may run within this call.
      */
     void finish(long origin) {
         final Feed<byte[]> answer = gone != null && !hasMoved() ? new Feed.Gone<>(gone)

@@ -62,7 +62,8 @@ public final class Look<T> implements ReadCompletion {
     }
 
     /**
-     * Completes the caller's future. Only the owner of the loop calls this.
+     * Completes the caller's future, and runs the code that is chained to it on this thread. Only the owner of the loop
+     * calls this.
      *
      * @param index the applied index of the state that the function saw
      * @param failure what the function threw, or null

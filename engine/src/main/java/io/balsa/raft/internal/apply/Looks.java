@@ -94,7 +94,10 @@ public final class Looks {
         }
     }
 
-    /** Estimates a new look's wait: the usual time for each waiting look, plus the rest of it for the running one. */
+    /**
+     * Estimates a new look's wait: the usual time for each waiting look, plus the rest of it for the running one. The
+     * usual time also allows for the commands that run between two looks.
+     */
     private long expectedWaitNs() {
         final long usualNs = times.usualNs();
         return waiting.size() * usualNs + (running == null ? 0 : Math.max(0, usualNs - (nowNs - beganNs)));
@@ -134,8 +137,8 @@ public final class Looks {
     }
 
     /**
-     * Records that the running look has returned after {@code tookNs}. Commands are credited that time, and it enters
-     * the estimate of later waits.
+     * Records that the running look has returned after {@code tookNs}. Commands may then run for up to as long before
+     * the next look. The time also enters the estimate of later waits.
      */
     void finished(long tookNs) {
         running = null;

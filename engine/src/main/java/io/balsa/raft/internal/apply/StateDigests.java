@@ -53,7 +53,7 @@ final class StateDigests {
 
     /**
      * Returns the digest of the sessions alone, which older members expect in the snapshot of a state machine without a
-     * digest; {@link StateMachine#NO_HASH} without sessions.
+     * digest; {@link StateMachine#NO_HASH} unless the state machine is a {@code SessionMachine}.
      */
     private long ofSessionsAlone() {
         return machine instanceof SessionMachine<?> sessions ? sessions.withSessions(StateMachine.NO_HASH)

@@ -21,7 +21,7 @@ import org.agrona.MutableDirectBuffer;
  * </pre>
  *
  * The leader chooses the form, and members go by the form alone, whatever their own state machines would ask for.
- * {@code elapsed} has passed since the entry before, by the leader's monotonic clock. The true date lies between
+ * {@code elapsed} has passed since the previous time entry, by the leader's monotonic clock. The true date lies between
  * {@code earliest} and {@code latest} if most clocks are right; an unknown bound is the least or the greatest number.
  */
 final class TimeEntry {

@@ -12,8 +12,9 @@ public final class TimedCall<R> extends ApplyCall<R> {
     /** The state machine's time after the last entry or restore; {@code date} and {@code wakeAt} are read with it. */
     long now;
     long date;
+    /** The deadline of the state machine's next timer, on the scale of {@code now}, or {@code Timed.NEVER}. */
     long wakeAt;
-    /** Counts how often those values were read. */
+    /** Counts how often {@code now}, {@code date} and {@code wakeAt} were read. */
     long changes;
     /** The last value passed to {@link Timed#onLag}. It belongs to the loop. */
     private boolean lags;

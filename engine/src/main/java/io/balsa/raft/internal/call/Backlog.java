@@ -3,8 +3,8 @@ package io.balsa.raft.internal.call;
 import java.util.function.IntSupplier;
 
 /**
- * Measures how long an entry takes while the state machine lags behind the commits. From that follow how many entries
- * a member keeps in the log, and how long a new one would wait. Belongs to the loop.
+ * Measures how long an entry takes to apply while the state machine lags behind the commits. From that follow how many
+ * unapplied entries a member keeps in the log, and how long a new one would wait. Belongs to the loop.
  *
  * <p>A command in the log must be applied, even if its caller has left, and every read waits for it. So the members
  * together keep an election timeout of work there, and each keeps the rest in its own queue.
@@ -29,6 +29,7 @@ public final class Backlog {
     private long caughtUpIndex;
     private long lapStartIndex;
     private long lapStartNs;
+    /** The time per entry in the previous lap, or 0 if no lap has ended since the state machine last caught up. */
     private long lastLapEntryNs;
     private long entryNs;
     private long leaderIndex;
@@ -37,6 +38,7 @@ public final class Backlog {
      * a restart.
      */
     private long replay;
+    /** The number of voters when {@code endLap} last set the window, and 1 before that. */
     private int members = 1;
     /** The maximum number of entries that this member may have in flight. */
     private int window = FIRST_WINDOW;

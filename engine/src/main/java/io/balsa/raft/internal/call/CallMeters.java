@@ -13,8 +13,8 @@ import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.spi.DurationRecorder;
 
 /**
- * Counts the outcomes of commands and reads, and times one read at a time. Any thread may count a refusal; only the
- * loop thread calls the other methods.
+ * Counts the outcomes of commands and reads, and times one read at a time. Any thread may call {@code rejected} and
+ * {@code readRefused}, and {@code submitted} for a rejection; only the loop thread makes the other calls.
  *
  * <p>A slot is the number under which a waiting caller's completion is kept.
  */

@@ -23,8 +23,8 @@ import io.balsa.raft.spi.Levels;
  * it says otherwise.
  *
  * <p>A member that lags knows too low a level, so a linearizable read precedes a refusal. At level 1 followers get no
- * read index, and a new group rises by itself. There the group stays once it has had a leader for
- * {@link Upgrades#riseNs}.
+ * read index, and a new group rises by itself. The group is taken to stay at level 1 once a wait has seen it there,
+ * with a leader, for {@code Upgrades.riseNs}.
  *
  * <p>A level is the group-wide version of the stored formats and features. The founders are the members with which the
  * group began.
@@ -251,9 +251,10 @@ public final class LevelWaits {
         }
 
         /**
-         * Answers once the level is reached, or the group stays below it; {@code awaitsFounders} waits on at level 1.
-         * After {@code timeoutNs} from the first call, or once this member is out of its group, it refuses: with
-         * {@code NO_LEADER} if the verdict is {@code OPEN}, and otherwise with {@code NOT_UPGRADED}.
+         * Answers once the level is reached, and refuses with {@code NOT_UPGRADED} if the group stays below it. With
+         * {@code awaitsFounders}, it keeps waiting for a group that stays at level 1. After {@code timeoutNs} from the
+         * first call, or once this member is out of its group, it refuses: with {@code NO_LEADER} if the verdict is
+         * {@code OPEN}, and otherwise with {@code NOT_UPGRADED}.
          */
         @Override
         public boolean answer(Verdict shared, long nowNs) {

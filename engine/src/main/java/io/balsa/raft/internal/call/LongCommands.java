@@ -32,7 +32,7 @@ final class LongCommands {
         return true;
     }
 
-    /** Returns the command of {@code slot}, which fills the buffer and stays stored, or null. */
+    /** Returns a buffer that holds exactly the command of {@code slot}, or null. The command stays stored. */
     synchronized DirectBuffer get(int slot) {
         return bySlot.get(slot);
     }

@@ -10,7 +10,8 @@ import io.balsa.raft.ReadOutcome;
 
 /**
  * Adapts a completion to a future. The future completes on {@code threads}, so its dependent stages may block, and it
- * never completes exceptionally. If no memory is left for that, it completes on the calling thread.
+ * never completes exceptionally. If the offer is refused at once, or no memory is left to hand the outcome to
+ * {@code threads}, it completes on the calling thread.
  */
 public abstract class Promise<T> implements OwnCompletion {
     private final CompletableFuture<T> future = new CompletableFuture<>();

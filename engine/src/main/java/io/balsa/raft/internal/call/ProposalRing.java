@@ -115,9 +115,9 @@ final class ProposalRing {
 
     /**
      * Returns the ring to try after {@code full} has refused a claim, and allocates it if needed. Returns null at the
-     * size limit or without memory. Any thread may call it. A node's own loop thread, on which completions run, does
-     * not wait for the allocation: it gets null until the ring is ready. Other threads block, and a thread on a host's
-     * shared loop first tries to leave that loop. A spent host budget gives null without a wait.
+     * size limit or without memory. Any thread may call it. A thread of a node without a host does not wait for the
+     * allocation: it gets null until the ring is ready. Other threads block, and a thread on a host's shared loop first
+     * tries to leave that loop. A spent host budget gives null without a wait.
      */
     @Nullable
     Link after(Link full) {

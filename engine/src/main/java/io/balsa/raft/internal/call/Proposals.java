@@ -291,9 +291,9 @@ public class Proposals<R> {
     }
 
     /**
-     * Returns whether all commands from before {@link #refuseCommands} are answered. Once it has returned true, a
-     * command whose offer raced with that call is rejected, so that the log gets no entry whose outcome would be
-     * unknown.
+     * Returns whether all commands from before {@link #refuseCommands} are answered. While its last result is true,
+     * {@code drain} rejects all commands, such as one whose offer raced with that call, so that the log gets no entry
+     * whose outcome would be unknown.
      */
     public boolean finishCommands() {
         drained = head == tail && (!isRefusing || rings.consumerPosition() - refusedFrom >= 0);

@@ -23,6 +23,7 @@ public final class Slots {
     private final Integer[] boxedSlots;
     /** The number of slots created so far. */
     private volatile int made;
+    /** Whether the number of slots has reached its limit. It is set only after the last ones were queued. */
     private volatile boolean allAreMade;
 
     /** Allows up to {@code count} slots, and creates at most {@code FIRST_COUNT} of them now. */

@@ -95,7 +95,7 @@ public final class CommandWindow {
         /**
          * Frees the place if its batch is committed or {@code canCommit} is false. Returns true, and frees nothing, if
          * commands were refused in this cycle. Otherwise it returns false. The batch ends at the {@code lastIndex} of
-         * the first such call with the place held, so later commands do not prolong the hold.
+         * the first call that finds the place held and no commands refused, so later commands do not prolong the hold.
          */
         public boolean endCycle(boolean canCommit, long lastIndex, long commitIndex) {
             if (wasRefused) { // a place that has come since then is for the next cycle

@@ -36,6 +36,7 @@ final class GroupNotices {
     private static final int MAX_QUESTIONS_PER_ROUND = 4096;
     private static final int FRAME_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + GroupNoticeEncoder.BLOCK_LENGTH;
 
+    /** Lists the groups that run on this host, and the generations that were deleted here. */
     final GroupIds ids = new GroupIds();
 
     private final int selfId;
@@ -129,7 +130,7 @@ final class GroupNotices {
     /**
      * Records the mismatch in {@code decoder} for the member. Keeps the first of several of equal weight, so that the
      * member's warning stays the same. Only a heavier mismatch replaces the known one, and an identical one renews its
-     * expiry.
+     * expiry. A deletion weighs most, followed by a group that has a leader.
      */
     private void noteMismatch(GroupIds.Running running, int host) {
         final GroupTransport member = running.member().transport();

@@ -16,10 +16,11 @@ import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives one group a view of the host's transport, which only fills and drains queues. The thread that visits the member
- * calls it, unless a method says otherwise.
+ * Gives one group a view of the host's transport. The view only fills and drains queues. The thread that visits the
+ * member calls it, unless a method says otherwise.
  *
- * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
+ * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work. The host's loop
+ * drives the shared transport, and moves frames between it and these queues.
  */
 public final class GroupTransport implements Transport, MemoryShares.Source {
     final String group;
@@ -288,8 +289,8 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     }
 
     /**
-     * Frees the cluster id. Frames that were accepted are still sent. It also releases the group's hosts and memory
-     * shares. The shared transport stays open.
+     * Takes this group off the host's transport, so that its cluster id can be opened again. Frames that were accepted
+     * are still sent. It also releases the group's hosts and memory shares. The shared transport stays open.
      */
     @Override
     public void close() {

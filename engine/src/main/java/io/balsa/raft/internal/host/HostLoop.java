@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import io.balsa.raft.spi.Transport;
 
 /**
- * Runs the turns of a host. A turn sends, receives, and then visits the members that are due. It begins no further
- * visit after a millisecond, but cuts none short. The member that has been due longest comes first, so all get their
- * share.
+ * Runs the turns of a host. A turn sends, receives, and then visits the members that are due. A visit does one member's
+ * pending work. It begins no further visit after a millisecond, but cuts none short. The member that has been due
+ * longest comes first, so all get their share.
  */
 public final class HostLoop<M extends HostedMember> {
     /** {@link #turn} returns this when another thread has taken the loop over. The caller must then leave the loop. */
@@ -98,10 +98,12 @@ public final class HostLoop<M extends HostedMember> {
         members = members.stream().filter(other -> !other.equals(member)).toList();
     }
 
+    /** Returns the record of which generation of each group runs on this host, and which were deleted here. */
     public GroupIds groupIds() {
         return switchboard.notices.ids;
     }
 
+    /** Returns the limiter of how many of this host's leaders replicate commands at once. */
     public CommandWindow commandWindow() {
         return window;
     }

@@ -11,6 +11,8 @@ import io.balsa.raft.spi.MemoryShares;
  * room of that tail. It is thread-safe.
  *
  * <p>A host runs members of many groups in one process. A tail is the newest part of a log, which is kept in memory.
+ * The buffers are the members' tails and rings of proposals. Frames are messages that wait to be sent, read or
+ * appended.
  */
 public final class HostMemory {
     /** One member with the default sizes can grow all its buffers within this. */

@@ -61,7 +61,8 @@ final class Lane {
         /**
          * Queues a frame and returns {@code ACCEPTED}, and wakes the loop if the queue was empty. While the lane awaits
          * a connection, a queue that has a frame returns {@code NOT_CONNECTED}. Otherwise one that holds
-         * {@code maxBytes} already returns {@code BACK_PRESSURED}, and wakes its member once it has sent everything.
+         * {@code maxBytes} already returns {@code BACK_PRESSURED}, and wakes its member once it has sent everything. An
+         * accepted frame is still dropped after {@code CONNECT_NS} without a connection.
          */
         int offer(DirectBuffer buffer, int offset, int length, int maxBytes) {
             synchronized (Lane.this) {

@@ -17,13 +17,13 @@ import io.balsa.raft.spi.Membership;
 
 /**
  * Hands leaderships to hosts that lead at least two groups fewer. Each such move lowers the sum of the squared counts,
- * so the moves come to an end unless elections undo them. A group with priorities counts, and is left where they put
- * it. Belongs to the loop.
+ * so the moves come to an end unless elections undo them. A group whose members have priorities adds to the counts, but
+ * this class never moves its leadership. Belongs to the loop.
  *
- * <p>A host's <i>surplus</i> is how many more groups it leads than a host to which one of them could move. Once each
- * surplus is below two, the spread rests until a new group elects, a host comes or goes, or a surplus reaches four. So
- * one election among even counts moves no other group's leader. A move may give a surplus to a host that rests, so the
- * host that made it wakes all hosts.
+ * <p>A host's <i>surplus</i> is how many more groups it leads than the host that leads fewest, among those to which one
+ * of them could move. Once each surplus is below two, the spread rests until a new group elects, a host comes or goes,
+ * or a surplus reaches four. So one election among even counts moves no other group's leader. A move may give a surplus
+ * to a host that rests, so the host that made it wakes all hosts.
  *
  * <p>A voter that is silent, or did not take a leadership, is <i>owed</i> that leadership. It counts for no surplus,
  * so a stopped or wiped member lets the spread rest. It is offered the leadership also at rest, while that would make
@@ -45,6 +45,7 @@ final class LeaderSpread {
     private final Map<HostedMember, Attempts> leaders = new LinkedHashMap<>();
     /** The last tick in which each group was seen to have a leader. */
     private final Map<String, Long> knownGroups = new HashMap<>();
+    /** The transfers under way. Each completes with the reason for its failure, or empty if it succeeded. */
     private final List<CompletableFuture<Optional<String>>> handOvers = new ArrayList<>();
     private Set<Integer> knownHosts = Set.of();
     private long tick;
@@ -54,7 +55,7 @@ final class LeaderSpread {
     private int evenRounds;
     private volatile boolean isClosing;
 
-    /** Holds the hand-overs that were tried in one leadership, and doubles the wait after each. */
+    /** Holds, for one leadership, the voters that are owed it and the wait before its next transfer may be tried. */
     private static final class Attempts {
         final Set<Integer> owed = new HashSet<>();
         long nextTick;

@@ -54,7 +54,7 @@ final class PeerHost {
 
     /**
      * Sends what the groups have queued, and returns the number of frames. Only the loop calls it. It first gives the
-     * transport a changed {@code address}, unless the host is suspended.
+     * transport a changed {@code address}, unless the peer is suspended.
      */
     int flush(long nowNs) {
         final String wanted = address;
@@ -70,8 +70,9 @@ final class PeerHost {
     }
 
     /**
-     * Suspends or resumes the peer. Suspending makes the transport forget the peer at once. After resuming, the next
-     * {@code flush} gives the transport the address again. Only the loop calls it.
+     * Suspends a peer that is retired and silent, or resumes it. The caller decides which applies. Suspending makes the
+     * transport forget the peer at once. After resuming, the next {@code flush} gives the transport the address again.
+     * Only the loop calls it.
      */
     void setSuspended(boolean suspended) {
         if (suspended && !isSuspended) {

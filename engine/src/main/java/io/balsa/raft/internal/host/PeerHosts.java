@@ -96,7 +96,7 @@ public final class PeerHosts {
         return addressesOf(host -> !host.isRetired);
     }
 
-    /** Returns the named hosts that were heard within the last second or so, and neither start nor close. */
+    /** Returns the named hosts that were heard within the last second or so, and are neither starting nor closing. */
     public Set<Integer> heard() {
         return addressesOf(host -> host.isConfigured && host.isHeard).keySet();
     }
@@ -131,7 +131,8 @@ public final class PeerHosts {
     }
 
     /**
-     * Acquires host {@code id}, and adds it at this address if it is unknown. A known host keeps its address.
+     * Acquires host {@code id}, and adds it at this address if it is unknown. A known host keeps its address. There may
+     * be {@code Membership.MOST_MEMBERS} hosts in all, including the local one.
      *
      * @throws IllegalArgumentException when the host is new, and its address is malformed or it is one too many
      */
@@ -163,9 +164,9 @@ public final class PeerHosts {
     }
 
     /**
-     * Gives {@code host} this address if the rules allow it, and returns whether it is at this address now. A host that
-     * is reached stays. One that the program has named moves only if {@code isFromHandshake}. Throws for a malformed
-     * address.
+     * Gives {@code host} this address if the rules allow it, and returns whether it is at this address now. A connected
+     * host keeps its address, unless it says that it hears nothing from here. One that the program has named moves only
+     * if {@code isFromHandshake}. Throws for a malformed address.
      */
     boolean move(PeerHost host, String address, boolean isFromHandshake) {
         final String checked = addressCheck.apply(address);
@@ -192,8 +193,9 @@ public final class PeerHosts {
     }
 
     /**
-     * Polls the hosts that the program has named or a group knows, and drops the others, from the transport too. The
-     * loop calls it at intervals.
+     * Polls the hosts that the program has named or a group knows, and drops the others, from the transport too.
+     * Polling updates a host's round-trip time, and passes on a pending request to resolve its name again. The loop
+     * calls it at intervals.
      */
     synchronized void poll() {
         for (final PeerHost host : all) {

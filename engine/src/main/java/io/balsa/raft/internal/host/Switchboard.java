@@ -16,7 +16,10 @@ import org.agrona.collections.Long2ObjectHashMap;
  * the program has not started is dropped, and {@link GroupNotices} looks for the reason.
  */
 final class Switchboard {
-    /** Caps frames below the transport's limit, since each member has two such buffers and lanes rotate by frames. */
+    /**
+     * Caps a group's frames even if the transport allows longer ones. Each member has two buffers of a frame's size,
+     * and the groups take turns on a shared stream by whole frames.
+     */
     private static final int MAX_FRAME_BYTES = 32 << 10;
     private static final int FRAMES_PER_TURN = 512;
     private static final int ENVELOPE_END = MessageHeaderDecoder.ENCODED_LENGTH + EnvelopeDecoder.ENCODED_LENGTH;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * a member whose time has changed, without a lock or an allocation. All else belongs to the loop.
  *
  * <p>A member is at most once in the stack {@code posted}, and at most once in the binary {@code heap}. A member that
- * is woken is due from the turn that finds it, so it stays behind all that have waited longer.
+ * is woken is due from the {@code collect} that finds it, so it stays behind all that have waited longer.
  *
  * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
  */
@@ -32,8 +32,9 @@ final class VisitQueue {
     }
 
     /**
-     * Sorts the posted members into the heap. One whose visit is under way is posted again at its end. A time in the
-     * past counts as {@code nowNs}. A member that is in the heap already only moves to an earlier time.
+     * Sorts the posted members into the heap. It adds none that is due at {@code Long.MAX_VALUE}, as a member is during
+     * its visit; the end of the visit posts it again. A time in the past counts as {@code nowNs}. A member that is in
+     * the heap already only moves to an earlier time.
      */
     void collect(long nowNs) {
         Visits next = posted.get() == null ? null : posted.getAndSet(null);

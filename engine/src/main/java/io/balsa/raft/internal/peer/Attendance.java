@@ -13,10 +13,14 @@ import io.balsa.raft.spi.Transport;
 /**
  * Queues one log message each time a follower falls silent or answers again, or the leader loses its majority.
  *
- * <p>A row is a peer's index in this node's tables.
+ * <p>A row is a peer's index in this node's tables. A host runs members of several groups in one process, and those
+ * members are called hosted.
  */
 public final class Attendance implements Rows.Table {
-    /** Further notices are dropped: a node without threads of its own has no reader for them. */
+    /**
+     * The capacity of {@code notices}. Further ones are dropped: a node without threads of its own has no reader for
+     * them.
+     */
     private static final int MAX_NOTICES = 2 * Rows.MAX;
     private static final long NS_PER_MS = 1_000_000;
     private static final long NEVER = Long.MIN_VALUE;

@@ -27,7 +27,10 @@ public record ChangeFields(ChangeKind kind, int member, int leaving, String addr
     private static final Pattern PRIORITIES =
         Pattern.compile("(\\d{1,5}=\\d{1,3}\n){0," + Membership.MOST_MEMBERS + "}");
 
-    /** Returns a change of the lease, or throws an {@link IllegalArgumentException} for a length that none can have. */
+    /**
+     * Returns a change of the lease, or throws an {@link IllegalArgumentException} for an invalid length. A length of
+     * zero turns leases off.
+     */
     public static ChangeFields ofLease(Duration length) {
         final Membership checked = new Membership(Levels.LEADER_POLICY, List.of(), length);
         return new ChangeFields(ChangeKind.LEASE, (int) checked.lease().toMillis(), 0, "");

@@ -51,7 +51,10 @@ public final class DeferredAppends {
         this.electionTimeoutNs = electionTimeoutNs;
     }
 
-    /** Keeps frames only as far as {@code hostShare} allows, except for the first {@code reservedBytes}. */
+    /**
+     * Charges the queued frames to {@code hostShare}. A new frame needs its permission, unless fewer than
+     * {@code reservedBytes} are queued. The limit of {@code maxBytes} applies in either case.
+     */
     public void borrowFrom(MemoryBudget.Share hostShare, int reservedBytes) {
         share = hostShare;
         entryBytes = reservedBytes;

@@ -24,7 +24,10 @@ import io.balsa.raft.core.Rows;
 public final class Links implements Rows.Table {
     /** Stands for an incarnation or a storage id that is not known yet. */
     public static final long UNKNOWN = 0;
-    /** Stands for a recovered term or index if the peer knows that it lost data, and does not count. */
+    /**
+     * Stands for a recovered term or index that the peer does not vouch for, as when it has lost data or is joining. It
+     * is above every promise, so it never marks the peer as an older copy.
+     */
     public static final long NO_CLAIM = Long.MAX_VALUE;
 
     /** Holds the address that each peer advertised in its last handshake, or an empty string. */
@@ -161,7 +164,7 @@ public final class Links implements Rows.Table {
 
     /**
      * Returns whether a frame names the present incarnations of both sides, and its sender is no older copy. Before the
-     * first handshake, the call first adopts a newer {@code fromBoot} if {@code toBoot} is {@code ownBoot}.
+     * peer's first handshake, the call first adopts a newer {@code fromBoot} if {@code toBoot} is {@code ownBoot}.
      */
     public boolean fits(int row, long fromBoot, long toBoot) {
         if (toBoot != ownBoot) {

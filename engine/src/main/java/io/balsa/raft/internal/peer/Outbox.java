@@ -62,13 +62,13 @@ public final class Outbox implements Rows.Table, Shrinkable {
     /** The entry that one peer is sent in parts. */
     private static final class LongEntry {
         /**
-         * The unsent bytes, copied when the transport refuses a part. The log would verify the whole entry for each
-         * retry.
+         * The unsent bytes, copied under back pressure to the offsets that they have in the entry. Without the copy,
+         * the log would verify the whole entry for each retry.
          */
         private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
         /** Whether the leader has tried to send it since the last {@link Outbox#abandonStalledEntries}. */
         private boolean wasTried;
-        /** The entry's index while parts are left to send, and otherwise 0. */
+        /** The entry's index while sending waits to resume after back pressure, and otherwise 0. */
         private long index;
         /** The term in which this node sends the entry, whereas {@code term} is the entry's own. */
         private long leaderTerm;
@@ -347,7 +347,7 @@ public final class Outbox implements Rows.Table, Shrinkable {
         return sent;
     }
 
-    /** Returns the greatest {@code length} that {@link #forwardRun} accepts. */
+    /** Returns the greatest {@code length} that may be passed to {@link #forwardRun}, which does not check it. */
     public int maxRunBytes() {
         return maxAppendFrame - MessageHeaderEncoder.ENCODED_LENGTH - ForwardRunEncoder.BLOCK_LENGTH
             - ForwardRunEncoder.entriesHeaderLength();
@@ -637,7 +637,10 @@ public final class Outbox implements Rows.Table, Shrinkable {
         bytesSent = entry.length;
     }
 
-    /** Writes the fixed fields of an AppendEntries into {@code frame}, with the agreed digest and the durable index. */
+    /**
+     * Writes the fixed fields of an AppendEntries into {@code frame}, with the state digest that a majority of voters
+     * has agreed on, and this node's durable index.
+     */
     private void beginAppend(int row, long term, long round, long prevLogIndex, long prevLogTerm, long leaderCommit) {
         address(appendEntries.wrapAndApplyHeader(frame, 0, header).envelope(), row);
         appendEntries.term(term).round(round).prevLogIndex(prevLogIndex).prevLogTerm(prevLogTerm)

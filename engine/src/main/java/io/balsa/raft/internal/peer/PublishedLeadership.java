@@ -66,7 +66,10 @@ public final class PublishedLeadership {
         }
     }
 
-    /** Publishes the advertised addresses anew, since a peer's handshake may have changed one. */
+    /**
+     * Publishes the advertised addresses anew, including the leader's in {@code get}, since a peer's handshake may have
+     * changed one.
+     */
     public void onHandshake() {
         publishAdvertised();
         onLeader(current.term(), current.leaderId());

@@ -18,7 +18,10 @@ public final class ReceivedEntries implements EntryBatch {
     private int[] length = new int[64];
     private int count;
     private int totalBytes;
-    /** The position of the first entry that is neither a command nor a no-op, or {@code Integer.MAX_VALUE}. */
+    /**
+     * The position of the first entry whose kind is neither {@code COMMAND} nor {@code NO_OP}, or
+     * {@code Integer.MAX_VALUE}.
+     */
     private int firstUnusual;
 
     /** Starts an empty batch, whose entries will lie in {@code source}. */

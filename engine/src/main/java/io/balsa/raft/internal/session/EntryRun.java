@@ -5,7 +5,10 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Queues session entries in one array, as a ForwardRun message carries them: each has a 4-byte length prefix. */
+/**
+ * Queues session entries in one array, as a ForwardRun message carries them: each has a 4-byte little-endian length
+ * prefix.
+ */
 final class EntryRun {
     private static final int LENGTH_BYTES = Integer.BYTES;
 

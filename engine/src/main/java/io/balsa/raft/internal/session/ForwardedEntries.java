@@ -75,7 +75,8 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
 
     /**
      * Holds entries that arrived together. {@code member} is the sender's node id or {@link #OWN}, since the sender's
-     * row may be reused while the entries wait.
+     * row may be reused while the entries wait. {@code offeredNs} is the time of queuing for latency samples, or
+     * {@code Stages.NOT_YET}.
      */
     private record Batch(int member, EntryRun entries, long offeredNs) {
     }
@@ -227,7 +228,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
     /**
      * Appends an entry of this member at once if it can, and otherwise queues it. Returns false if the queue is full.
      * It must follow {@link Proposals#drain} in a cycle. True is no promise: {@code append} may still drop a queued
-     * entry.
+     * entry. An entry that is appended at once skips the check of {@code levelAllowsFirst}.
      */
     boolean offerOwn(byte[] bytes, int offset, int length) {
         view.wrap(bytes);
@@ -271,9 +272,9 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
 
     /**
      * Returns whether to poll the transport again, and resets {@code arrived}. The result is true if at least
-     * {@code frames} frames were queued since the last call, and as many more entries would keep the queue within
-     * {@code MAX_PER_CYCLE}. An older peer sends a frame for each entry, and a burst should be replicated and forced as
-     * one batch.
+     * {@code frames} frames were queued since the last call, and another {@code frames} entries would keep the queue
+     * within {@code MAX_PER_CYCLE}. An older peer sends a frame for each entry, and a burst should be replicated and
+     * forced as one batch.
      */
     public boolean expectsMore(int frames) {
         final boolean wasFull = arrived >= frames;

@@ -73,8 +73,8 @@ public final class LeaderRoute {
      * Refreshes {@code leader} and {@code obstacle} from the core. Returns whether the leader or the term has changed,
      * in which case all sent entries may be lost. The gathered entries are then dropped. {@code leader} is {@code NONE}
      * while this member is out of its group, the group allows no sessions, or the leader is unknown or unreachable. The
-     * same holds while this member leads with a full disk, or hands over. So the route's opening or closing counts as a
-     * change too.
+     * same holds while this member leads with a full disk, or hands over its leadership. So the route's opening or
+     * closing counts as a change too.
      */
     boolean update() {
         final int before = leader;

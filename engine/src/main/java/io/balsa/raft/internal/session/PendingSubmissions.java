@@ -7,9 +7,12 @@ import io.balsa.raft.CommandId;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Holds the submissions that have an entry, by rising ticket. The list and the table of tickets are intrusive, so
- * adding allocates no node. Consecutive tickets lie in neighbouring buckets, where a hash would miss the cache for
- * each. A submission that {@link Submission#isNamed} is also found by its {@code CommandId}.
+ * Holds the submissions whose log entry has been encoded, by rising ticket. The list and the table of tickets are
+ * intrusive, so adding allocates no node. Consecutive tickets lie in neighbouring buckets, where a hash would miss the
+ * cache for each. A submission that {@link Submission#isNamed} is also found by its {@code CommandId}.
+ *
+ * <p>A submission is a command, or a request about a session or the feed. Its ticket is a number that identifies its
+ * entry within this run of the member.
  */
 final class PendingSubmissions {
     private static final int INITIAL_BUCKETS = 16;

@@ -26,7 +26,7 @@ final class Replies {
         return place < end && slots[place].sequence() == sequence ? slots[place] : null;
     }
 
-    /** Adds a reply whose sequence is new. */
+    /** Inserts a reply in the order of sequences. The caller must ensure that its sequence is not held yet. */
     void add(Reply reply) {
         if (end == slots.length) {
             resize();
@@ -63,7 +63,7 @@ final class Replies {
         return Arrays.asList(slots).subList(first, end);
     }
 
-    /** Returns a shallow copy. It shares each {@code Reply}, so dropped bytes are lost in both. */
+    /** Returns a shallow copy. It shares each {@code Reply}, so {@code Reply.dropBytes} affects both. */
     Replies copy() {
         final Replies copy = new Replies();
         copy.slots = slots.clone();

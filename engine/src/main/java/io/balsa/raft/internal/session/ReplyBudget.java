@@ -32,7 +32,7 @@ final class ReplyBudget {
     private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
     /** The highest log index of a reply that has entered a ring. Ages are measured from it. */
     private long newestIndex;
-    /** No frozen view holds a reply with a higher index. */
+    /** No frozen view holds a counted reply with a higher index. */
     private long frozenIndex;
     private int views;
     /** Null while there is no view. */
@@ -83,9 +83,9 @@ final class ReplyBudget {
     }
 
     /**
-     * Counts the bytes of a reply that has entered the table. If they exceed the bound, it drops the bytes of some
-     * replies, possibly of this one. A reply of up to {@code MAX_UNCOUNTED_BYTES} is ignored. One that exceeds the
-     * bound by itself loses its bytes, and displaces no other.
+     * Counts the bytes of a reply that has entered the table. If the held bytes then exceed the bound, it drops the
+     * bytes of some replies, possibly of this one. A reply of up to {@code MAX_UNCOUNTED_BYTES} is ignored. One that
+     * exceeds the bound by itself loses its bytes, and displaces no other.
      */
     void add(Reply reply) {
         final int length = reply.bytes() == null ? 0 : reply.bytes().length;

@@ -26,10 +26,11 @@ import org.agrona.DirectBuffer;
 /**
  * Applies the command of a session to the program's state machine, unless it was applied before. A snapshot consists of
  * the magic bytes {@link #MARK}, the {@link SessionTable} and the state machine's state. While the table is in its
- * initial state, the first two are left out.
+ * initial state, the first two are left out, unless the state itself begins with those bytes.
  *
  * <p>An entry's {@code origin} and {@code ticket} identify the submission that waits for it. The <i>feed</i> gives
- * consumers the committed commands, so it must know which of them had no effect.
+ * consumers the committed commands, so it must know which of them had no effect. An <i>ordered</i> command is applied
+ * only after the one before it in its session.
  */
 public class SessionMachine<R> implements StateMachine<R> {
     private static final byte[] MARK = HexFormat.of().parseHex("8942616c736153657373696f6e730d0a");
@@ -314,7 +315,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         return machine.stateHashVersion();
     }
 
-    /** Notes the level for the rules of the session table, and passes it to the state machine. */
+    /** Notes the group's feature level for the rules of the session table, and passes it to the state machine. */
     @Override
     public void onLevel(int newLevel) {
         level = newLevel;

@@ -18,7 +18,8 @@ import io.balsa.raft.spi.StateMachine;
 
 /**
  * Holds the open sessions and their replies. Every change follows from the log alone, except that the
- * {@link ReplyBudget} drops the bytes of replies. A snapshot has, big endian:
+ * {@link ReplyBudget} drops the bytes of replies. A snapshot has these big-endian fields, each shown with its size in
+ * bytes:
  *
  * <pre>
  *  | version 1 | limit of sessions 4 | limit of replies 4 | count 4 | sessions, least recently used first |
@@ -26,10 +27,10 @@ import io.balsa.raft.spi.StateMachine;
  *  reply     | sequence 8 | index 8 | length 4, -1 for null, -2 for lost | bytes |
  * </pre>
  *
- * Once the feed is enabled the version is 1 higher, and the {@link SkippedCommands} follow the sessions. From the first
- * ordered command on it is 2 higher, and sessions expire by the rule of {@link #nextToExpire} for streams.
- * The digest leaves out the bytes of replies: a newer version of a program may encode more in them, and each
- * member keeps as many as it has room for.
+ * The version begins at 1. Once the feed is enabled it is 1 higher, and the {@link SkippedCommands} follow the
+ * sessions. From the first ordered command on it is 2 higher, and sessions expire by the rule of {@link #nextToExpire}
+ * for streams. The digest leaves out the bytes of replies: a newer version of a program may encode more in them, and
+ * each member keeps as many as it has room for.
  *
  * <p>A freeze copies one array of references. A session that a freeze has seen stays as it is: its next use copies it.
  *
@@ -109,6 +110,7 @@ final class SessionTable {
         /**
          * Returns whether all ordered commands before {@code sequence} were applied. Checking the predecessor is
          * enough: a client gives up a reply only once it has it, and ordered commands leave no gap among the replies.
+         * The given sequence must be at least {@code firstUnanswered}.
          */
         boolean hasAppliedAllBefore(long sequence) {
             return sequence == firstUnanswered || replies.get(sequence - 1) != null;
@@ -243,8 +245,9 @@ final class SessionTable {
     }
 
     /**
-     * Adds {@code reply} to {@code session}. If that exceeds the limit, sessions expire, possibly this one.
-     * {@code budget} may also drop the bytes of this or other replies.
+     * Adds {@code reply} to {@code session}, which must be open and not frozen, as {@code use} returns it. If that
+     * exceeds the table's limit of replies, sessions expire, possibly this one. {@code budget} may also drop the bytes
+     * of this or other replies.
      */
     void keep(Session session, Reply reply) {
         session.replies.add(reply);

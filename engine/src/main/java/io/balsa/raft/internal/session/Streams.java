@@ -72,8 +72,8 @@ public final class Streams {
     }
 
     /**
-     * Runs each stream once, and returns the work count. It must precede {@link Submissions#doWork} in a cycle. It
-     * stops the streams if this member is out of its group, and closes them after {@code refuseMore}.
+     * Runs each stream once, and returns the work count. It must precede {@link Submissions#doWork} in a cycle. It ends
+     * the streams at once if this member is out of its group, and closes them after {@code refuseMore}.
      */
     public int doWork(long nowNs) {
         cycleNs = nowNs;
@@ -149,7 +149,7 @@ public final class Streams {
             };
         }
 
-        /** Returns a message that names the founding members for which a new hosted group waits, if there is one. */
+        /** Returns a message, if there is one, that names the founding members for which a new hosted group waits. */
         @Override
         public Optional<String> foundingTrouble() {
             return levels.foundingTrouble();

@@ -80,7 +80,7 @@ final class SubmissionQueue {
         return queue.poll();
     }
 
-    /** Frees the submission's share of the bounds, unless it has bypassed this queue. */
+    /** Frees the submission's share of the bounds, unless it has bypassed this queue. Call it only once for each. */
     void release(Submission<?> submission) {
         if (!submission.bypassesQueue) {
             count.decrementAndGet();

@@ -54,7 +54,9 @@ import org.agrona.collections.LongArrayQueue;
  * </ol>
  *
  * <p>A <i>ticket</i> numbers an entry within this run of the member. The entry's <i>origin</i> names that run, or
- * {@code ownSession} in a short header. A <i>level</i> is one of the group's feature {@code Levels}.
+ * {@code ownSession} in a short header. A <i>level</i> is one of the group's feature {@code Levels}. To <i>abandon</i>
+ * a submission is to end it without its answer. If it was <i>claimed</i> for sending, its outcome is then unknown;
+ * otherwise it is <i>withdrawn</i>, and rejected.
  */
 public final class Submissions {
     private static final long NO_SESSION = 0;
@@ -77,7 +79,7 @@ public final class Submissions {
     private final long origin;
     /** A sent entry first becomes overdue after this time plus a round trip. */
     private final long resendNs;
-    /** Holds the submissions whose feature level is not committed yet. */
+    /** Holds the submissions whose feature level is not committed yet. They begin in order of arrival. */
     private final Queue<Submission<?>> early = new ArrayDeque<>();
     /** Holds the commands that wait for {@code ownSession} to open, or for room in it. */
     private final Queue<Submission<?>> held = new ArrayDeque<>();
@@ -100,6 +102,7 @@ public final class Submissions {
     private long ownSession = NO_SESSION;
     /** The request for the member's own session while it is under way, else null. */
     private Submission<Long> opening;
+    /** The time that the latest {@code doWork} was given. */
     private long cycleNs;
     /**
      * Counts the sent entries whose callers have given up. They occupy the backlog's window until
@@ -176,7 +179,10 @@ public final class Submissions {
         return route.isOut();
     }
 
-    /** Rejects new submissions from now on; the accepted ones continue. Any thread may call it. */
+    /**
+     * Rejects later offers. Accepted submissions continue, and {@code attempt} still admits new ones. Any thread may
+     * call it.
+     */
     public void refuseMore() {
         queue.refuseMore();
     }
@@ -484,8 +490,8 @@ public final class Submissions {
     /**
      * Removes the submissions that are done or have timed out, and schedules overdue entries again, with exponential
      * backoff. It is called once in a heartbeat interval. An overdue entry is repeated only once {@code appliedIndex}
-     * reaches its {@code backlogIndex}. The call also empties {@code blanks}, and drops {@code opening} if no held
-     * command needs it.
+     * reaches its {@code backlogIndex}, the leader's last index when it became overdue. The call also empties
+     * {@code blanks}, and drops {@code opening} if no held command needs it.
      */
     public void checkTimers(long nowNs, long appliedIndex) {
         blanks.clear();

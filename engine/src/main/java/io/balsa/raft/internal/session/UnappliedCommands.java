@@ -16,7 +16,9 @@ import org.agrona.collections.LongArrayQueue;
  */
 final class UnappliedCommands {
     private static final long ABSENT = 0;
-    /** Sessions that share a slot only cause more look-ups. */
+    /**
+     * The number of slots over which sessions are spread by id. Sessions that share a slot only cause more look-ups.
+     */
     private static final int SLOTS = 64;
 
     private final Long2LongHashMap indexByKey = new Long2LongHashMap(ABSENT);

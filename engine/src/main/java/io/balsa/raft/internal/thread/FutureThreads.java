@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * always on its way to the queue. Once a thread is busy for each processor, that one stands by until the queue stops
  * moving. There is no lock, since a virtual thread without a carrier could be first in line for it.
  *
- * <p>While tasks are quick, the guard of {@link QuickRuns} may stand in for the thread that is on its way.
+ * <p>While tasks are quick, the guard of {@link QuickRuns} may stand in for the thread that is on its way. The guard is
+ * a spare thread of the pool that wakes on a timer, in case a task blocks.
  */
 public final class FutureThreads implements Executor {
     private static final long IDLE_SECONDS = 10;

@@ -12,6 +12,7 @@ import java.util.concurrent.ThreadFactory;
 public final class HostPools {
     /** A disk serves the forces that wait together with one flush of its cache. */
     private static final int FORCE_WIDTH = 16;
+    /** How long a queue must stand still, at least, before its pool grows beyond its width. */
     private static final long STALL_NS = 1_000_000;
     private static final long CHORE_STALL_NS = 5_000_000;
 
@@ -27,6 +28,7 @@ public final class HostPools {
     public final FutureThreads snapshots;
     /** Completes futures and calls listeners. */
     public final FutureThreads futures;
+    /** Wakes waiting virtual threads periodically, so that they can begin a long wait without a timer. */
     public final Alarm alarm;
 
     /** Makes the pools, whose threads have names that begin with {@code name}. */

@@ -55,7 +55,7 @@ public final class LoopOwner {
 
     /**
      * Marks the start of a call of the state machine, during which the watcher may take the loop. Only the owner calls
-     * it.
+     * it, and it must not do so while {@code isAway()}.
      */
     public void enter() {
         state.setRelease(++calls);

@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 
 /**
  * Carries requests from any thread to the loop. Each is taken by the loop or refused, exactly once, also when it races
- * with {@link #close}. There is no lock, for which the loop could queue behind a virtual thread without a carrier.
+ * with {@link #close}. It uses no lock, because the loop could then have to wait behind a virtual thread that has no
+ * carrier.
  */
 public final class Mailbox<T> {
     private final Queue<T> queue;

@@ -70,7 +70,10 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         persist(currentTerm, candidateId, true);
     }
 
-    /** Demotes the member on the calling thread, which may block since the member stops afterwards. */
+    /**
+     * Stores durably that this directory has lost votes, and that its runs count from at least {@code bootCounter}. It
+     * writes on the calling thread, which may block since the member stops afterwards.
+     */
     @Override
     public void demote(long bootCounter) {
         store.demote(bootCounter);
@@ -103,8 +106,8 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
 
     /**
      * Runs the writer thread, which forces each requested vote until {@link #close}. After each vote it clears
-     * {@code asked} and rings {@code bell}, if present. What the store throws goes to {@code failure}, wrapped in a
-     * {@code StorageException} unless it is a {@code RuntimeException}.
+     * {@code asked} and rings {@code bell}, if present, to wake the waiting loop. What the store throws goes to
+     * {@code failure}, wrapped in a {@code StorageException} unless it is a {@code RuntimeException}.
      */
     private void runWriter() {
         while (!closed) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * queue is empty. Waking a second thread in case a task blocks costs more than most runs do. So after a series of quick
  * runs, a spare thread stands guard on a timer instead.
  *
- * <p>A slow run ends the series. The guard leaves after a tick in which no quick run has ended, so the first task that
- * blocks delays the others by two ticks at most. It is thread-safe.
+ * <p>A slow run ends the series. The guard leaves after a tick in which no quick run of several tasks has ended, so the
+ * first task that blocks delays the others by two ticks at most. It is thread-safe.
  */
 final class QuickRuns {
     /** So many quick runs in a row allow a guard. */
@@ -64,9 +64,9 @@ final class QuickRuns {
     }
 
     /**
-     * Parks the caller as the guard while quick runs keep ending, and returns true; it must then check the queue.
-     * Returns false at once if {@code tickNs} is 0, the series is shorter than {@code SERIES}, or another thread is the
-     * guard.
+     * Parks the caller as the guard while the series grows in every tick, and returns true; it must then check the
+     * queue. Returns false at once if {@code tickNs} is 0, the series is shorter than {@code SERIES}, or another thread
+     * is the guard.
      */
     boolean standGuard() {
         if (tickNs == 0 || series.get() < SERIES || !guard.compareAndSet(null, Thread.currentThread())) {

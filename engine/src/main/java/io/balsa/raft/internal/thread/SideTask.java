@@ -41,7 +41,8 @@ public final class SideTask implements Runnable {
 
     /**
      * Waits up to {@code timeoutNs} for the task, and then interrupts it. Runs it here if it has not begun by then. The
-     * interrupt takes effect only in user code, and the task may still be running when this method returns.
+     * interrupt takes effect only in user code (the state machine and callers' callbacks), and the task may still be
+     * running when this method returns.
      */
     public void finish(long timeoutNs) {
         awaitOrInterrupt(System.nanoTime() + timeoutNs);
