@@ -37,7 +37,7 @@ public record CommandSpec(String name, int level, int arity, int firstKey, int l
         SETS_EXPIRY,
         /** The command only reads, but its reply depends on the current time, so it goes through the log. */
         SHOWS_TIME,
-        /** Outside transactions and scripts, the node waits for a key where the body answers null. */
+        /** Outside transactions and scripts, a null reply from the body makes the node wait for a key. */
         BLOCKS
     }
 

@@ -2,7 +2,7 @@ package io.balsa.kv.command;
 
 /**
  * Names the four ways to write an expiry, by the options of SET. EX and PX are TTLs, and EXAT and PXAT are dates since
- * 1970, in seconds and milliseconds respectively.
+ * 1970. EX and EXAT count seconds, and the other two milliseconds.
  */
 enum ExpiryForm {
     EX(1000, true), PX(1, true), EXAT(1000, false), PXAT(1, false);

@@ -21,6 +21,10 @@ import io.balsa.kv.data.StringValue;
 
 /** Executes the commands on strings. */
 final class StringCommands {
+    /**
+     * The commands, each with its name, feature level and arity. The arity counts the name too, and a negative one is a
+     * minimum.
+     */
     static final List<CommandSpec> ALL = List.of(
         ofKey("GET", FIRST, 2, StringCommands::get),
         ofKey("STRLEN", FIRST, 2, (keys, arguments) -> new KvReply.Int(orEmpty(keys, arguments.get(0)).length)),
@@ -117,7 +121,10 @@ final class StringCommands {
         };
     }
 
-    /** Executes MSET, which also removes the expiries of its keys. Throws if the last key lacks a value. */
+    /**
+     * Executes MSET, or SET without options. It also removes the expiries of the keys. Throws if the last key lacks a
+     * value.
+     */
     private static KvReply setAll(Keyspace keys, List<byte[]> arguments) {
         Words.requireArity(arguments.size() % 2 == 0, "mset");
         for (int i = 0; i < arguments.size(); i += 2) {
@@ -190,8 +197,8 @@ final class StringCommands {
 
     /**
      * Stores a copy of {@code old} with {@code patch} at {@code offset}, padded with zeros, and replies with the new
-     * length. The key keeps its expiry, and {@code old} is charged as kept memory. Throws if the patch would end beyond
-     * {@code Limits.VALUE_BYTES}.
+     * length. The key keeps its expiry, and {@code old} is charged to {@code keys.work()}, since it stays in memory
+     * while readers see it. Throws if the patch would end beyond {@code Limits.VALUE_BYTES}.
      */
     private static KvReply write(Keyspace keys, byte[] key, byte[] old, long offset, byte[] patch) {
         if (offset > Limits.VALUE_BYTES - patch.length) {

@@ -7,7 +7,10 @@ import java.util.List;
 import io.balsa.kv.data.Decimal;
 import io.balsa.kv.data.Scores;
 
-/** Reads the arguments of a command, and refuses wrong ones in the words of Redis. */
+/**
+ * Reads the arguments of a command, and refuses wrong ones with a {@code CommandException} that has Redis' error
+ * message. A word is one argument.
+ */
 final class Words {
     static final String NO_INTEGER = "value is not an integer or out of range";
     static final String NO_FLOAT = "value is not a valid float";
@@ -58,7 +61,7 @@ final class Words {
         return arguments.subList(from, next);
     }
 
-    /** Reads a count and as many keys. The count must be at least 1. */
+    /** Reads a count and as many keys. Returns the keys. Throws if the count is below 1, or if keys are missing. */
     List<byte[]> countedKeys() {
         return several(atLeast(1, next(), "numkeys should be greater than 0"));
     }
@@ -149,7 +152,7 @@ final class Words {
         return between(-Long.MAX_VALUE, Long.MAX_VALUE, text);
     }
 
-    /** Parses an integer that must not be negative. */
+    /** Parses an integer, and throws if it is malformed or negative. */
     static long count(byte[] text) {
         return atLeast(0, text, "value is out of range, must be positive");
     }

@@ -35,6 +35,7 @@ public final class Work {
     }
 
     private final long maxSteps;
+    /** The limit on the sum of {@code kept} and {@code held}. */
     private final long maxBytes;
     private final long maxReplyBytes;
     /** Grants or refuses a number of bytes in addition to {@code granted}. The meter never returns them. */
@@ -174,8 +175,8 @@ public final class Work {
     }
 
     /**
-     * Tells whether a reply of so many bytes will be refused, so that building more of it is in vain. It is always
-     * false for the meter of a script.
+     * Tells whether a reply of so many bytes exceeds the limit on a reply's size, so that building more of it is in
+     * vain. It does not check the limit on memory. It is always false for the meter of a script.
      */
     boolean isTooLong(long replyBytes) {
         return replyBytes > maxReplyBytes;

@@ -60,7 +60,7 @@ public record HeapCost(int nodeBytes, long regionBytes) {
         return (OBJECT_HEADER_BYTES + references * referenceBytes + numberBytes + ALIGNMENT - 1) & -ALIGNMENT;
     }
 
-    /** Returns the heap bytes of one node of a sequence's tree, without the element that it holds. */
+    /** Returns the heap bytes of one node of the tree of a {@code Sequence}, without the element that it holds. */
     long sequenceNode() {
         return object(3, 2 * Integer.BYTES);
     }

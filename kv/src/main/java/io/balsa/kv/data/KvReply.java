@@ -76,7 +76,7 @@ public sealed interface KvReply {
     record Real(String text) implements KvReply {
     }
 
-    /** Holds replies within a reply. In RESP2 every shape but {@link Shape#KEYED} is one flat array. */
+    /** Holds replies within a reply. In RESP2 every shape but {@code KEYED} and {@code ABSENT} is one flat array. */
     record Many(Shape shape, List<KvReply> items) implements KvReply {
         public static final Many ABSENT = new Many(Shape.ABSENT, List.of());
 

@@ -40,7 +40,7 @@ final class LineBuffer {
 
     /**
      * Returns the number behind the first character. It may be negative. Anything but 1 to {@code MAX_DIGITS} digits
-     * behind the optional minus throws, and so does a leading zero.
+     * behind the optional minus throws, and so does a leading zero before further digits.
      *
      * @param what the kind of length, "bulk" or "multibulk", for the error message
      */

@@ -20,7 +20,10 @@ public final class ReplyReader {
 
     /** Says who sends the replies, which sets their limits and their form. */
     public enum Sender {
-        /** Sends arrays of strings only, read as {@link KvReply.Values}, and errors with a {@link KvReply.Code}. */
+        /**
+         * Is a member of this store. Its arrays hold only strings and are read as {@link KvReply.Values}, and its
+         * errors have a {@link KvReply.Code}.
+         */
         MEMBER(1, 1 << 20, Limits.REPLY_BYTES, Limits.REPLY_BYTES),
         /**
          * Sends nested arrays, read as {@link KvReply.Many}. A string above {@link Limits#VALUE_BYTES} is cut to one
@@ -31,7 +34,9 @@ public final class ReplyReader {
         private final int maxDepth;
         private final int maxItems;
         private final long maxStringBytes;
-        /** The length to which a longer string is cut. One above {@code maxStringBytes} is a protocol error. */
+        /**
+         * The length to which a longer string is cut. A string longer than {@code maxStringBytes} is a protocol error.
+         */
         private final int maxKeptBytes;
 
         Sender(int maxDepth, int maxItems, long maxStringBytes, int maxKeptBytes) {

@@ -12,7 +12,8 @@ import io.balsa.kv.store.Command;
 /**
  * Splits a client's bytes into requests: arrays of bulk strings, or inline commands, which may end in LF alone as with
  * Redis. A request that is too long is refused as soon as its length is read. Its bytes are skipped, and the connection
- * stays usable.
+ * stays usable. Exceeding a protocol limit, such as that on a line or on an unauthenticated client's request, is a
+ * protocol error instead, and ends the parsing.
  */
 public final class RequestReader {
     /**
@@ -20,7 +21,8 @@ public final class RequestReader {
      *
      * @param words    the command's name and its arguments
      * @param refusal  null, or why this command must not be executed; then {@code words} has at most its name
-     * @param bytes    the size of the request
+     * @param bytes    the words' lengths plus {@code Limits.ARGUMENT_OVERHEAD} for each; the line's length for an
+     *                 inline command, and 0 for a refused request
      * @param reserved the bytes that the request holds of the reader's {@link Memory}
      */
     public record RawRequest(List<byte[]> words, KvReply.Failure refusal, int bytes, int reserved) {
@@ -254,7 +256,8 @@ public final class RequestReader {
 
     /**
      * Reserves memory for a word of {@code length} bytes, or refuses the request if it exceeds a limit. It also refuses
-     * if {@code budget} has no room. A request of up to {@code ReadBudget.SMALL_BYTES} reserves nothing.
+     * if {@code budget} has no room. A request reserves nothing until its {@code heapBytes} exceed
+     * {@code ReadBudget.SMALL_BYTES}, and then reserves them all, including those of its earlier words.
      */
     private void reserveOrRefuse(long length) {
         if (length > Limits.VALUE_BYTES) {

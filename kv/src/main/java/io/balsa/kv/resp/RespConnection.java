@@ -21,7 +21,7 @@ import jdk.net.ExtendedSocketOptions;
 
 /**
  * Connects to a node as a client in direct mode, in which the node answers itself or names the leader. The class is not
- * thread-safe.
+ * thread-safe. Deadlines are values of {@code System.nanoTime()}.
  */
 public final class RespConnection implements AutoCloseable {
     /** The bytes that the kernel's buffers take even if the peer does not read. */
@@ -101,7 +101,10 @@ public final class RespConnection implements AutoCloseable {
         return true;
     }
 
-    /** Sends one command behind any buffered ones, and returns the next reply. No other reply may be outstanding. */
+    /**
+     * Sends one command behind any buffered ones, and returns the next reply. That is this command's reply only if no
+     * other command was buffered or unanswered.
+     */
     KvReply ask(long deadlineNs, String... words) throws IOException {
         send(Stream.of(words).map(word -> word.getBytes(UTF_8)).toList());
         flush();
@@ -127,8 +130,9 @@ public final class RespConnection implements AutoCloseable {
 
     /**
      * Has the node confirm that this connection works, ahead of the commands that the next {@link #flush} sends and
-     * however long they take. For a connection that has no reply outstanding. {@link #receive} passes over the receipt,
-     * and times out when it is missing at {@code byNs}. The request is written to the socket at once.
+     * however long they take. That confirmation is the receipt. Call this only while no reply is outstanding.
+     * {@link #receive} passes over the receipt, and times out when it is missing at {@code byNs}. The request is
+     * written to the socket at once.
      */
     public void requestReceipt(long byNs) throws IOException {
         receiptByNs = byNs;

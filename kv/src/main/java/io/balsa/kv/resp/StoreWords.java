@@ -32,7 +32,10 @@ public final class StoreWords {
     private StoreWords() {
     }
 
-    /** Returns {@code words} with the prefix that asks for a packed reply. */
+    /**
+     * Returns {@code words} with the prefix that asks for a packed reply. That is a reply encoded as one bulk string,
+     * so that it keeps its shape on the way from the leader.
+     */
     public static List<byte[]> packed(List<byte[]> words) {
         return Stream.concat(Stream.of(PACKED), words.stream()).toList();
     }
@@ -90,8 +93,8 @@ public final class StoreWords {
     }
 
     /**
-     * Parses as {@link #command} does, and throws if the command is too large for the log. The first node checks this,
-     * so that the leader never refuses a forwarded command for its size.
+     * Parses as {@link #command} does, and throws if the command is too large for the log. The node that the client
+     * talks to checks this, so that the leader never refuses a forwarded command for its size.
      */
     private static Command commandWithinLimits(String name, List<byte[]> words) {
         final Command command = command(name, words);
@@ -177,7 +180,7 @@ public final class StoreWords {
 
     /**
      * Parses {@code BALSA.RANGE prefix limit [after]}; {@code typed} asks for the keys' types too. A limit outside 1 to
-     * {@code Limits.RANGE_KEYS} throws.
+     * {@code Limits.RANGE_KEYS} throws. The caller must have checked the number of words.
      */
     static Request range(List<byte[]> words, boolean typed) {
         final long limit = number("limit", words.get(2));

@@ -68,6 +68,7 @@ public final class RespServer implements AutoCloseable {
     /** One loop serves more requests than a node commits, so the other cores are left to the replica and clients. */
     private static final int CORES_PER_LOOP = 4;
     private static final int MAX_LOOPS = 4;
+    /** The most unfinished SCANs whose position this node keeps. */
     private static final int MAX_CURSORS = 4_096;
     private static final long CURSOR_BYTES = 8 << 20;
     private static final long LOGIN_CHECK_NS = TimeUnit.SECONDS.toNanos(5);
@@ -330,7 +331,8 @@ public final class RespServer implements AutoCloseable {
 
     /**
      * Periodically asks the followers for their heap limits if this node leads, until the server is closed. Each time,
-     * on any node, it also has the growth gate log whether the store has become full or has room again.
+     * on any node, it also has {@code GrowthGate}, which keeps the state within those limits, log whether the store has
+     * become full or has room again.
      */
     private void pollFollowers() {
         boolean known = false;

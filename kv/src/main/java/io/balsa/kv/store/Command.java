@@ -13,7 +13,7 @@ import io.balsa.raft.spi.Levels;
 
 /**
  * Represents one operation on the store. A level is the version of the features that a group has committed to use; see
- * {@code Levels}.
+ * {@code Levels}. Effects are what a script has read, written and answered in its run at the leader.
  *
  * @param arguments keys and values as {@link OpCode} says; never changed
  * @param number    what INCRBY adds, or the {@link Needs} of a command above level 1; see also {@link #allowing}
@@ -75,9 +75,9 @@ public record Command(OpCode op, List<byte[]> arguments, long number) {
 
     /**
      * Returns this command with a memory allowance of {@code bytes}, which needs {@link Levels#COUNTED_WORK}. The
-     * command then counts its work, and fails if it needs more memory in addition to the state. The members' heaps
-     * differ, so the leader puts the allowance into the entry, as whole KiB (at least 1) in the upper half of
-     * {@code number}. A command of level 1 other than GET, MGET, DEL and MSET is returned unchanged.
+     * command then counts its work, and fails if the memory that it needs besides the state exceeds the allowance. The
+     * members' heaps differ, so the leader puts the allowance into the entry, as whole KiB (at least 1) in the upper
+     * half of {@code number}. A command of level 1 other than GET, MGET, DEL and MSET is returned unchanged.
      */
     public Command allowing(long bytes) {
         final long kibibytes = Math.clamp(bytes >> 10, 1, Integer.MAX_VALUE);

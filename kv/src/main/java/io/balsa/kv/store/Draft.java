@@ -96,7 +96,10 @@ sealed class Draft implements Keyspace permits TracedDraft {
         return events;
     }
 
-    /** Returns the number of keys scanned plus the elements of the values read, for estimating older entries' steps. */
+    /**
+     * Returns the number of keys scanned plus the elements of the values read, from which a command's steps are
+     * estimated where they are not counted.
+     */
     final long elementsSeen() {
         return elementsSeen;
     }
@@ -142,7 +145,8 @@ sealed class Draft implements Keyspace permits TracedDraft {
 
     /**
      * Postpones by {@code millis} the expiry of each key whose TTL was set since {@link #noteLifetimes}. Such keys are
-     * recognised by their expiry, so any changed key with an equal expiry is postponed too.
+     * recognised by their expiry, so any changed key with an equal expiry is postponed too. The caller must have called
+     * {@code noteLifetimes}.
      */
     final void lengthenLifetimes(long millis) {
         final Set<byte[]> lengthened = new TreeSet<>(Arrays::compareUnsigned);

@@ -17,7 +17,7 @@ import io.balsa.raft.spi.GuardedLogger;
 
 /**
  * Executes commands on a draft. A command that fails leaves the draft as it was. A draft collects the unpublished
- * changes of one entry.
+ * changes of one entry. Its meter is the {@code Work} that bounds the entry's steps and memory.
  */
 sealed class Execution permits ScriptRun {
     private static final System.Logger LOG = GuardedLogger.of(Execution.class);
@@ -32,8 +32,8 @@ sealed class Execution permits ScriptRun {
     private final Draft draft;
     private final UnaryOperator<KvReply> asKept;
     /**
-     * Whether the draft's {@link Work} counts steps. Entries below {@code COUNTED_WORK} estimate their steps from value
-     * sizes instead.
+     * Whether the draft's {@link Work} counts steps. Entries below the feature level {@code COUNTED_WORK} estimate
+     * their steps from value sizes instead.
      */
     private boolean countsSteps;
     private long estimatedSteps;
@@ -118,9 +118,9 @@ sealed class Execution permits ScriptRun {
     }
 
     /**
-     * Executes the command in {@code words} if its leading revision conditions hold. Throws an
-     * {@link IllegalStateException} if {@link CommandTable} lacks the command, or its arity is wrong. An unmet
-     * condition gives an error reply.
+     * Executes the command in {@code words} if its leading revision conditions hold. Each is a prefix of the form
+     * {@code BALSA.IF key revision}. Throws an {@link IllegalStateException} if {@link CommandTable} lacks the command,
+     * or its arity is wrong. An unmet condition gives an error reply.
      */
     final KvReply call(List<byte[]> words) {
         int first = 0;

@@ -21,6 +21,9 @@ import io.balsa.kv.wire.OpCode;
 /**
  * Estimates the memory that a command needs, before it is executed. A table holds a collection's elements, in a compact
  * layout, called packed, while they are few and short.
+ *
+ * <p>A CALL is a command of {@code CommandTable}, logged as its words. {@code Needs.MEMORY} marks a command that may
+ * grow the state, and {@code Needs.EFFORT} one whose work or reply may grow with the state.
  */
 public final class Footprint {
     /** What an argument may take beside its bytes as a key or as an element of a collection, generously. */
@@ -58,10 +61,10 @@ public final class Footprint {
     }
 
     /**
-     * Tells whether the reply to a logged command may be so long that {@code tryOut} has to measure it. The command
-     * must have {@code Needs.EFFORT}, be a read or satisfy {@code showsValues}, and need no run at the leader. The
-     * answer is then true if it may draw random elements, or the values that it names exceed {@code SMALL_BYTES}. KEYS
-     * and SCAN count as naming the whole state.
+     * Tells whether the reply to a logged command may be so long that {@code tryOut} has to measure it. The answer is
+     * false unless the command has {@code Needs.EFFORT}, is a read or satisfies {@code showsValues}, and needs no run
+     * at the leader. For such a command it is true if it may draw random elements, or the values that it names exceed
+     * {@code SMALL_BYTES}. KEYS and SCAN count as naming the whole state.
      */
     public static boolean mayAnswerMuch(KvView view, Command command) {
         if (!command.needs(Needs.EFFORT) || command.runsAtLeader() || !(command.isRead() || showsValues(command))) {
@@ -155,8 +158,8 @@ public final class Footprint {
 
     /**
      * Returns how many bytes more the state may take if this command were executed now; 0 where it would not grow. A
-     * command with {@code Needs.MEMORY} is estimated from its arguments alone, unless it only renews an expiry. INCRBY
-     * of an existing key counts as 0.
+     * CALL, TRANSACTION or EFFECTS is estimated from its arguments alone, and counts as 0 if it lacks
+     * {@code Needs.MEMORY} or only renews an expiry. INCRBY of an existing key counts as 0.
      */
     public static long growth(KvView view, Command command) {
         final List<byte[]> arguments = command.arguments();

@@ -40,9 +40,9 @@ public record HeapShare(long growth, long capacity) {
     }
 
     /**
-     * Returns the memory that one request may take beside the state. An entry and a read may each take as much at the
-     * same time, and the replies that sessions keep half as much. The result grows with both parameters, and is at
-     * least {@code MIN_ALLOWANCE}.
+     * Returns the memory that one request may take beside the state. A log entry and a read may each take that much at
+     * the same time. The replies that sessions keep may take half as much. The result grows with both parameters, and
+     * is at least {@code MIN_ALLOWANCE}.
      *
      * @param room by how many bytes the state may still grow
      */

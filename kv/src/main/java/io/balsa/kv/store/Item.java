@@ -58,7 +58,7 @@ public sealed interface Item {
         }
     }
 
-    /** Holds any other value. */
+    /** Holds a string that expires, or a value of any other type. */
     record Full(Value value, long revision, long expiresAt) implements Item {
         /** Returns the heap bytes beyond a plain item's, including the wrapper that a string does not count itself. */
         private static long moreBytes(Value value) {

@@ -55,6 +55,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     /** The date of the time entry that is being applied, or 0 below the level that has dates. */
     private long toldDate;
     private volatile boolean timeLags;
+    /** Remembers the latest removed keys, so that WATCH notices a key that came and went. */
     private Removals removals = new Removals();
     private volatile KvView view = KvView.EMPTY;
     private volatile Users users = Users.INITIAL;
@@ -74,7 +75,8 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     }
 
     /**
-     * Creates a state machine that throws, and so stops its node, if the state outgrows the capacity of {@code share}.
+     * Creates a state machine that throws, and so stops its node, if the keys and values outgrow the capacity of
+     * {@code share}.
      */
     public KvStateMachine(Sessions.Bounds bounds, HeapShare share) {
         this.bounds = bounds;
@@ -161,7 +163,10 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         return timeLags;
     }
 
-    /** Advances the cluster time to {@code millis}, and removes up to {@link #EXPIRIES_AT_ONCE} expired keys. */
+    /**
+     * Advances the cluster time to {@code millis}, sets the date to {@code toldDate}, and removes up to
+     * {@link #EXPIRIES_AT_ONCE} expired keys.
+     */
     @Override
     public void onTime(long index, long millis) {
         final Draft draft = new Draft(view.at(new Moment(millis, toldDate)), index, index);
@@ -276,8 +281,9 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
     }
 
     /**
-     * Captures the state for a snapshot in constant time: the map is persistent, and sessions are copy-on-write. Later
-     * changes are charged to this snapshot, which is abandoned if the heap cannot hold what it keeps alive.
+     * Captures the state for a snapshot without copying the data: the map is persistent, and sessions are
+     * copy-on-write. The bounded {@code removals} are copied. Later changes are charged to this snapshot, which is
+     * abandoned if the heap cannot hold what it keeps alive.
      */
     @Override
     public Optional<View> freeze() {

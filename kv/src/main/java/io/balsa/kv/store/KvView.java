@@ -24,7 +24,7 @@ import org.pcollections.TreePSet;
  * @param map       the items by key, including expired ones that are not yet removed
  * @param expiries  the keys that expire: those with a date, then those with a lifetime, each the earliest first
  * @param digest    the sum of the items' digests
- * @param heapBytes what the keys take on this JVM's heap
+ * @param heapBytes what the keys and their values take on this JVM's heap
  * @param moment    the cluster time
  * @param revision  the revision of the last change of any key
  * @param written   the revision of the last change by a command, and not by an expiry
@@ -168,12 +168,15 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
             moment, newRevision, newRevision);
     }
 
-    /** Returns the view in which the key holds a string without an expiry. The revision does not advance. */
+    /**
+     * Returns the view in which the key holds a string without an expiry. The revision does not advance: the item and
+     * {@code written} both get the current {@code revision}.
+     */
     KvView with(byte[] key, byte[] value) {
         return replace(key, map.get(key), new Item.Plain(value, revision), revision);
     }
 
-    /** Returns the view without the key. The revision does not advance. */
+    /** Returns the view without the key. The revision does not advance, and {@code written} is set to it. */
     KvView without(byte[] key) {
         return replace(key, map.get(key), null, revision);
     }

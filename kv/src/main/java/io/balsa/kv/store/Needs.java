@@ -45,6 +45,7 @@ public final class Needs {
         return CommandTable.find(name) != null || isOfScripts(name) || name.equals(IF);
     }
 
+    /** Tells whether an upper-case name is that of a command that runs or manages scripts. */
     static boolean isOfScripts(String name) {
         return SCRIPT_COMMANDS.contains(name);
     }
@@ -81,7 +82,7 @@ public final class Needs {
     }
 
     /**
-     * Validates a command without {@link #IF} prefixes, and returns its flags. Commands of scripts get
+     * Validates a command without {@link #IF} prefixes, and returns its flags. The {@code SCRIPT_COMMANDS} get
      * {@code LEADER_RUN} and rights only, and their keys are not checked. Of them, EVAL, EVALSHA and SCRIPT FLUSH count
      * as writes.
      */

@@ -14,7 +14,10 @@ final class Session {
     final long client;
     /** The user that opened the session; see {@link Caller#owner}. */
     final long owner;
-    /** The table's freeze count when this object was made. After a later freeze, a snapshot shares the object. */
+    /**
+     * How often the sessions had been frozen, that is captured for a snapshot, when this object was made. After a later
+     * freeze, a snapshot shares the object, so changes go to a copy.
+     */
     final long freezes;
     /**
      * The neighbours in the order of last use. They change even when frozen, so a snapshot sorts by {@link #lastUse}.
@@ -72,6 +75,7 @@ final class Session {
         return firstKept;
     }
 
+    /** Returns the estimated heap bytes of the kept replies, including {@code SLOT_BYTES} for each. */
     long keptBytes() {
         return keptBytes;
     }
@@ -88,8 +92,8 @@ final class Session {
     }
 
     /**
-     * Advances {@code lastSequence} and stores its {@code reply}, whatever the size. Drops the oldest replies that
-     * exceed {@code maxReplies} or {@code maxBytes}.
+     * Advances {@code lastSequence} and stores its {@code reply}, whatever the size. It then drops the oldest replies,
+     * but never the new one, while the kept ones together exceed {@code maxReplies} or {@code maxBytes}.
      */
     void executed(KvReply reply, int maxReplies, long maxBytes) {
         lastSequence++;

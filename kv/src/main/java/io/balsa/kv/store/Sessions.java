@@ -12,10 +12,13 @@ import org.pcollections.TreePMap;
 
 /**
  * Keeps the session table for exactly-once execution (thesis §6.3). The table is part of the replicated state: every
- * decision follows from log entries alone, so all replicas expire the same sessions and give the same replies.
+ * decision follows from log entries alone, so all replicas expire the same sessions and give the same replies. A
+ * session's id is called {@code client}, and its {@code owner} is the user that opened it.
  *
  * <p>Everything is bounded: the sessions by number, the kept replies by number and bytes for each session and by bytes
- * for all. What does not fit any more is dropped oldest first, in the order of last use in the log.
+ * for all. What does not fit any more is dropped oldest first, in the order of last use in the log. An entry may carry
+ * an <em>allowance</em>, the memory that its command may take beside the state. For such an entry, sessions with many
+ * reply bytes lose their replies first.
  *
  * <p>A snapshot freezes the table in constant time. Sessions are copy-on-write: a session is changed in place until the
  * table is frozen, and is then copied by the first command that changes it. The snapshot keeps the old object.
@@ -83,7 +86,7 @@ public final class Sessions {
         return byClient.size();
     }
 
-    /** Returns the heap bytes of all sessions and their replies. */
+    /** Estimates the heap bytes of all sessions and their replies. */
     long heapBytes() {
         return HeapCost.sessions(byClient.size()) + totalReplyBytes;
     }
@@ -101,7 +104,10 @@ public final class Sessions {
         return new KvReply.Int(index);
     }
 
-    /** Adds a session from a snapshot as the most recently used one. */
+    /**
+     * Adds a session from a snapshot as the most recently used one. {@code kept} holds the replies of consecutive
+     * commands, the last of which has {@code lastSequence}.
+     */
     void restore(long client, long owner, long lastSequence, List<KvReply> kept) {
         final Session session = new Session(client, owner, lastSequence - kept.size(), freezes);
         for (final KvReply reply : kept) {

@@ -129,7 +129,7 @@ public final class Users {
     }
 
     /**
-     * Returns the users after a change, or these where the change was made for another version or is impossible. A
+     * Returns the users after a change, or this instance if the change was made for another version or is impossible. A
      * change is impossible if it leaves more than {@code MAX_USERS} users, or two with one id.
      */
     Users after(UsersChange change) {

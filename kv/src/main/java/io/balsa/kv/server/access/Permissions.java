@@ -19,7 +19,7 @@ import io.balsa.kv.store.Users;
  * Keeps the identity of one connection's client, and decides which of its requests are allowed.
  *
  * <p>For reads and writes this only refuses early. They are checked again where they are executed, against the users at
- * that point of the log, so a node that lags or has just started lets nothing through.
+ * that point of the log, so a node that lags or has just started lets nothing forbidden through.
  */
 public final class Permissions {
     private static final KvReply.Failure NOT_LOCAL = new KvReply.Failure(KvReply.Code.NOPERM, "administration from "
@@ -105,7 +105,7 @@ public final class Permissions {
      * name it. Logins, RESET, QUIT, DIRECT, SHARED and error replies pass even without authentication. Access to keys
      * or channels needs the matching right, and {@code BALSA.AS} needs the cluster key. Managing the users, the group,
      * snapshots or other clients needs an admin, except that snapshots and CLIENT LIST are exempt until the users are
-     * first changed. The rest, including Sentinel's events, needs only authentication.
+     * first changed. The rest, including the list of members and Sentinel's events, needs only authentication.
      */
     public KvReply.Failure refusal(Users users, Request request) {
         return switch (request) {

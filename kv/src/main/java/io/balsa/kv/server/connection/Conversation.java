@@ -122,8 +122,8 @@ final class Conversation {
     }
 
     /**
-     * Restores the name, protocol, read consistency, database and reply mode. The library's name and version stay, and
-     * the login, subscriptions and transaction are left to the caller.
+     * Resets the name, protocol, read consistency, database and reply mode to their defaults. The library's name and
+     * version stay, and the login, subscriptions and transaction are left to the caller.
      */
     private KvReply reset() {
         profile.name = "";

@@ -23,7 +23,8 @@ import io.balsa.kv.store.Transaction;
 
 /**
  * Keeps the watched keys and the queued commands of one connection, and makes one command of them at EXEC. Until then
- * the group knows nothing of it, so a transaction survives a change of the leader. Not for several threads.
+ * the group knows nothing of it, so a transaction survives a change of the leader. It is not thread-safe. A word is a
+ * command's name or one of its arguments.
  */
 final class OpenTransaction {
     private static final KvReply QUEUED = new KvReply.Text("QUEUED");
@@ -139,7 +140,7 @@ final class OpenTransaction {
 
     /**
      * Queues a command; {@code reply} is its result if that needs no store, or else null. Lack of room fails the
-     * transaction. After a failure, the command is dropped and still answered with QUEUED.
+     * transaction. If the transaction had already failed, the command is dropped and still answered with QUEUED.
      */
     private Taken queue(List<byte[]> words, KvReply reply) {
         if (hasFailed) {
@@ -241,7 +242,7 @@ final class OpenTransaction {
         return Taken.answered(KvReply.Ok.OK);
     }
 
-    /** Gives back the memory of the transactions in a batch that is answered. */
+    /** Releases the memory of all ended transactions. Call it once their batch of requests is answered. */
     void answered() {
         budget.release(reservedByEnded);
         reservedByEnded = 0;

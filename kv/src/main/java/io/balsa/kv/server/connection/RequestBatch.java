@@ -135,7 +135,9 @@ final class RequestBatch {
      * Reads and parses the available requests, up to the limits of a batch. Runs on the loop's thread. Requests about
      * the connection take effect here. Reads that precede a write of the batch are changed to go through the log, so
      * that they cannot see that write. A request is deferred to the next batch if the expected replies fill this one,
-     * if it needs another read consistency, or if it follows a slow slot and {@code isLook} is false for it.
+     * if it needs another read consistency, or if it follows a slow slot and {@code isLook} is false for it. A client
+     * that has yet to authenticate may send only small requests, and each read of its socket uses up half of the byte
+     * limit of the batch.
      */
     void collect() throws IOException {
         final int batchBytes = shared.batchBytes().getAsInt();
@@ -236,8 +238,8 @@ final class RequestBatch {
 
     /**
      * Passes {@code request} through {@code transaction}, and adds the result to the batch. Returns false if it ends
-     * the batch. A new slot without a conversion of its reply gets one: packing if {@code words} ask for that, or else
-     * the transaction's, if any.
+     * the batch. A new slot without a conversion of its reply gets one: packing into one bulk string if {@code words}
+     * ask for that, or else the transaction's, if any.
      */
     private boolean take(Request request, List<byte[]> words) {
         final OpenTransaction.Taken taken = transaction.take(request, words);
@@ -273,9 +275,9 @@ final class RequestBatch {
     /**
      * Adds {@code request} as a slot or as {@link #last}. Returns false if it ends the batch, as do a {@code last}
      * request, KEYS, SCAN, {@code BALSA.AS}, most controls and a slot whose {@code endsBatch} holds. Blocking pops and
-     * reads become {@code last}, as do requests about snapshots, the group, the node and, except for {@code BALSA.AS},
-     * access. {@code BALSA.AS} changes the caller at once. Requests about transactions or the connection's settings
-     * must have been handled before.
+     * blocking reads become {@code last}, as do requests about snapshots, the group, the node and, except for
+     * {@code BALSA.AS}, access. {@code BALSA.AS} changes the caller at once. Requests about transactions or the
+     * connection's settings must have been handled before.
      */
     private boolean accept(Request request) {
         switch (request) {
@@ -370,11 +372,12 @@ final class RequestBatch {
     }
 
     /**
-     * Writes the reply to the slot at {@code position}. Returns false if the socket is congested afterwards. The slot's
-     * {@code shown} transforms the reply first, and {@code BALSA.AGE} gets the age of the last read instead. Nothing is
-     * written if {@code CLIENT REPLY} has turned that reply off. Off the loop's thread, it flushes the writer after a
-     * slot that runs at the leader, such as a script. The reply is charged to {@code room}, and stays charged if the
-     * socket is congested.
+     * Writes {@code reply} as the answer of the slot at {@code position}, and reports it to
+     * {@code conversation.reads()}. Returns false if the socket is congested afterwards. The slot's {@code shown}
+     * transforms the reply first, and {@code BALSA.AGE} gets the age of the last read instead. Nothing is written if
+     * {@code CLIENT REPLY} has turned that reply off. Off the loop's thread, it flushes the writer after a slot that
+     * runs at the leader, such as a script. The reply is charged to {@code room}, and stays charged if the socket is
+     * congested.
      */
     boolean answer(int position, KvReply reply) throws IOException {
         final Slot slot = slots.get(position);
@@ -406,7 +409,10 @@ final class RequestBatch {
         held.add(own);
     }
 
-    /** Empties the batch and releases its memory, once all its requests are answered. */
+    /**
+     * Empties the batch and releases its memory, once all its requests are answered. A deferred request and a protocol
+     * error are kept.
+     */
     void clear() {
         slots.clear();
         room.written();

@@ -18,8 +18,9 @@ import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.store.Caller;
 
 /**
- * Sends the short rounds of many clients to the leader together. A sender thread writes all waiting rounds to one
- * connection, as one shared batch, and hands out the answers. Rounds that come meanwhile go with the next shared batch.
+ * Sends the short rounds of many clients to the leader together. A round is the calls that one client submits together.
+ * A sender thread writes the waiting rounds to one connection, as one shared batch of up to about {@code BATCH_CALLS}
+ * calls, and hands out the answers. Rounds that come meanwhile go with the next shared batch.
  *
  * <p>Each call keeps its client's session and number, and a shared batch serves one user. Read-only rounds are sent
  * apart from those that write, so they wait for no commit. Retries are left to the client's pipeline, on a connection
@@ -34,7 +35,10 @@ final class ForwardBatcher {
     private static final int PLATFORM_THREADS = 16;
     private static final long IDLE_THREAD_SECONDS = 2;
     private static final int BATCH_CALLS = 256;
-    /** After so many bytes of dropped replies, the remaining reads are quicker on connections of their own. */
+    /**
+     * After so many bytes of dropped replies, the remaining reads are quicker on connections of their own. A reply is
+     * dropped if its round has no memory for it.
+     */
     private static final int MAX_DROPPED_BYTES = 256 << 10;
 
     /** Says which rounds may be sent together. */
@@ -73,7 +77,10 @@ final class ForwardBatcher {
         this.leader = leader;
     }
 
-    /** Queues {@code round}, in which all reads follow the writes, for the next {@link #dispatch}. */
+    /**
+     * Queues {@code round} for a running sender or the next {@code dispatch}. The round must not be empty, and its
+     * reads must follow all its writes.
+     */
     synchronized void add(Caller caller, List<ForwardedCall> round, long roundDeadlineNs) {
         final Kind kind = new Kind(caller, round.getFirst().call instanceof Call.Look);
         queues.computeIfAbsent(kind, absent -> new RoundQueue()).rounds.add(round);

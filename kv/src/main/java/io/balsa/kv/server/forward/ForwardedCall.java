@@ -30,6 +30,10 @@ final class ForwardedCall extends ReplicaCall {
     /** Whether the sender has taken this call, or its caller has given up. Whichever comes first decides. */
     private final AtomicBoolean isClaimed = new AtomicBoolean();
 
+    /**
+     * Creates an unclaimed call. A {@code Call.Update} is sent as number {@code sequence} of the session
+     * {@code client}, which has all replies up to {@code acknowledged}. Other calls ignore these three numbers.
+     */
     ForwardedCall(Round round, Call call, long client, long sequence, long acknowledged) {
         this.round = round;
         this.call = call;

@@ -25,7 +25,7 @@ public final class Forwarder {
 
     /**
      * Says how the last round of a batch ended. A round is one attempt to send the batch's unanswered calls to the
-     * leader.
+     * leader. A receipt is an OK that the leader sends at once, however long the calls take.
      */
     public enum LastRound {
         /** This is the first round, or the last one succeeded. */
@@ -62,7 +62,8 @@ public final class Forwarder {
 
     /**
      * Returns a route to the leader over a connection that it uses alone, or empty if no other member is known to lead.
-     * It may block to connect; {@code room} may be null. If connecting fails, the route refuses every call.
+     * It is also empty while the leader's address is unknown. It may block to connect. {@code room} reserves memory for
+     * the replies, and may be null. If connecting fails, the route refuses every call.
      */
     public Optional<Route> route(Leadership known, ReplyRoom room, LastRound last, long deadlineNs) {
         return remote(known, room, last, false, deadlineNs);
@@ -70,8 +71,9 @@ public final class Forwarder {
 
     /**
      * Returns a route that forwards {@code slots} together with other clients' calls. Returns null if no leader is
-     * known, the group's level is too low, or the batch is too large or slow. Does not block. The caller still has to
-     * submit the calls and flush: {@code slots} are only inspected here.
+     * known, the group's level is too low, the batch is too large, or an unanswered call is neither a cheap update nor
+     * a cheap point read. Does not block. The caller still has to submit the calls and flush: {@code slots} are only
+     * inspected here.
      */
     public Route shared(List<Slot> slots, Caller caller, long deadlineNs) {
         final Leadership known = replica.leadership();

@@ -24,7 +24,9 @@ import io.balsa.kv.store.PackedReply;
 
 /**
  * Sends calls to the leader's client port, with their session numbers, so that a retry is not executed twice. An
- * instance serves one round: calls that are buffered, sent by {@code flush}, and then awaited in order.
+ * instance serves one round: calls that are buffered, sent by {@code flush}, and then awaited in order. A
+ * <i>receipt</i> is an OK that the leader sends at once, however long the calls take, to show that the connection is
+ * alive.
  */
 final class RemoteRoute implements Route {
     private static final byte[] DO = "BALSA.DO".getBytes(StandardCharsets.US_ASCII);
@@ -112,7 +114,8 @@ final class RemoteRoute implements Route {
 
     /**
      * Buffers {@code command} with its session numbers. The round then needs a receipt if the previous command had the
-     * same session, or this one runs at the leader or has {@code Needs.EFFORT}.
+     * same session, or this one runs at the leader before it is logged, as a script does. The same holds for
+     * {@code Needs.EFFORT}, which marks a command whose work or reply may grow with the state.
      */
     @Override
     public Attempt submit(long client, long sequence, long acknowledged, Command command) {
@@ -258,8 +261,8 @@ final class RemoteRoute implements Route {
 
     /**
      * Classifies a reply. Values, errors of the command and errors of its session are answers, UNKNOWN is a lost
-     * answer, and the other errors are refusals. Only NOTLEADER, OVERLOADED and UNAVAILABLE are marked for a retry,
-     * with the exception of {@code Effects.OUTDATED}.
+     * answer, and the other errors are refusals. Only NOTLEADER, OVERLOADED and UNAVAILABLE are marked for a retry. The
+     * failure {@code Effects.OUTDATED} is never marked for one.
      */
     private static Result resultOf(KvReply reply) {
         if (!(reply instanceof KvReply.Failure failure)) {

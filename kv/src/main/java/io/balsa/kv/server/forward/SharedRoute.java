@@ -16,8 +16,8 @@ import io.balsa.kv.store.Needs;
 import io.balsa.kv.wire.OpCode;
 
 /**
- * Hands one round of a connection to the {@link ForwardBatcher}, and counts its replies until it is closed. Nothing
- * here waits. A round is the calls that are submitted before the one {@code flush}.
+ * Hands one round of a connection to the {@link ForwardBatcher}, and accounts for the memory of its replies until it is
+ * closed. Nothing here waits. A round is the calls that are submitted before the one {@code flush}.
  */
 final class SharedRoute implements Route, ForwardedCall.Round {
     private static final int MAX_CALLS = 64;
@@ -72,7 +72,8 @@ final class SharedRoute implements Route, ForwardedCall.Round {
      * Estimates how many bytes of a key's value the reply holds, if the word is a key. The reply of a logged command
      * may be impossible to get again, so such a command counts with the whole value, unless it adds data. Otherwise, as
      * for a read that bypasses the log ({@code isLook}), the estimate is an average element for each argument beyond
-     * the second, and at least one. It is 0 for a command without {@code hasNeeds}, except for GET and MGET.
+     * the second, and at least one. It is 0 if no such key exists, and for every opcode except CALL, TRANSACTION,
+     * EFFECTS, GET and MGET.
      */
     private static long replyBytes(KvView view, Command command, byte[] word, boolean isLook) {
         final boolean showsValues = command.hasNeeds() || command.op() == OpCode.GET || command.op() == OpCode.MGET;

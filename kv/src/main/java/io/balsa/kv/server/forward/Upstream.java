@@ -11,14 +11,16 @@ import io.balsa.kv.resp.RespConnection;
  * Wraps a pooled connection to another member, and distinguishes a dead connection, such as one that a firewall has
  * dropped, from a slow answer. One thread at a time may use it.
  *
- * <p>A round first asks for a receipt, which the leader sends at once, whatever follows it. A connection that brings no
- * byte in time is dead. After the first byte the kernel's probes decide, so a long upload or a slow commit is never
- * repeated. Short rounds in quick succession skip the receipt: their answers come as fast, and repeating them is cheap.
+ * <p>A round sends a batch of commands and awaits their answers. It first asks for a receipt: an OK that the leader
+ * sends at once, however long the commands take. A connection that brings no byte in time is dead. After the first byte
+ * TCP's keepalive probes decide, so a long upload or a slow commit is never repeated. Short rounds in quick succession
+ * skip the receipt: their answers come as fast, and repeating them is cheap.
  */
 public final class Upstream {
     /** Lets TCP repeat a lost segment twice on a path of 80 ms. */
     private static final int SILENCE_SECONDS = 1;
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(SILENCE_SECONDS);
+    /** A round that begins within this time of the start of the previous one may skip the receipt. */
     private static final long SUCCESSION_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final ThreadFactory SENDERS = Thread.ofVirtual().factory();
 

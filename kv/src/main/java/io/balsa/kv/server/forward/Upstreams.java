@@ -18,7 +18,10 @@ import io.balsa.kv.resp.RespConnection;
 import io.balsa.kv.server.net.RareWarning;
 import io.balsa.raft.spi.Causes;
 
-/** Keeps idle connections to other members, which any thread may borrow for one round. */
+/**
+ * Keeps idle connections to other members, which any thread may borrow for one round. A round sends a batch of requests
+ * and reads their replies. Its receipt is an immediate answer that shows the connection to be alive.
+ */
 public final class Upstreams implements AutoCloseable {
     /** How often a wait checks whether the leader has changed, since a paused process breaks no connection. */
     static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(25);
@@ -59,8 +62,8 @@ public final class Upstreams implements AutoCloseable {
     }
 
     /**
-     * Borrows a connection, and waits for a slow peer while it leads. A new connection with the same short timeout
-     * would only join the back of its queue. It throws once the peer no longer leads, and at the latest about
+     * Borrows a connection, and waits for a slow peer while it leads. It connects at most once, since another attempt
+     * would only join the back of the peer's queue. It throws once the peer no longer leads, and at the latest about
      * {@code OVERTIME_NS} after the deadline. A connection that opens after the wait goes to the pool. If it returns a
      * new connection, the handshake stands for the receipt of the first round.
      *

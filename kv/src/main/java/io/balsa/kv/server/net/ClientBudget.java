@@ -56,7 +56,10 @@ public final class ClientBudget {
     /** When the last turn ended whose waiter was served, or else when the budget was made. */
     private volatile long turnEndedNs;
 
-    /** Makes a budget in which a connection waits for memory until nobody has got any for {@code timeoutNs}. */
+    /**
+     * Makes a budget in which a connection waits for memory until no waiting connection has been served for
+     * {@code timeoutNs}.
+     */
     public ClientBudget(long total, long timeoutNs, LongSupplier clockNs) {
         this.total = total;
         this.ceiling = total + total / 4 * 3;
@@ -80,7 +83,7 @@ public final class ClientBudget {
 
     /**
      * Evicts clients stalled for over {@code stalledLongerNs}, the longest first, until at most {@code bytes} are used.
-     * It stops short of that if no such client is left.
+     * Only clients that hold memory are evicted. It stops early if no such client is left.
      */
     private void evictDownTo(long bytes, long stalledLongerNs, long nowNs) {
         while (used() > bytes) {
@@ -257,7 +260,9 @@ public final class ClientBudget {
 
         /**
          * Blocks until {@code bytes} are reserved for a reply. The caller has the turn, and began to wait at
-         * {@code sinceNs}. Returns false after the timeout, an interrupt or the account's closing.
+         * {@code sinceNs}. Returns false after the timeout, an interrupt or the account's closing. The timeout counts
+         * from the later of {@code sinceNs} and {@code turnEndedNs}. Each try may evict stalled clients, and the caller
+         * keeps the turn in any case.
          */
         public boolean await(long bytes, long sinceNs) {
             final long untilNs = (turnEndedNs - sinceNs > 0 ? turnEndedNs : sinceNs) + timeoutNs;

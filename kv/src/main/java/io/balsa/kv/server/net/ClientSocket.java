@@ -18,9 +18,9 @@ import io.balsa.kv.resp.HostPort;
 import jdk.net.ExtendedSocketOptions;
 
 /**
- * Reads and writes a client's socket, which a {@link SocketLoop} watches. On the loop's thread no call blocks: bytes
- * that the kernel does not take are buffered, see {@link #isCongested}. On any other thread a write blocks until all
- * bytes are sent. Meanwhile it reads ahead, since many clients send a whole pipeline before they read a reply.
+ * Reads and writes a client's socket, which a {@link SocketLoop} watches. On the loop's thread no read or write blocks:
+ * bytes that the kernel does not take are buffered, see {@link #isCongested}. On any other thread a write blocks until
+ * all bytes are sent. Meanwhile it reads ahead, since many clients send a whole pipeline before they read a reply.
  */
 public final class ClientSocket extends OutputStream implements TlsLayer.Wire, ClientBudget.Holder {
     /** After this silence the kernel probes the client, and closes the socket when the probes go unanswered. */
@@ -61,7 +61,8 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
 
     /**
      * Wraps {@code channel}, and charges input that is read ahead to {@code pipelines}. If that budget is used up and
-     * the client has read no reply for {@code timeoutNs}, all such input is discarded.
+     * the client has read no reply for {@code timeoutNs}, the input <i>overflows</i>: what was read ahead and all later
+     * input are discarded.
      */
     public ClientSocket(SocketChannel channel, SocketLoop loop, ClientBudget pipelines, long timeoutNs) {
         this.ahead = new ReadAhead(pipelines.open(this));
@@ -196,7 +197,7 @@ public final class ClientSocket extends OutputStream implements TlsLayer.Wire, C
         return ahead.hasInput();
     }
 
-    /** Sets whether a blocked write may read the client's next requests into memory. */
+    /** Sets whether a blocked write may read the client's next requests into memory. At first it may not. */
     public void allowReadAhead(boolean allowed) {
         mayReadAhead = allowed;
     }

@@ -55,7 +55,8 @@ final class TlsLayer {
 
     /**
      * Performs the handshake, whose costly steps {@code computing} runs. It blocks, so the loop's thread must not call
-     * it. A client that does not speak TLS gets a plain RESP error before this method throws.
+     * it. A client that does not speak TLS gets a plain RESP error before this method throws. If TLS itself fails, the
+     * method tries to send the alert, and then throws.
      */
     void handshake(SlowWork computing, long deadlineNs) throws IOException, TimeoutException {
         awaitBytes(deadlineNs);

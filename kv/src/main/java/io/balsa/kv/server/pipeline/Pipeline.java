@@ -24,7 +24,9 @@ import io.balsa.kv.store.Effects;
 /**
  * Brings one connection's requests to the leader and its answers back, in order, whoever leads meanwhile. A slot holds
  * one request, a batch is the list of slots that are served together, and a round is one try at its unanswered slots. A
- * follower serves a batch of reads itself if their consistency allows that.
+ * follower serves a batch of reads itself if their consistency allows that. This member <i>numbers</i> a slot, by
+ * giving it a session and a sequence number, if its command goes through the log and the client has no session of its
+ * own. A read that goes through the log counts as a write here.
  *
  * <p>All requests of a batch are submitted before the first answer is awaited, as far as their order allows. When one
  * must be retried, it and all later ones are submitted again, under the same session and sequence numbers. A command
@@ -95,10 +97,12 @@ public final class Pipeline {
     private final long requestDeadlineNs;
     private final CallClock clock;
     private Caller caller = Caller.ANONYMOUS;
+    /** The session under which this member numbers slots; null until one is needed, and after it is given up. */
     private NodeSession session;
     /** Whether a batch has started and has not ended. */
     private boolean running;
     private boolean direct;
+    /** How the last round ended, which the router is told when it picks the next route. */
     private LastRound lastRound = LastRound.FINE;
     private long pauseNs;
     private long deadlineNs;
@@ -149,7 +153,8 @@ public final class Pipeline {
 
     /**
      * Starts a batch, and submits its slots if that is possible without blocking. It submits nothing if the batch has
-     * to wait for a feature level, a new session or reply memory, or has to be forwarded and gets no shared route.
+     * to wait for a feature level, a new session or reply memory, or has to be forwarded and gets no shared route. Such
+     * a route forwards the batch together with other clients' calls.
      */
     public void begin(List<Slot> slots) {
         start();
@@ -331,8 +336,8 @@ public final class Pipeline {
     }
 
     /**
-     * Sleeps before a retry, with a growing backoff that ends at the deadline. A {@code lastRound} of {@code FINE}
-     * becomes {@code REFUSED}.
+     * Sleeps before a retry, for a time that grows with each call, but not beyond the deadline. A {@code lastRound} of
+     * {@code FINE} becomes {@code REFUSED}.
      */
     private void pause() {
         clock.pause(Math.min(pauseNs, deadlineNs - clock.nowNs()));
@@ -356,9 +361,10 @@ public final class Pipeline {
 
     /**
      * Submits the unanswered slots, unless {@link #begin} has done so, and awaits their results in order. The round
-     * ends at the first slot that has to be retried. It hands out the replies and updates the session. Without a route,
-     * or without memory for local replies, it submits nothing and judges the first unanswered slot as refused. Of these
-     * two refusals, only the missing route allows a retry.
+     * ends at the first slot that was not submitted or has to be retried. In the second case it briefly awaits the
+     * later attempts, to mark the writes that may have been executed. It hands out the replies and updates the session.
+     * Without a route, or without memory for local replies, it submits nothing and judges the first unanswered slot as
+     * refused. Of these two refusals, only the missing route allows a retry.
      */
     private void runRound(List<Slot> slots, Answers answers) throws IOException {
         answerKnown(slots, answers);
@@ -535,8 +541,8 @@ public final class Pipeline {
 
     /**
      * Ends a slot that has no answer: as refused, or as unknown if any attempt may have been executed. It sets the
-     * slot's reply. In a refusal, {@code notLeader} replaces NOTLEADER, and another failure goes through
-     * {@code forSessions} unless this member numbers the slot.
+     * slot's reply. In a refusal, {@code notLeader} replaces NOTLEADER, and {@code forSessions} disguises OOM as
+     * DISKFULL for old clients and nodes, unless this member numbers the slot.
      */
     private Verdict refuse(Slot slot, KvReply.Failure failure) {
         if (slot.unknown) {
@@ -625,8 +631,8 @@ public final class Pipeline {
     }
 
     /**
-     * Settles each write behind one whose outcome is unknown, by the result of its own attempt. A write gets its reply
-     * or UNKNOWN; if it certainly was not executed, it is left to be numbered anew.
+     * Settles each write behind one whose outcome is unknown, by the result of its own attempt, which it briefly
+     * awaits. A write gets its reply or UNKNOWN; if it certainly was not executed, it is left to be numbered anew.
      */
     private void settleAfter(List<Slot> slots, int position) {
         final long untilNs = Settlement.deadlineNs(clock);

@@ -118,7 +118,8 @@ public final class Router {
      * Reserves memory in {@code room} for the replies to the logged commands from slot {@code first} on, and tells
      * whether it succeeded. It skips answered slots, and waits for memory if {@code room} lets this thread block. The
      * amount is the sum of their {@code expectedBytes}, plus the reply of a dry run if {@code Footprint.mayAnswerMuch}
-     * holds for a command, which is then the last of its batch.
+     * holds for a command, which is then the last of its batch. The caller must have ended the batch there, since only
+     * one command gets a dry run.
      *
      * @param mayTakeTime whether this thread may do a dry run; if not, a command that needs one yields false.
      *     That includes the dry run before a proposal; see {@code countsWork}

@@ -9,7 +9,10 @@ import io.balsa.kv.server.route.Route.Attempt;
 import io.balsa.kv.server.route.Route.Result;
 import io.balsa.kv.server.route.Slot;
 
-/** Determines the outcome of the writes that were in flight behind a write without an answer. */
+/**
+ * Determines the outcome of the writes that were in flight behind a write without an answer. A slot tracks one request
+ * of a pipeline, and an attempt is one try to execute it.
+ */
 final class Settlement {
     /** How long to wait for the results of all abandoned attempts of a round together. */
     private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -51,8 +54,8 @@ final class Settlement {
     /**
      * Awaits and clears the attempt of a write, and returns its reply without storing it in the slot. Returns null if
      * there is no attempt, or it is refused, lost or answered with a session error. A lost attempt sets
-     * {@code slot.unknown}. If {@code slot.isHarmless()}, the attempt is cleared without a wait, and the result is
-     * null.
+     * {@code slot.unknown}. If a repeat of the request does no harm ({@code slot.isHarmless()}), the attempt is cleared
+     * without a wait, and the result is null.
      */
     static KvReply settle(Slot slot, long untilNs) {
         final Attempt attempt = slot.attempt;

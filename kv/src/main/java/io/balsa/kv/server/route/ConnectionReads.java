@@ -100,8 +100,9 @@ public final class ConnectionReads {
 
     /**
      * Records that this member serves the next read, and the age of its state, for {@code answered}. Call it before the
-     * state is read, since the state can only become newer. A linearizable read has age 0. Any other has the replica's
-     * age plus 1 ms, capped at the read's staleness bound, or {@code UNKNOWN_AGE} if neither is known.
+     * state is read, since the state can only become newer. A {@code LEADER} or {@code ANYWHERE} read has age 0. Any
+     * other, even a {@code LEASE} read, has the replica's age plus 1 ms, capped at the read's staleness bound, or
+     * {@code UNKNOWN_AGE} if neither is known.
      */
     void serving(Reading reading, Replica replica) {
         servedHere = true;

@@ -18,8 +18,8 @@ import io.balsa.kv.store.Transaction;
 import io.balsa.kv.wire.OpCode;
 
 /**
- * Estimates the replies that the log will give to one batch. All of them may come before the client reads any, and each
- * may hold another version of a value. Not for several threads.
+ * Estimates the bytes of the replies to one batch of a client's pipelined requests that go through the log. All of them
+ * may come before the client reads any, and each may hold another version of a value. Not for several threads.
  */
 public final class ExpectedReplies {
     /** The first slot that is not counted. */
@@ -34,8 +34,9 @@ public final class ExpectedReplies {
     }
 
     /**
-     * Sets {@code expectedBytes} in each slot that was added since the last call, and returns their sum. Only a
-     * {@code Call.Update} or a {@code Call.Point} is estimated; any other slot gets 0.
+     * Sets {@code expectedBytes} in each slot that was added since the last call, and returns their sum. A slot holds
+     * one request. Only a command for the log ({@code Call.Update}) or a read-only command ({@code Call.Point}) is
+     * estimated; any other slot gets 0.
      */
     public long count(List<Slot> slots, KvView view) {
         long bytes = 0;
@@ -52,8 +53,9 @@ public final class ExpectedReplies {
      * Estimates the bytes of the values in the reply to {@code command}, and updates {@code longestWritten} for a
      * write. A cheap read is executed on {@code view} to measure its reply. A read of an integer, or a write that
      * returns no values, counts as 0; other reads and writes count as at least {@code longestWritten}. A script counts
-     * as 1, and a command with {@code Needs.EFFORT} counts only as {@code longestWritten}; neither updates that field.
-     * A transaction counts as the sum of its commands, up to {@code Limits.REPLY_BYTES}.
+     * as 1, and a command whose work may grow with the state ({@code Needs.EFFORT}) counts only as
+     * {@code longestWritten}; neither updates that field. A transaction counts as the sum of its commands, up to
+     * {@code Limits.REPLY_BYTES}.
      */
     private long estimate(Command command, KvView view) {
         if (command.op() == OpCode.TRANSACTION) {

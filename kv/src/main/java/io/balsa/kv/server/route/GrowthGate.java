@@ -28,7 +28,7 @@ public final class GrowthGate {
         this.machine = machine;
     }
 
-    /** Sets the smallest limit on the state's size that any follower has reported. */
+    /** Replaces the followers' limit on the state's size. The caller passes the smallest of their limits. */
     public void followersLimit(long bytes) {
         followersLimit = bytes;
     }

@@ -20,8 +20,8 @@ import io.balsa.raft.spi.Levels;
 
 /**
  * Holds back a command until the group has committed the command's feature level, since older members would stop at it.
- * A command with {@link io.balsa.kv.store.Needs} also waits until the state has a cluster time. The class is
- * thread-safe.
+ * A command with {@link io.balsa.kv.store.Needs} also waits until the state has a cluster time. A {@code Slot} holds
+ * one request and, once that is answered, its reply. The class is thread-safe.
  */
 public final class LevelGate {
     private static final KvReply.Failure NOT_YET = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
@@ -72,8 +72,8 @@ public final class LevelGate {
 
     /**
      * Waits until all slots may be submitted, and sets an error as the reply of those that may not. A follower that
-     * will forward the batch leaves the wait for the cluster time to the leader. It also skips the wait for
-     * {@code STORE_TYPES} if its membership has that level.
+     * will forward the batch leaves the wait for the cluster time to the leader. Such a follower does not wait at all
+     * if the highest level needed is {@code STORE_TYPES} and its membership has that level.
      *
      * @param reading the batch's consistency; {@code LEADER} means that a follower forwards it
      */
@@ -107,7 +107,10 @@ public final class LevelGate {
         return refusal(what, needed, awaitLevel(needed, deadlineNs));
     }
 
-    /** Passes to {@code then} what {@link #await(String, int, long)} would return. Does not block. */
+    /**
+     * Passes to {@code then} what {@link #await(String, int, long)} would return. It does not block, and {@code then}
+     * runs on this thread or on the one that ends the wait.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the wait never fails
     public void ask(String what, int needed, Duration timeout, Consumer<KvReply.Failure> then) {
         replica.awaitLevel(needed, timeout)

@@ -25,7 +25,8 @@ import io.balsa.raft.spi.Levels;
 
 /**
  * Hands calls to the replica in this process. A look is a read that bypasses the log, and a level is the version of the
- * features that the group has committed to use.
+ * features that the group has committed to use. A round consists of the calls up to the next {@code close}. A command's
+ * growth is the bytes that it may add to the state, and its allowance is the memory that it may take beside the state.
  */
 public final class LocalRoute implements Route {
     public static final KvReply.Failure UNCONFIRMED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
@@ -43,6 +44,7 @@ public final class LocalRoute implements Route {
     /** Batches the read index requests of a socket loop, or is null if this route makes its own. */
     private final SharedReads shared;
     private final ConnectionReads reads;
+    /** Returns false while this node has yet to learn the users, from its directory or from a leader. */
     private final BooleanSupplier usersAreConfirmed;
     private Caller caller = Caller.ANONYMOUS;
     /** One read index serves all reads of a round: it is requested after all of them arrived. */
@@ -105,7 +107,7 @@ public final class LocalRoute implements Route {
 
     /**
      * Proposes the {@code effects} of a script run, which has measured that they add {@code growth} bytes to the state.
-     * It refuses them if the store lacks that room, or if they start a TTL while the cluster time lags.
+     * It refuses them if the store lacks that room, or if {@code ttlCouldEndEarly} holds for them.
      */
     public Attempt submit(long client, long sequence, long acknowledged, Command effects, long growth) {
         if (ttlCouldEndEarly(effects)) {

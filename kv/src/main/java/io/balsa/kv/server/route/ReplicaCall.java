@@ -65,7 +65,7 @@ public abstract class ReplicaCall implements Attempt {
         return new Result.Lost("no majority answered in time");
     }
 
-    /** Returns the size of the reply; 0 while there is none. */
+    /** Estimates the heap bytes that keeping the reply costs. It returns 0 unless the result is {@code Answered}. */
     final long replyBytes() {
         return result instanceof Result.Answered answered ? answered.reply().keptBytes() : 0;
     }

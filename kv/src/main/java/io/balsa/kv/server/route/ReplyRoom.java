@@ -12,10 +12,11 @@ import io.balsa.kv.server.route.Route.Result;
 /**
  * Reserves memory for the replies of one connection in the member's budget. A reply counts with all its bytes, even
  * those that it shares with the state, since it keeps them alive when the state changes. Only the thread that has the
- * connection calls this class.
+ * connection calls this class, but the callback of {@code watch} may run on any thread.
  *
  * <p>A read reserves while it builds its reply, a logged command before it is proposed, and a forwarded call before its
- * reply is received. Each waits if the budget is used up. A reply that exceeds its reservation overdraws the budget.
+ * reply is received. If the budget is used up, each waits, or fails if its thread must not block. A reply that exceeds
+ * its reservation overdraws the budget.
  */
 public final class ReplyRoom {
     /** A read that has to wait for memory reserves for a reply of at least this size before it runs again. */
@@ -147,8 +148,9 @@ public final class ReplyRoom {
     }
 
     /**
-     * Returns the charge for a reply of {@code bytes}: 0 if it is small, or else half as much again, up to
-     * {@code maxBytes}. Short values in nested arrays take that much more than {@link KvReply#keptBytes} says.
+     * Returns the charge for a reply of {@code bytes}: 0 up to {@code ReadBudget.SMALL_BYTES}, or else 1.5 times
+     * {@code bytes}, up to {@code maxBytes}. Short values in nested arrays take that much more than
+     * {@link KvReply#keptBytes} says.
      */
     private long chargeFor(long bytes) {
         return bytes <= ReadBudget.SMALL_BYTES ? 0 : Math.min(bytes + bytes / 2, maxBytes);
@@ -177,6 +179,7 @@ public final class ReplyRoom {
     /**
      * Reserves memory for a reply that the leader has begun to send, and tells whether it succeeded. It may block or
      * fail only while nothing is held for that reply. After that it overdraws the budget, as {@link #cover} does.
+     * {@code bytes} is the size of the whole reply, rather than an increment.
      */
     public boolean receive(long bytes) {
         if (held == 0) {

@@ -113,8 +113,8 @@ public final class Slot {
 
     /**
      * Tells whether this must be the last request of its batch. That holds for a read of the whole store (a range, the
-     * size or the revision), which must not show later writes. It also holds for a logged command with
-     * {@code Needs.EFFORT}, whatever its {@code expectedBytes}: long replies must not pile up before the client has
+     * size or the revision), which must not show later writes. It also holds for a logged command whose work or reply
+     * may grow with the state, whatever its {@code expectedBytes}: long replies must not pile up before the client has
      * read any.
      */
     public boolean endsBatch() {

@@ -14,7 +14,7 @@ import io.balsa.kv.wire.OpCode;
 
 /**
  * Lists the entries that this member has proposed and not applied yet, and keeps the {@link SpeculativeState} of them.
- * One thread at a time calls {@link #speculate}; the rest is for any thread.
+ * One thread at a time calls {@code speculate} or {@code extend}; the rest is for any thread.
  */
 final class InFlight {
     /** The cluster time advances only by entries, so it counts as stale once the log has been idle for this long. */
@@ -81,9 +81,10 @@ final class InFlight {
     /**
      * Records the outcome of {@code entry}. Takes no lock, since the node's loop calls it right after applying. A
      * refused, lost or outdated entry, or one with a session error, is marked as failed and sets {@code isUnreliable}.
-     * Any other advances {@code applied} to the current view, unless that is null or includes the entry already. Every
-     * {@code Answered} result updates {@code appliedNs} and {@code commitNs}. The speculative state is dropped if it
-     * lacks the entry.
+     * Any other advances {@code applied} to the current view, unless {@code applied} is null or includes the entry
+     * already. Every {@code Answered} result updates {@code appliedNs} and {@code commitNs}. The speculative state is
+     * dropped if it lacks the entry. An entry is outdated if it holds precomputed effects that were no longer valid
+     * when it was applied.
      */
     void settled(Entry entry, Result result, long nowNs) {
         if (result instanceof Result.Answered answered && !answered.reply().equals(Effects.OUTDATED)

@@ -26,7 +26,7 @@ final class QueuedWrite extends ReplicaCall {
     final Command command;
     /** How many runs of this script were outdated at their entries. */
     int outdated;
-    /** The key whose commit the script waits for; null where it waits for all. */
+    /** The key whose pending changes the script waits for, or null if it waits for all pending changes. */
     byte[] awaitedKey;
     /** Whether the script has ever had to wait for a commit. Only then does {@code awaitedKey} have a meaning. */
     boolean hasWaited;
@@ -34,7 +34,10 @@ final class QueuedWrite extends ReplicaCall {
     QueuedWrite next;
     /** Whether the {@link WriteOrder} has dealt with this write, so that its successor may proceed. */
     boolean hasPassed;
-    /** The round's remaining byte budget. A refusal sets it to 0, so that no later write overtakes the refused one. */
+    /**
+     * The round's remaining byte budget. An immediate refusal sets it to 0, so that no later write overtakes the
+     * refused one.
+     */
     long roundBytes = ROUND_BYTES;
     private final AtomicBoolean isClaimed = new AtomicBoolean();
 

@@ -6,12 +6,15 @@ import io.balsa.kv.server.route.Route;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
 
-/** Hands calls to the replica in this process. While scripts run, all writes go through its {@link ScriptRunner}. */
+/**
+ * Hands calls to the replica in this process. While scripts run, all commands in sessions go through its
+ * {@link ScriptRunner}.
+ */
 public final class ScriptRoute implements Route {
     private final LocalRoute local;
     private final ScriptRunner runner;
     private Caller caller = Caller.ANONYMOUS;
-    /** The latest write of this round that went to {@code runner}, or null. */
+    /** The latest write that went to {@code runner} since the last {@code flush}, or null. */
     private QueuedWrite last;
 
     public ScriptRoute(LocalRoute local, ScriptRunner runner) {
@@ -25,8 +28,8 @@ public final class ScriptRoute implements Route {
     }
 
     /**
-     * Gives a command to {@code runner}, behind {@code last}, if it runs at the leader or the runner is active. Any
-     * other goes straight to {@code local}.
+     * Gives a command to {@code runner}, behind {@code last}, if the runner is active or the leader must execute the
+     * command before logging its effects, as with a script. Any other command goes straight to {@code local}.
      */
     @Override
     public Attempt resubmit(long client, long sequence, long acknowledged, Command command, int outdated) {

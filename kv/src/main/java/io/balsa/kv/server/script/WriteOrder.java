@@ -13,7 +13,8 @@ import io.balsa.kv.store.Command;
 /**
  * Proposes all writes of a member in one order while it runs scripts, and lists them in {@link InFlight}. A plain write
  * is proposed at once, unless it follows a script of its connection or a script holds writes back. The class is
- * thread-safe. A round is the writes that one connection submits together.
+ * thread-safe. A round is the writes that one connection submits together. The speculative state is the state with the
+ * changes of the listed entries, which are proposed and not yet applied.
  */
 final class WriteOrder {
     private final LocalRoute local;
