@@ -20,9 +20,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the number of durable records outside the log, so that recovery notices a log that has lost its end. Each
- * stored count is called a note, and a run lasts from opening the log to closing it. The preparer is the background
- * worker that allocates segments.
+ * Stores in the vote file how many records of the log are durable, so that recovery notices a log that has lost its
+ * end. Each stored count is called a note, and a run lasts from opening the log to closing it. The preparer is the
+ * background worker that allocates segments.
  *
  * <p>The notes lie behind the two slots of the {@link VoteFile}. A program that does not know them passes over them,
  * and a rebuild, which empties the log, makes the file anew. They speak of one run: once a later one has been counted,
@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  *   0  crc32c of 4..31     4  version     8  magic     16  run     24  records     little endian
  * </pre>
  *
- * <p>The log thread writes through a mapping, which costs a fault once a second: a call would change the file's time
- * with every commit, and wait for the file system's journal now and then. Where a file system copies on write, a page
- * of a mapping may find no space, which would end the log; there it is a call.
+ * <p>The log thread writes through a mapping, which costs a page fault once a second: a system call would change the
+ * file's time with every commit, and wait for the file system's journal now and then. Where a file system copies on
+ * write, a page of a mapping may find no space, which would end the log; there the thread uses a system call.
  *
  * <p>The disk surely has the noted number of records, unless a force has failed. It may then have lost writes that it
  * had reported as durable, and the page cache can hide that loss.
@@ -101,6 +101,7 @@ public final class LogLength implements AutoCloseable {
     /** Whether the delay before the next forced note is running, counted from {@code grownSinceNanos}. */
     private boolean waiting;
     private long grownSinceNanos;
+    /** Counts the attempts at a forced note; its lowest bit selects the page to overwrite. */
     private int forces;
 
     private LogLength(VoteFile votes, Path file, FileChannel channel, Disk disk, Progress progress,
@@ -203,7 +204,7 @@ public final class LogLength implements AutoCloseable {
     }
 
     /**
-     * Notes {@code durableRecords} without a force. The writer calls it before it reports those records to the loop
+     * Notes {@code durableRecords} without a force. The log thread calls it before it reports those records to the loop
      * thread. It wakes the preparer at the first growth since the last forced note. A failed write is logged the first
      * time, and otherwise ignored.
      */

@@ -65,7 +65,7 @@ public final class WatchedDisk extends ForwardingDisk {
         }
     }
 
-    /** Sets the flag of a failed force; see {@link LogLength#distrust}. */
+    /** Sets the flag of a failed force; see {@code LogLength.distrust}. An I/O error in doing so is only logged. */
     private void flagFailedForce() {
         Threads.uninterrupted(() -> LogLength.distrust(dir, disk));
     }

@@ -9,7 +9,10 @@ import java.nio.file.Path;
 
 import io.balsa.mmap.shared.OwnerOnly;
 
-/** Uses the disk of this host, with the calls that its {@link Platform} needs. */
+/**
+ * Uses the disk of this host, with the calls that its {@link Platform} needs. Native allocation is Linux's
+ * {@code fallocate}. A {@code mapping} parameter is the memory address of the file's first byte.
+ */
 public class RealDisk implements Disk {
     public static final Disk REAL = new RealDisk(Platform.CURRENT);
 

@@ -21,7 +21,7 @@ import io.balsa.raft.spi.GuardedLogger;
  */
 public final class SpareSpace extends ForwardingDisk {
     private static final System.Logger LOGGER = GuardedLogger.of(SpareSpace.class);
-    /** The name of the spare file, in the directory of a run. */
+    /** The name of the spare file, in the directory of a run. A run lasts from opening the log to closing it. */
     public static final String NAME = "spare";
     private static final int MAX_FILE_BYTES = 8 << 20;
     private static final int WRITE_BYTES = 256 << 10;

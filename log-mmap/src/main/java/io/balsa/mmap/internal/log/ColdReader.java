@@ -23,7 +23,8 @@ import io.balsa.raft.spi.StorageException;
 /**
  * Reads entries that are no longer in memory from the segments, and verifies each record. Keeps a few windows into the
  * files open and remembers where the last few reads ended, so that followers which catch up side by side read on in
- * sequence. Such an end is called a cursor. An anchor is an entry whose location the index map holds.
+ * sequence. Such an end is called a cursor. An anchor is an entry whose location the index map holds. A location packs
+ * a segment's number and the file offset of a record, which holds one or more entries.
  *
  * <p>Belongs to the loop thread.
  */

@@ -70,8 +70,9 @@ final class LogFront {
     }
 
     /**
-     * Notes that the tail is durable up to the position {@code durable}. It must be called before those items are
-     * evicted. Once that covers the announcing record, {@code isDue} becomes true and {@code OWN_PLACE} is resolved.
+     * Notes that the tail is durable up to the position {@code durable}. It must be called before the tail evicts the
+     * records up to there. Once {@code durable} covers the announcing record, {@code isDue} becomes true and
+     * {@code OWN_PLACE} is resolved.
      */
     void durable(long durable, Tail tail) {
         if (durable >= recordEnd) {

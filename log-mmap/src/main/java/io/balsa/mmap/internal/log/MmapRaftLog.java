@@ -41,6 +41,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * reads entries from there or, once they are evicted, from the segment files. {@link Progress} tells it what the
  * {@link LogWriter} has forced to disk. The positions keep {@code head <= durable <= published <= appended}.
  *
+ * <p>The <i>preparer</i> allocates the next segment file, and frees old ones. In a <i>pooled</i> log, the writer runs
+ * as a task on an executor, in place of a log thread.
+ *
  * <pre>
  *            head          durable            written           appended      positions in the tail
  *   on disk  | durable, kept | written, not yet | not yet written | free
@@ -71,6 +74,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private final TermRuns recoveredTerms;
     private final RecoveredConfigurations recoveredConfigurations;
     private final TermRuns terms;
+    /** Tracks the log's first index, and the one that a pending compaction or reset announces. */
     private final LogFront front;
     private final int maxCommandLength;
     private final TailGrowth growth;
@@ -100,10 +104,12 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private long resetEnd;
     /** Whether {@link #pollPersisted} has yet to report {@code persistedIndex}. */
     private boolean unreported;
+    /** The last index in the item at {@code durableEntry}. A truncation or reset may have dropped that entry. */
     private long persistedIndex;
     private long persistedTerm;
     /** The last index that was reported as persisted, if {@code countsInMemory}. */
     private long countedIndex;
+    /** The last index known to be on disk. Unlike {@code persistedIndex}, it follows truncations and resets at once. */
     private long forcedIndex;
     /**
      * Whether {@code room} has answered {@code DISK_FULL}, and allocating the next segment still fails.
@@ -340,9 +346,9 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Announces that the entries up to {@code index} may go, but for about {@code keepBytes} of them. The first index
-     * moves only in a later {@code pollPersisted}. Returns false if the tail has no room for the record, and true even
-     * if nothing can go. Throws if the entry is not durable.
+     * Announces that the entries up to {@code index} may be deleted, except for about the last {@code keepBytes} bytes
+     * of them. The first index moves only in a later {@code pollPersisted}. Returns false if the tail has no room for
+     * the record, and true even if nothing can go. Throws if the entry is not durable.
      */
     @Override
     public boolean compact(long index, long keepBytes) {
@@ -469,7 +475,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
 
     /**
      * Tells whether the loop may force the batch itself: it is not empty and has at most {@code QUICK_BYTES},
-     * {@code isLendable} is set, and the writer is parked and quick.
+     * {@code isLendable} is set, the writer is parked, and its recent forces were quick.
      */
     @Override
     public boolean isBatchQuick() {
@@ -478,8 +484,9 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     }
 
     /**
-     * Ends the batch, and writes and forces it on the calling thread, after running {@code beforeWait}. If the log
-     * thread's work cannot be borrowed, it only calls {@link #endBatch}. The same holds for an empty batch.
+     * Ends the batch, and writes and forces it on the calling thread, after running {@code beforeWait}. If
+     * {@code isLendable} is false or the log thread is not parked, it only calls {@link #endBatch}. The same holds for
+     * an empty batch.
      */
     @Override
     public void forceBatch(Runnable beforeWait) {

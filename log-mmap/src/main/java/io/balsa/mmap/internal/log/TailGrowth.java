@@ -34,7 +34,10 @@ final class TailGrowth {
     private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
     /** The initial buffer, to which the tail shrinks back. It is null unless the log borrows from a host. */
     private ByteBuffer first;
-    /** Whether entries that are too long for {@link #first} have asked for room since the last {@link #isAwaited}. */
+    /**
+     * Whether entries that need more than about a third of {@code first} have asked for room since the last
+     * {@link #isAwaited}.
+     */
     private boolean isAsked;
     /**
      * The tail position from which the entries that memory was borrowed for count as appended. It is
@@ -74,7 +77,7 @@ final class TailGrowth {
      * Returns whether {@code needed} bytes fit after {@code appended}, and grows the tail for them if possible. It
      * never waits. A margin must stay free, so the tail grows, or the answer is false, well before it is full.
      *
-     * @throws OutOfMemoryError when the bytes are too long for the empty tail, and a larger one was refused
+     * @throws OutOfMemoryError when the bytes need more than about a third of the tail, and a larger one was refused
      */
     boolean makeFit(long needed, long appended, long durable) {
         if (first != null && !borrowFor(needed, appended)) {

@@ -12,7 +12,7 @@ import java.util.Arrays;
  */
 public final class IndexMap {
     static final int SPACING = 64;
-    /** How far apart two anchors are at most, but for a long entry. */
+    /** An entry becomes an anchor if it begins at least this many bytes after the last anchor. */
     static final int SPACING_BYTES = 64 << 10;
     private static final int CHUNK_BITS = 14;
     /** The number of anchors in a full chunk. Each takes two longs: its index, then its location. */
@@ -138,7 +138,10 @@ public final class IndexMap {
         return first;
     }
 
-    /** Returns the number of the last anchor at or before the entry {@code index}, which must be in the map. */
+    /**
+     * Returns the number of the last anchor at or before the entry {@code index}. Such an anchor must exist and must
+     * not have been dropped.
+     */
     public int anchorBefore(long index) {
         int low = first;
         int high = size - 1;

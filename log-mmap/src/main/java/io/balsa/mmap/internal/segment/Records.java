@@ -17,7 +17,8 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Reads single fields of a log record, and computes its checksum. The generated codecs handle whole records; these
  * methods serve code that needs one field of many records. The parameter {@code record} is the record's offset in
- * {@code buffer}.
+ * {@code buffer}. A packed run is one record of several entries. A method that reads a field does not check the
+ * record's type.
  */
 public final class Records {
     public static final int HEADER = RecordHeaderEncoder.ENCODED_LENGTH;
@@ -64,7 +65,10 @@ public final class Records {
         return (int) (mixed >>> 32) | 1;
     }
 
-    /** Computes the checksum that the record should carry. It changes the position and limit of {@code view}. */
+    /**
+     * Computes the checksum that the record should carry, over all its bytes after the checksum field. It changes the
+     * position and limit of {@code view}.
+     */
     public static int crc(CRC32C crc, ByteBuffer view, int record, int recordLength) {
         view.limit(record + recordLength).position(record + SUMMED_FROM);
         crc.reset();

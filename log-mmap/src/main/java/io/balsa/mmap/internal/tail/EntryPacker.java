@@ -33,7 +33,8 @@ public final class EntryPacker {
     /**
      * Copies consecutive entries, from the item at {@code from} on, into one record, while they share a term and fit.
      * It skips padding, never splits an item, and stops at an item without entries. Even a lone entry is packed. The
-     * caller completes the record's header and checksum.
+     * caller completes the record's header and checksum. A call that packs nothing may still overwrite the previous
+     * record.
      *
      * @param from  the position of an item that is no padding
      * @param until the position before which items may be read

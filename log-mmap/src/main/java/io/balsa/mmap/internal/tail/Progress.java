@@ -8,6 +8,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Holds the state that the loop thread and the log thread share: positions in the {@link Tail}, which thread may write
  * to disk, and the first failure. Each position has one writer, and a pair of cache lines of its own.
+ *
+ * <p>The tail is the ring buffer of the newest records. An <i>item</i> in it holds one or more entries, or another
+ * record. A <i>position</i> counts its bytes since the log was opened. Below, <i>the writer</i> is the log thread, or a
+ * thread that has borrowed its work.
  */
 public final class Progress {
     /** Stands for the position of an entry when there is none. Real positions begin at 0. */

@@ -12,7 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Passes the direct buffers that hosted logs give back on to those that grow. Only a garbage collection frees a direct
  * buffer, so without reuse the logs would reach the JVM's limit again and again, and force a full collection each time.
- * The references are weak, so a buffer that nobody takes is freed. Any thread.
+ * The references are weak, so a buffer that nobody takes is freed. Any thread may call this class.
  */
 public final class SpareBuffers {
     private static final int MAX_SPARES = 256;

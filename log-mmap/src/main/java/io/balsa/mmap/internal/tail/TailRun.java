@@ -22,6 +22,7 @@ public final class TailRun {
     private UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private long start;
     private long term;
+    /** The offset of the run's record in {@code buffer}. */
     private int record;
     private int recordLength;
     /** The number of entries in the open run, or 0 if no run is open. */
@@ -47,8 +48,9 @@ public final class TailRun {
     }
 
     /**
-     * Begins a run at {@code at}, which {@link Tail#start} gave for {@code position} and its first command. The former
-     * run must be closed. The new one counts as open only after its first {@code add}.
+     * Begins a run at the tail position {@code at}, and pads any gap from {@code position} to there. The caller gets
+     * {@code at} from {@code Tail.start}, for a record with the run's first command. The former run must be closed. The
+     * new one counts as open only after its first {@code add}.
      */
     public void begin(long position, long at, long firstIndex, long ofTerm) {
         tail.putRun(position, at, firstIndex, ofTerm);

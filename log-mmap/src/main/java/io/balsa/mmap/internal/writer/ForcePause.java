@@ -8,7 +8,8 @@ import io.balsa.mmap.internal.tail.Progress;
 /**
  * Keeps a minimum time between the starts of two forces under {@code MEMORY_QUORUM}. Commits do not normally wait for
  * those forces, which would take processor time from the commands if they ran back to back. The loop thread ends the
- * pause when a force is needed soon.
+ * pause when a force is needed soon. The tail is the log's ring of recent records in memory, and a position in it
+ * counts bytes since the log was opened.
  */
 public final class ForcePause {
     private final Progress progress;

@@ -88,7 +88,9 @@ public final class LogWriter implements Runnable {
 
     /** The offset in the current segment past which a record goes to the next segment, if that is ready. */
     private int softEnd;
+    /** The tag in each record of the current segment, by which recovery tells records from copies inside a command. */
     private int storeTag;
+    /** The index of the log's next entry, as of the records that were added to {@code batch}. */
     private long nextIndex;
     private long nextRecordSeq;
     private long durableRecordSeq;
@@ -441,8 +443,8 @@ public final class LogWriter implements Runnable {
 
     /**
      * Forces the current segment and begins the next, if a record of {@code length} would pass {@code softEnd}. While
-     * the next segment is not ready, it uses this one's reserve, and blocks once that is used up. The wait throws if
-     * the log fails, or closes while the next segment cannot be allocated.
+     * the next segment is not ready, it uses this one's reserve, the space after {@code softEnd}, and blocks once that
+     * is used up. The wait throws if the log fails, or closes while the next segment cannot be allocated.
      */
     private void rollIfFull(int length) throws IOException {
         final int end = batch.position() + SegmentSpace.footprint(length);
@@ -520,7 +522,10 @@ public final class LogWriter implements Runnable {
         return length;
     }
 
-    /** Tells the loop thread up to which tail positions records surely fit on disk. */
+    /**
+     * Tells the loop thread up to which tail positions records surely fit on disk. One limit counts the current segment
+     * alone, and the other the next segment too.
+     */
     private void publishLimits() {
         // A staggered end holds only when the next segment is ready: without one, this segment is used in full.
         final int left = Math.max(0, SegmentSpace.softEnd(segmentBytes) - batch.position());

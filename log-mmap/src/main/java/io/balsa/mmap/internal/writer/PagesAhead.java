@@ -11,7 +11,7 @@ import org.agrona.BitUtil;
 /**
  * Drops the pages that a reader, such as a backup tool, has cached ahead of the mapped writer. Read-ahead brings them
  * in as large folios, and a force writes a dirty folio as a whole. A folio is a group of pages that the kernel caches
- * as one.
+ * as one. The log's own zeros are those that it writes ahead of its records to prepare the file.
  *
  * <p>A check asks whether one page beyond the log's own is cached, so a log that nobody reads keeps its cache. All of
  * this is advice: it changes no byte, and a page that it drops is as one that the kernel has evicted. Belongs to the
@@ -55,9 +55,9 @@ final class PagesAhead {
 
     /**
      * Drops the cached pages from the last record's folio on, if another reader has cached pages ahead. If the cache
-     * cannot be queried, it assumes such a reader. All records must be durable. The check after one that found a reader
-     * drops again. With an assumed reader, the log's own zeros ahead of the records are spared. Each check sets the
-     * number of forces until the next.
+     * cannot be queried, it assumes such a reader. The caller must have made all records durable. The check after one
+     * that found a reader drops again. With an assumed reader, the log's own zeros ahead of the records are spared.
+     * Each check sets the number of forces until the next.
      *
      * @param mapping  the address of the appender's mapping
      * @param lastWord the file offset of the last record's length word

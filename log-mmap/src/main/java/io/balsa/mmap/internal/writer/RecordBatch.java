@@ -96,7 +96,7 @@ final class RecordBatch {
     /**
      * Enlarges the staging buffer to {@code bytes}. A lack of direct memory only ends the growth, because accepted
      * records must be written: a {@code SegmentByMapping} then gets a heap buffer of {@code active.stepBytes()}, and
-     * any other writer keeps the old buffer.
+     * with any other kind of {@code active} the old buffer stays.
      */
     private void grow(int bytes) {
         try {
@@ -158,7 +158,10 @@ final class RecordBatch {
         staged.clear();
     }
 
-    /** Returns the file offset at which the last added record ends, whether it is written or still staged. */
+    /**
+     * Returns the file offset at which the last added record ends, whether it is written or still staged. The padding
+     * after the record does not count.
+     */
     int position() {
         return position;
     }

@@ -91,7 +91,8 @@ final class SegmentByCalls implements ActiveSegment {
 
     /**
      * Prepares a write that ends at the offset {@code end}. It announces the write to {@code zeros}, which may wait for
-     * the preparer. In a reused file it also zeroes the stale pages that hold the 8 bytes at {@code end}.
+     * the thread that zeroes the file ahead of the records. In a reused file it also zeroes the stale pages that hold
+     * the 8 bytes at {@code end}, so that readers find a zero word behind the last record.
      */
     private void reach(int end) throws IOException {
         zeros.reach(end);

@@ -44,7 +44,9 @@ final class SegmentByMapping implements ActiveSegment {
 
     private final Journal journal;
     private final Disk disk;
+    /** Writes zeros ahead of the records, which makes their forces cheaper. */
     private final ZeroedAhead zeros;
+    /** Zeroes the stale pages, which a reused file holds from its former use. */
     private final StaleBytes stale;
     private final PagesAhead pages;
     private final int segmentBytes;
@@ -105,8 +107,8 @@ final class SegmentByMapping implements ActiveSegment {
      * Stores {@code bytes}, which must be whole framed records, through the appender, and reads them back. If that
      * fails, {@code close} truncates the file. A write may first wait for {@code zeros}, and zeroes the stale pages in
      * its way. After a long write it removes the pages from the mapping, which makes the force cheaper. In a new file,
-     * a write of at least {@code BULK_BYTES} first zeroes the pages that it will fill. With no bytes remaining it does
-     * nothing.
+     * a write of at least {@code BULK_BYTES} first zeroes the pages that it will fill completely. With no bytes
+     * remaining it does nothing.
      */
     @Override
     public void write(ByteBuffer bytes, int position) throws IOException {

@@ -34,6 +34,9 @@ import io.balsa.raft.spi.Threads;
  * segment, and the unused end of full ones. Files that {@link SegmentReuse} keeps are prepared in place of new ones.
  * Its thread, or its task in a pooled log, also runs {@link ZeroedAhead} and {@link FileWatch}, and forces
  * {@link LogLength}.
+ *
+ * <p>The <i>writer</i> fills the segments, on the log thread. A <i>pooled</i> log runs this work on an executor instead
+ * of its own thread. A <i>run</i> lasts from opening the log to closing it, and has its own directory.
  */
 public final class SegmentPreparer implements Runnable {
     private static final System.Logger LOGGER = GuardedLogger.of(SegmentPreparer.class);
@@ -42,7 +45,10 @@ public final class SegmentPreparer implements Runnable {
     private static final long MAX_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** The interval between checks of the free space while files are kept for reuse. */
     private static final long SPACE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** The time between an idle log's runs on the pool. It acknowledges nothing meanwhile; a force ends the pause. */
+    /**
+     * The pause between the steps for an idle pooled log. The log acknowledges nothing meanwhile; a force ends the
+     * pause.
+     */
     private static final long POOLED_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long ENDED = Long.MIN_VALUE;
     /** The bytes freed in one step. Freeing a whole segment at once takes long enough to delay the log's forces. */
@@ -577,8 +583,10 @@ public final class SegmentPreparer implements Runnable {
     }
 
     /**
-     * Frees the front of {@code segment} up to the record at the file offset {@code end}. The header stays, so that
-     * recovery recognises the file. After a whole {@link #GIVE_BACK_STEP}, the calling thread pauses.
+     * Frees the front of {@code segment} up to the file offset {@code end}, and records that in {@code givenBack}. The
+     * word before {@code end} stays, since it holds the length of a record that may begin there. The file's header
+     * stays too, so that recovery recognises the file. After a whole {@link #GIVE_BACK_STEP}, the calling thread
+     * pauses.
      */
     private void giveBackStep(int segment, int end) throws IOException {
         final long startNanos = System.nanoTime();
