@@ -77,7 +77,7 @@ public final class AeronTransport implements Transport {
     private int shortestDatagram;
     private boolean warnedUnreachable;
     /**
-     * The bytes offered to all peers since the last {@link #doWork()}, with an upper bound for Aeron's headers and
+     * The bytes accepted for all peers since the last {@link #doWork()}, with an upper bound for Aeron's headers and
      * padding. Snapshot frames are not counted.
      */
     private long offeredBytes;
@@ -417,7 +417,7 @@ public final class AeronTransport implements Transport {
     /**
      * Takes one non-blocking step towards each missing publication, and returns the work count. A refusal by the driver
      * is recorded as an error, and not thrown. It updates {@code lacksPublication}, and calls {@code aeron.onMade()}
-     * for each peer whose publications have become complete.
+     * for each peer whose publications have become complete, which may end a reported shortage of space.
      */
     private int openMissingPublications(long nowNs) {
         int work = 0;

@@ -44,7 +44,7 @@ public final class DriverSockets {
     private boolean trustsBell;
     private boolean hasMore;
 
-    /** Learns of each datagram at a listening port, before its seal is checked. */
+    /** Learns of each datagram at a listening port, before it is authenticated. */
     public interface Watcher {
         void onDatagram(InetSocketAddress source);
     }
@@ -96,8 +96,9 @@ public final class DriverSockets {
     }
 
     /**
-     * Returns {@code channel} bound to the return path {@code pathId}, or unchanged for {@link Origin#NO_PATH}. Each
-     * binding takes a new channel tag.
+     * Returns {@code channel} bound to the return path {@code pathId}, or unchanged for {@link Origin#NO_PATH}. A
+     * return path leads to the present address of the socket that sent the questions. Each binding takes a new channel
+     * tag.
      */
     public Channel along(long pathId, int streamId, Channel channel) {
         return pathId == Origin.NO_PATH ? channel
@@ -128,8 +129,8 @@ public final class DriverSockets {
     }
 
     /**
-     * Resets the state of the last batch, and releases the sockets that the driver has closed. It also decides whether
-     * this batch may skip the sockets that the selector has just found empty.
+     * Starts the next batch: resets {@code handedOver}, and releases the sockets that the driver has closed. It also
+     * decides whether this batch may skip the sockets that the selector has just found empty.
      */
     void beginBatch() {
         batch++;

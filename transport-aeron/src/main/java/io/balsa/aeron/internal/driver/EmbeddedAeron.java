@@ -78,8 +78,8 @@ public final class EmbeddedAeron implements AutoCloseable {
     }
 
     /**
-     * Starts a driver in the first of the directory's places that has room. For tests, {@code faults} says whether the
-     * next datagram to an address is dropped.
+     * Starts a driver in {@code first} or, if that lacks room, in the first of its alternative places that has room.
+     * For tests, {@code faults} says whether the next datagram to an address is dropped.
      *
      * @param isClient whether it serves a remote client, which has few connections and so a {@link SparseDriver}
      * @param onDisk   receives a warning when term buffers begin to go to the fallback directory

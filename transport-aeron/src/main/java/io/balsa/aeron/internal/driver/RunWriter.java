@@ -12,7 +12,8 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Gathers the datagrams of one socket into runs, and sends each run by one system call, with Linux's socket option
  * {@code UDP_SEGMENT}. A datagram of {@code fullLength} begins a run, and a shorter one ends it. A short datagram
- * outside a run is sent at once, without a copy.
+ * outside a run is sent at once, without a copy. The <i>offload</i> is this use of the option, by which the kernel cuts
+ * a run into its datagrams.
  *
  * <ul>
  * <li>The bytes of {@code run} from {@code start} to {@code end} are accepted and unsent. They are datagrams of
@@ -45,6 +46,7 @@ final class RunWriter {
     private int start;
     private int end;
     private boolean isSegmenting;
+    /** The time of {@code clock} at which the pause after the last refusal ends. */
     private long resumesNs;
     /** The failure for which the option was cleared, until a write without the option passes or fails; or null. */
     private IOException suspectedRefusal;

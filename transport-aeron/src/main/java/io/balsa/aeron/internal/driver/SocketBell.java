@@ -127,7 +127,8 @@ final class SocketBell implements Transport.Bell, AutoCloseable {
     }
 
     /**
-     * Returns whether a wait ended within {@link #SELECTION_VALID_NS}, so that each reader knows if it has datagrams.
+     * Returns whether {@code await} finished a selection less than {@code SELECTION_VALID_NS} ago, so that each reader
+     * knows if it has datagrams.
      */
     boolean hasJustSelected(long nowNs) {
         return nowNs - selectionValidUntilNs < 0;

@@ -3,13 +3,14 @@ package io.balsa.aeron.internal.flow;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the bytes in flight on one path, and spreads them over the round trip.
+ * Limits the bytes in flight on one path, and spreads them over the round trip. The path has a <i>queue</i> while its
+ * round trips are delayed by datagrams that wait in a buffer on the way.
  *
  * <p>While the path has no queue, the window grows by a step that doubles in each round trip. With a queue it grows
- * slowly. Each lost byte leaves the window. Three things mean congestion: a loss beside a queue, the loss of more than
- * 3 % of a round, and a queue that stays over {@link RoundTrip#QUEUE_LIMIT_NS}. The window then falls, once in a round
- * trip, to a little less than the path holds without a queue. So random loss costs only the lost bytes, and a deep
- * buffer stays nearly empty.
+ * slowly. Each lost byte shrinks the window. Three things mean congestion: a loss while there is a queue and
+ * {@code isUsed} holds, the loss of more than 3 % of a round, and a queue that stays over
+ * {@link RoundTrip#QUEUE_LIMIT_NS}. The window then falls, once in a round trip, to a little less than the path holds
+ * without a queue. So random loss costs only the lost bytes, and a deep buffer stays nearly empty.
  */
 final class CongestionWindow {
     /** The unit of growth: about one datagram. */
@@ -25,6 +26,7 @@ final class CongestionWindow {
     private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(2);
     /** Datagrams leave in batches: one by one they would keep the threads of both ends awake. */
     private static final long BATCH_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    /** The pacing rate, in windows per smoothed round trip. */
     private static final double PACING_GAIN = 1.25;
     private static final double MILDEST_CUT = 0.9;
     private static final double HARDEST_CUT = 0.5;
@@ -79,8 +81,8 @@ final class CongestionWindow {
 
     /**
      * Counts {@code length} bytes as in flight, and sets when the pace allows the next datagram. If more than
-     * {@code floor} was in flight already, it restarts the quiet period in which {@code roundTrip} measures its base
-     * anew.
+     * {@code floor} was in flight already, it restarts the quiet period in which {@code roundTrip} measures the round
+     * trip without a queue anew.
      */
     void onSent(int length, long nowNs) {
         if (inFlight > floor) {

@@ -8,10 +8,11 @@ import org.agrona.collections.LongArrayQueue;
 /**
  * Finds the lost datagrams of one publication from {@link Report}s, and sends them again before new ones, within the
  * congestion window. All gaps of a window are repaired in one round trip. When reports stay away, the oldest datagram
- * goes again as a probe, whose report shows what else is missing.
+ * goes again as a probe, whose report shows what else is missing. A datagram's position is its place in the
+ * publication, whereas its sequence number is new each time it is sent.
  */
 final class LossRepair {
-    /** The pause between probes doubles up to this, or up to one timeout where that is longer. */
+    /** The pause between probes doubles up to this, or up to one retransmission timeout where that is longer. */
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int MAX_DOUBLINGS = 8;
     private static final int MAX_RESENDS_PER_CALL = 64;
@@ -24,11 +25,13 @@ final class LossRepair {
     private final Resender resender;
     private final SentDatagrams sent = new SentDatagrams();
     private final LongArrayQueue lost = new LongArrayQueue();
+    /** The highest sequence number that the receiver has reported, or 0 before any report. */
     private long newestReported;
     private long rebuilt;
     /** When the probe timer began: at the last report of a newer datagram, the last probe, or a send after idleness. */
     private long waitingSinceNs;
     private int doublings;
+    /** Whether {@code resender} is running. It tells {@code admits} and {@code onSent} that the datagram is not new. */
     private boolean isResending;
     /** Whether a new datagram waits to be sent. */
     private boolean isWaiting;
@@ -100,8 +103,9 @@ final class LossRepair {
     }
 
     /**
-     * Detects losses and retransmits as far as the window allows, or sends a due probe. Returns the work count. A probe
-     * goes even if the window is closed. One call sends at most {@code MAX_RESENDS_PER_CALL} datagrams.
+     * Detects losses and retransmits as far as the window allows, or sends a due probe. Returns the work count. A due
+     * probe moves the oldest datagram in flight to the end of {@code lost}, and lets the first that is still needed
+     * there go even if the window is closed. One call sends at most {@code MAX_RESENDS_PER_CALL} datagrams.
      */
     int repair(long nowNs) {
         int work = detectLosses(nowNs);

@@ -20,6 +20,7 @@ public final class ReceiveFlow implements CongestionControl {
     static final long NAK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Flows flows;
+    /** The image's session id and stream id, packed into its key in {@code flows}. */
     private final long key;
     private final CompletableFuture<Boolean> allocated;
     /** The receiver window of the status messages, in bytes. It never changes. */
@@ -32,6 +33,7 @@ public final class ReceiveFlow implements CongestionControl {
     private long newestArrivedNs;
     private long reportedNs;
     private long lastNakNs;
+    /** The count of numbered datagrams that have arrived since the last report. */
     private int unreported;
     /** Whether a numbered datagram has arrived since the last {@code onTrackRebuild}. */
     private boolean hasJustReceived;
@@ -75,7 +77,10 @@ public final class ReceiveFlow implements CongestionControl {
         return allocated.getNow(false);
     }
 
-    /** Directs replies to the source of a datagram. Aeron would keep the first one, which a NAT may have dropped. */
+    /**
+     * Directs replies to the source of a datagram. Aeron would keep the first source address, whose mapping a NAT may
+     * have dropped.
+     */
     public void follow(InetSocketAddress source) {
         sender = source;
     }

@@ -6,7 +6,8 @@ import java.util.concurrent.TimeUnit;
  * Estimates the round trip of one path, and how much of it is spent in queues.
  *
  * <p>The base is the round trip without a queue of this sender's making. Any sample may lower it. It rises only after a
- * period in which the sender had next to nothing in flight: then the route has changed, or others fill the queue.
+ * quiet period, in which the sender had next to nothing in flight: then the route has changed, or others fill the
+ * queue.
  */
 public final class RoundTrip {
     /** The queueing delay that bulk data may cause, and so add to a heartbeat. */
@@ -33,9 +34,9 @@ public final class RoundTrip {
     }
 
     /**
-     * Updates all estimates with a round-trip sample, which excludes the time that the receiver held its report. A
-     * sample counts as at least 1 ns. Once the quiet period has lasted {@code QUIET_PERIOD_NS} and has two samples or
-     * more, their minimum becomes {@code baseNs}, and a new period begins.
+     * Updates all estimates with a round-trip sample, which excludes the time that the receiver held its report (its
+     * acknowledgement). A sample counts as at least 1 ns. Once the quiet period has lasted {@code QUIET_PERIOD_NS} and
+     * has two samples or more, their minimum becomes {@code baseNs}, and a new period begins.
      */
     void onSample(long sampleNs, long nowNs) {
         if (!isOverLimit()) {

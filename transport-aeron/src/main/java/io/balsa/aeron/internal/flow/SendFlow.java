@@ -18,6 +18,8 @@ import org.agrona.concurrent.status.CountersManager;
  * Controls the sending of one publication to another host, by passing the receiver's {@link Report}s to a
  * {@link LossRepair}. A receiver of an older version sends no reports; Aeron's own window and NAKs then apply, limited
  * by a {@link NakPace}.
+ *
+ * <p>A report tells which datagrams have arrived. A <i>term</i> here is one of Aeron's buffers, not a Raft term.
  */
 public final class SendFlow extends UnicastFlowControl {
     private final Flows flows;
@@ -152,7 +154,8 @@ public final class SendFlow extends UnicastFlowControl {
 
     /**
      * Records a NAK, and returns whether Aeron should retransmit for it. With reports, it should only if {@code repair}
-     * has nothing outstanding. Without reports, {@code nakPace} decides.
+     * has nothing outstanding. Without reports, {@code nakPace} decides. Persistent NAKs for one position make
+     * {@code stuckGap} log a warning.
      */
     public boolean onNak(int termId, int termOffset, int length, long nowNs) {
         stuckGap.onNak(position(termId, termOffset), nowNs);

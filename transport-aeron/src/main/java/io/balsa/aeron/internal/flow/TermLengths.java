@@ -30,7 +30,8 @@ public final class TermLengths {
 
     /**
      * Returns the largest length that a path with {@code roundTripNs} can use, or {@link #MAX_LENGTH} if that is 0
-     * (unknown). It assumes the rate {@code BYTES_PER_SECOND}, and adds the interval between reports to the round trip.
+     * (unknown). It assumes the rate {@code BYTES_PER_SECOND}, and adds the interval between the receiver's reports to
+     * the round trip.
      */
     public static int usable(long roundTripNs) {
         return roundTripNs == 0 ? MAX_LENGTH : holding(

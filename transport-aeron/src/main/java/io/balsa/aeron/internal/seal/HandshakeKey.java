@@ -31,7 +31,10 @@ final class HandshakeKey {
         this.sessions = new Hmac(sessions);
     }
 
-    /** Derives a handshake key from each entry of {@code key} other than {@code none}, in the entries' order. */
+    /**
+     * Derives a handshake key from each entry of {@code key} in order. It skips the entry {@code none}, which stands
+     * for unencrypted messages.
+     */
     static List<HandshakeKey> of(ClusterKey key) {
         final List<byte[]> messages = key.acceptedSecrets("datagram handshake 1");
         final List<byte[]> sessions = key.acceptedSecrets("datagram session 1");

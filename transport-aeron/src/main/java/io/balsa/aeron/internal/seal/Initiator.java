@@ -9,8 +9,9 @@ import java.util.function.Predicate;
 
 /**
  * Encrypts what a socket sends to one listening port. It begins a {@link Handshake} when it has no session, when the
- * port is silent, and when the key is half used; the former session serves until the next one is answered. Aeron's
- * heartbeats drive it, so it has no timer.
+ * port is silent, and when a session key has used half of its budget; the former session serves until the next one is
+ * answered. Aeron's heartbeats drive it, so it has no timer. A handshake consists of this end's {@code HELLO}, the
+ * port's challenge, this end's {@code CONFIRM} and the port's empty reply.
  */
 final class Initiator implements Gate {
     /**
@@ -66,7 +67,7 @@ final class Initiator implements Gate {
     /**
      * Encrypts and sends {@code datagram}, and advances the handshake if a new session is needed. Without a usable
      * session, it keeps the datagram in {@code held} and reports it as sent. If {@code held} is full, its oldest
-     * datagram is dropped.
+     * datagram is dropped. Returns the unencrypted length, or 0 if the socket did not take the datagram.
      */
     @Override
     public int send(ByteBuffer datagram, InetSocketAddress to) {

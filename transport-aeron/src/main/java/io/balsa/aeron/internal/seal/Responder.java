@@ -14,7 +14,10 @@ import org.agrona.collections.Int2ObjectHashMap;
  */
 final class Responder implements Gate {
     static final long CHALLENGE_LIFE_NS = TimeUnit.SECONDS.toNanos(5);
-    /** A session outlives its challenge: otherwise a repeated CONFIRM would open it again, with counters at zero. */
+    /**
+     * The silence after which a session is forgotten. A session must outlive its challenge: otherwise a repeated
+     * CONFIRM would open it again, with counters at zero.
+     */
     static final long IDLE_NS = 2 * CHALLENGE_LIFE_NS;
     private static final long SWEEP_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -174,8 +177,8 @@ final class Responder implements Gate {
     }
 
     /**
-     * Encrypts and sends {@code datagram}, and returns its length. Returns 0 if the socket is full or the session's key
-     * is used up; the silence then makes the initiator begin another session.
+     * Encrypts and sends {@code datagram}, and returns its length. Returns 0 if the socket is full or
+     * {@code Session.canSeal} is false. In the latter case the silence makes the initiator begin another session.
      */
     private int reply(Sender sender, ByteBuffer datagram) {
         final int length = datagram.remaining();

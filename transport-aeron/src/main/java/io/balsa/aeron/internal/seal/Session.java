@@ -26,6 +26,7 @@ final class Session {
     static final int WINDOW = 256;
     private static final int NONCE_BYTES = 12;
 
+    /** The key that signed the handshake. The keys of both directions derive from it. */
     private final HandshakeKey key;
     private final Handshake handshake;
     private final int sends;

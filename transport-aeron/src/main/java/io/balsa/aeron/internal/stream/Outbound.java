@@ -17,7 +17,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * Sends frames to one peer on one stream, through an Aeron publication. The publication is replaced when Aeron closes
- * it, the peer moves, or it stays unconnected. Only the driver's thread uses this class.
+ * it, the peer moves, or it stays unconnected. Only the driver's thread uses this class. Term buffers are a
+ * publication's send buffers, and are unrelated to Raft's terms.
  */
 public final class Outbound {
     /** The pause before another attempt after the driver has refused a publication. */
@@ -280,7 +281,10 @@ public final class Outbound {
         return Transport.NOT_CONNECTED;
     }
 
-    /** Closes the publication, so that later calls of {@link #open} make a new one. It counts as reopened at once. */
+    /**
+     * Closes the publication, so that later calls of {@link #open} make a new one. It increments
+     * {@code counters.reopened} before that one exists.
+     */
     private void closeForRenewal() {
         release();
         unansweredSinceNs = ANSWERED;
@@ -288,8 +292,8 @@ public final class Outbound {
     }
 
     /**
-     * Closes the publication, which must exist, and cancels any resize. The channel stays set. It first resumes a held
-     * flow, so that Aeron can send the rest and free the term buffers.
+     * Closes the publication, which must exist, and cancels any resize. The channel stays set. It first resumes a flow
+     * that a resize has paused, so that Aeron can send the rest and free the term buffers.
      */
     private void release() {
         termChange.cancel();

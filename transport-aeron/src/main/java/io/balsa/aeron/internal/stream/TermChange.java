@@ -23,7 +23,7 @@ import org.agrona.CloseHelper;
 final class TermChange {
     /** Term buffers shrink after a period of this length in which their size was not needed. */
     static final long UNUSED_NS = TimeUnit.SECONDS.toNanos(30);
-    /** The time allowed for both ends to allocate term buffers. */
+    /** The time that {@code isImminent} expects both ends to need to allocate term buffers. It ends no attempt. */
     private static final long ALLOCATION_NS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final long NOT_ASKED = Aeron.NULL_VALUE;
 
@@ -68,8 +68,9 @@ final class TermChange {
 
     /**
      * Requests a successor if the current term buffer length, {@code term} bytes, does not suit the load. It does
-     * nothing during a resize. Only a call that ends a period can shrink, and it also resets the peak of {@code flow}.
-     * Growth needs a receiver that sends reports, and no failed attempt in this period.
+     * nothing during a resize. Only a call that ends a period can shrink, and it also resets {@code hasFailed} and the
+     * peak of the bytes in flight that {@code flow} records. Growth needs a receiver that sends reports, and no failed
+     * attempt in this period.
      *
      * @param expected bytes that are about to be offered
      */
@@ -114,11 +115,11 @@ final class TermChange {
     /**
      * Takes the next step of a resize, and returns the publication that takes offers from now on. It may be called only
      * while {@code isUnderWay()}. If {@code maySwitch}, a connected and allocated successor replaces {@code current},
-     * with its flow held. Once the peer has read all of the predecessor, or has disconnected, the predecessor is closed
-     * and that flow resumes. A successor that is not ready within {@code Timeouts.IMAGE_NS} is given up, which sets
-     * {@code hasFailed}.
+     * with its flow held: it takes offers, but sends no data yet. Once the peer has read all of the predecessor, or has
+     * disconnected, the predecessor is closed and that flow resumes. A successor that is not ready within
+     * {@code Timeouts.IMAGE_NS} is given up, which sets {@code hasFailed}.
      *
-     * @param maySwitch false between frames that must share a session
+     * @param maySwitch false between frames that must share an Aeron session, that is one publication
      */
     ExclusivePublication advance(ExclusivePublication current, boolean maySwitch, long nowNs) {
         if (predecessor != null) {
