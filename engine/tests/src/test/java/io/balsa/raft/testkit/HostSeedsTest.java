@@ -63,7 +63,7 @@ class HostSeedsTest {
 
     @Test
     void aHostThatRestartsQuicklyGetsLeadersAgain() {
-        LongStream.of(9, 33).forEach(seed -> new HostRun(seed, false).play());
+        LongStream.of(1, 9, 33, 34, 40).forEach(seed -> new HostRun(seed, false).play());
     }
 
     @Test
@@ -73,7 +73,7 @@ class HostSeedsTest {
 
     @Test
     void theSpreadRestsBesideASpareHost() {
-        LongStream.of(2, 7).forEach(seed -> new HostRun(seed, false).play());
+        LongStream.of(2, 5, 7, 13, 36, 43, 44).forEach(seed -> new HostRun(seed, false).play());
     }
 
     @Test
@@ -113,7 +113,8 @@ class HostSeedsTest {
 
     @Test
     void anIdleMemberShrinksQueuesThatHoldAFrame() {
-        LongStream.of(5_000_059, 5_000_078).forEach(seed -> new HostRun(seed, false).play());
+        LongStream.of(5_000_052, 5_000_059, 5_000_078, 5_000_080, 5_000_105, 5_000_181)
+            .forEach(seed -> new HostRun(seed, false).play());
     }
 
     @Test
