@@ -38,8 +38,9 @@ final class VotingRights {
     }
 
     /**
-     * Returns whether this server may vote for a candidate with this last entry. It must be a voter, or a newcomer that
-     * is admitted. The entry matters only in an unsafe recovery; the caller compares it with this server's log.
+     * Returns whether this server may vote for a candidate with this last entry. This server must be a voter, or a
+     * newcomer that is admitted. During an unsafe recovery, the candidate's log must also be at least as up-to-date as
+     * the best reported one. Raft's usual comparison with this server's own log is left to the caller.
      *
      * @param admitted whether the candidate's configuration lists this storage id as a voter's
      */
@@ -188,10 +189,11 @@ final class VotingRights {
     }
 
     /**
-     * Sets {@code asksToBeNamed}, the request to list this voter's storage id in place of another. The entry that
-     * listed its id was truncated, or its storage was formatted as a voter's; storage that was replaced never asks. The
-     * listed storage may have voted in this term. So if this server has not, it spends that vote on itself and persists
-     * it.
+     * Sets {@code asksToBeNamed}, the request to list this voter's storage id in place of another. The listed storage
+     * may have voted in this term. So if this server has not, it votes for itself and persists that vote.
+     *
+     * <p>The caller checks that the log has never listed this id, which rules out storage that was replaced. A voter's
+     * id can be missing because its entry was truncated, or because its storage was formatted as a voter's.
      */
     private void askToBeNamed() {
         if (state.votedFor == RaftState.NOBODY) {

@@ -46,8 +46,8 @@ public final class HostRunner {
     /** When groups block together, as on one lock, all visits run on other threads for this many polls. */
     private static final int POLLS_BESIDE_LOOP = 12;
     /**
-     * Groups count as blocked together once the loop was passed on this often in a row outside user code. There a slow
-     * thread has mostly just waited for a core.
+     * While the visited member is outside user code, groups count as blocked together once the loop was passed on this
+     * often in a row. There a slow thread has mostly just waited for a core.
      */
     private static final int PASSES_IN_ENGINE = 5;
     /** The interval at which the watcher logs the members' warnings. */

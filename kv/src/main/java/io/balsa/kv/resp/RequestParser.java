@@ -36,7 +36,8 @@ import io.balsa.raft.Reading;
 public final class RequestParser {
     /**
      * The requests with a parser of their own, each called a row. A row's numbers bound the arguments behind the name;
-     * {@code fixed} gives only the upper bound.
+     * {@code fixed} gives only the upper bound. An {@code ofBytes} parser gets the name as word 0, and an {@code
+     * ofText} parser gets only the arguments. {@code COMMAND} lists the rows marked {@code LISTED}.
      */
     private static final Map<String, RequestSpec> BY_NAME = byName(
         // the store

@@ -123,8 +123,11 @@ public final class Feeds {
      * Copies entries for {@code request}, and returns whether it has advanced or was answered. It is answered once it
      * is full, has moved and can go no further now, has timed out, or has a position that this log cannot continue. A
      * removed member refuses it instead of letting it wait. Nothing is copied while the founding's id is awaited, or
-     * while {@code mayRead} is false, as it is during a restore. A position after the backup from which this group was
-     * restored is first moved to the start of the log.
+     * while {@code mayRead} is false, as it is during a restore.
+     *
+     * <p>A consumer that loaded the backup from which this group was restored asks for the position right after that
+     * backup. A restore shifts the indexes, so that position is first moved to the start of the log, if the log still
+     * begins at the restore.
      */
     private boolean serve(FeedRequest request, boolean mayRead, long nowNs) {
         final long before = request.index;

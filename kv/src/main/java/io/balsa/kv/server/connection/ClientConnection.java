@@ -426,7 +426,8 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
 
     /**
      * Serves a blocking pop or stream read, and returns its reply once a key has data or its timeout passes. The wait
-     * also ends if the client leaves. The memory of the batch's earlier requests is released first.
+     * also ends if the client leaves. The memory of the batch's earlier requests is released first. If the connection
+     * still holds memory, the stall timer runs during the wait, so a budget that runs out may close the connection.
      */
     private KvReply awaitKeys(Call call) throws IOException {
         final Attempts attempts = new Attempts(shared.machine(), pipeline, conversation.reads());

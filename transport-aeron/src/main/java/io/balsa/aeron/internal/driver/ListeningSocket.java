@@ -201,7 +201,10 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         return gate.send(buffer, to);
     }
 
-    /** Reads one datagram before the gate has checked it, and tells the watchers. Returns its source, or null. */
+    /**
+     * Reads one datagram before the gate has checked it, and returns its source, or null if none waits. The source also
+     * goes to each {@code DriverSockets.Watcher}, which listens for a peer that does not answer.
+     */
     private InetSocketAddress read(ByteBuffer buffer) {
         final InetSocketAddress source = super.receive(buffer);
         if (source != null) {
