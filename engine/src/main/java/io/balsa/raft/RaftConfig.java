@@ -90,7 +90,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             "maxCommandBytes: 1 to " + RaftLog.MAX_COMMAND_BYTES + ", not " + maxCommandBytes);
         require(windowBytes >= 64 << 10, "windowBytes: at least 64 KiB, not " + windowBytes);
         require(Integer.bitCount(proposalBytes) == 1 && proposalBytes >= 8 * (maxCommandBytes + 64),
-            "proposalBytes: a power of two, at least 8 times maxCommandBytes + 64, not " + proposalBytes);
+            "proposalBytes: a power of two, at least 8 * (maxCommandBytes + 64), not " + proposalBytes);
         require(maxPending >= 1 && maxPending <= 1 << 20, "maxPending: 1 to 1048576, not " + maxPending);
         require(!applyBudget.isNegative(), "applyBudget: not negative");
         require(stateHashEvery >= 0, "stateHashEvery: not negative, and 0 for never");
