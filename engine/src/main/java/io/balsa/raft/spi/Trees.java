@@ -136,7 +136,8 @@ public final class Trees {
      * folder than the one that {@code seen} describes, or if {@code depth} exceeds {@code MAX_DEPTH}.
      */
     private static void deleteEntries(SecureDirectoryStream<Path> open, Path folder, BasicFileAttributes seen,
-                                      int depth) throws IOException {
+                                      int depth)
+        throws IOException {
         if (!Objects.equals(seen.fileKey(),
             open.getFileAttributeView(BasicFileAttributeView.class).readAttributes().fileKey())) {
             throw new FileSystemException(folder.toString(), null, "it was replaced while it was being deleted");
