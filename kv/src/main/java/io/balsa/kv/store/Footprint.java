@@ -110,7 +110,7 @@ public final class Footprint {
     /**
      * Tells whether {@link #exceeds} needs a dry run of {@code command}. Only a transaction, DEL, MSET or a CALL
      * without {@code Needs.MEMORY} may need one: if it draws random elements, or its values and arguments may exceed
-     * the allowance.
+     * the allowance. Each argument counts as {@code ELEMENT_BYTES}, whatever its length.
      */
     public static boolean mayExceed(KvView view, Command command, long allowance) {
         final boolean mayCopy = command.op() == OpCode.TRANSACTION || command.op() == OpCode.DEL
@@ -191,7 +191,8 @@ public final class Footprint {
     /**
      * Estimates the bytes, beyond {@code growth}, that the command adds by unpacking the tables that it names. A table
      * counts if it may get too many elements, any argument is too long for packing, or the command adds floats. The
-     * result is 0 for a command without {@code Needs.MEMORY}, and for one that only renews an expiry.
+     * result is 0 for a command without {@code Needs.MEMORY}, and for one that only renews an expiry. Of a CALL, only
+     * the two words after its name are taken as keys. Each table counts once.
      */
     public static long unpacking(KvView view, Command command) {
         if (!command.needs(Needs.MEMORY) || onlyRenewsExpiry(view, command)) {

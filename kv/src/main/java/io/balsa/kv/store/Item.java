@@ -35,7 +35,10 @@ public sealed interface Item {
             : Digest.of(Digest.of(pair, value().type().id()), Digest.of(revision(), expiresAt()));
     }
 
-    /** Returns the heap bytes of this item, of {@code key}, and of their nodes in the map and the set of expiries. */
+    /**
+     * Estimates the heap bytes of this item with its value, of {@code key}, and of their node in the map. If the item
+     * expires, the node, the key and {@code Plain.BYTES} count a second time, for its entry in the set of expiries.
+     */
     default long heapBytes(byte[] key) {
         final long place = HeapCost.HERE.nodeBytes() + HeapCost.HERE.array(key.length) + Plain.BYTES;
         return value().heapBytes() + (this instanceof Plain ? 0 : Full.moreBytes(value()))

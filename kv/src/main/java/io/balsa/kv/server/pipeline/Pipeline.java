@@ -336,8 +336,8 @@ public final class Pipeline {
     }
 
     /**
-     * Sleeps before a retry, for a time that grows with each call, but not beyond the deadline. A {@code lastRound} of
-     * {@code FINE} becomes {@code REFUSED}.
+     * Sleeps before a retry, but not beyond the deadline. Each call lengthens the next sleep by an eighth, up to
+     * {@code MAX_PAUSE_NS}. A {@code lastRound} of {@code FINE} becomes {@code REFUSED}.
      */
     private void pause() {
         clock.pause(Math.min(pauseNs, deadlineNs - clock.nowNs()));
