@@ -425,7 +425,8 @@ public final class Pipeline {
 
     /**
      * Passes the reply of slot {@code next} to {@code answers}, advances {@code next}, and returns what {@code answers}
-     * returned. The slot's reply is then overwritten with OK, so that a long value can be collected.
+     * returned. The slot's reply is then overwritten with OK, so that a long value can be collected. Before all that it
+     * ends the slot's {@code ReplyRoom.watch}, if it has one.
      */
     private boolean handOut(List<Slot> slots, Answers answers) throws IOException {
         final Slot slot = slots.get(next);
@@ -442,7 +443,9 @@ public final class Pipeline {
      * Submits the unanswered slots from {@code first} on, and stops where a slot could overtake an earlier one. If the
      * group's entries cannot bound their memory yet, a local route also stops before a costly command behind a write.
      * The stops for order are after an attempt that is refused at once, and before a slot that lacks its number or may
-     * not follow the last write. Each submitted slot gets its {@code attempt}; the caller flushes the route.
+     * not follow the last write. Each submitted slot gets its {@code attempt}; the caller flushes the route. A call to
+     * the local replica for a slot after {@code first} with {@code expectedBytes} is watched, so that its reply is
+     * charged on arrival.
      */
     private void submit(Route way, List<Slot> slots, int first) {
         final boolean isLocal = way.equals(nonBlockingRoute) || way.equals(blockingRoute);
