@@ -1,6 +1,7 @@
 package io.balsa.typed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,9 +33,12 @@ class FirstStartTest {
 
         assertEquals(List.of("WARNING the property balsa.warmUp is 'yes', and is ignored; set it to true or false",
             "FINE the warm-up has committed 3196 sample commands"), logged);
-        assertEquals(List.of("development-0-loop"), RecordingFile.readAllEvents(recording).stream()
+        final List<String> electingThreads = RecordingFile.readAllEvents(recording).stream()
             .filter(event -> event.getEventType().getName().equals("io.balsa.Election"))
-            .map(event -> event.getThread().getJavaName()).distinct().toList());
+            .map(event -> event.getThread().getJavaName()).toList();
+        assertFalse(electingThreads.isEmpty(), "the member's own election is recorded");
+        // On a slow computer the member's second thread may have taken over the loop.
+        assertEquals(List.of(), electingThreads.stream().filter(name -> !name.startsWith("development-0-")).toList());
     }
 
     /** Starts a member under Flight Recorder, and prints what the warm-up logs. */
