@@ -11,7 +11,8 @@ package io.balsa.raft;
  * @param requestBytes  the memory of those that are under way
  * @param overloaded    those that were refused for overload
  * @param forbidden     those whose key lacked the right
- * @param invalid       those that the member cannot serve, such as an unreadable command or an unknown query
+ * @param invalid       those that the member cannot serve, such as an unreadable command, a query that is unknown or
+ *                      throws, or a position of the feed that is gone
  * @param unavailable   those that were sent on to another member, or whose caller had left
  */
 public record PortMetrics(int clients, long queuedBytes, long strayRequests, long requests, long requestBytes,

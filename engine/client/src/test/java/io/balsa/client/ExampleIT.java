@@ -61,7 +61,7 @@ class ExampleIT {
         assertTrue(said.contains("Tests run: 13, Failures: 0, Errors: 0"), said); // one of them needs root
     }
 
-    /** Prints the figures of docs/state-on-disk.md. */
+    /** Prints the times of restarts with a state on disk. */
     @Test
     @Tag("rocksdb")
     @EnabledIfSystemProperty(named = "state.mib", matches = "[1-9]\\d*")

@@ -318,7 +318,7 @@ public final class HostRunner {
                 lastVisit = visitOnLoop.get();
                 watchVisits();
                 if (nowNs() >= loggingNs) {
-                    // Default heartbeats wake this thread at the same multiples anyway.
+                    // The default heartbeats of a host's first members wake this thread at the same multiples anyway.
                     loggingNs = (nowNs() / LOGGING_NS + 1) * LOGGING_NS;
                     loop.members().forEach(PooledNodeRunner::logNews);
                 }

@@ -19,7 +19,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public interface TypedOnDisk<C, R> extends TypedMachine<C, R, byte[]>, OnDisk {
-    /** Returns a view of the committed state that later commands leave unchanged; see {@link StateMachine#freeze}. */
+    /**
+     * Returns a view of the committed state that later commands leave unchanged; see {@link StateMachine#freeze}. The
+     * view must leave out the checkpoint mark, which belongs to one member.
+     */
     StateMachine.View freeze();
 
     /**

@@ -12,6 +12,7 @@ import java.util.function.IntSupplier;
 public final class Backlog {
     /** A caller is refused if the wait would exceed its timeout divided by this number. The rest is the margin. */
     private static final int PARTS_OF_TIMEOUT = 2;
+    /** A member sends this many commands at once before it knows the pace of its state machine. */
     private static final int FIRST_WINDOW = 128;
     /** One command runs while the next is committed. */
     private static final int MIN_WINDOW = 2;

@@ -139,7 +139,7 @@ public final class HostLoop<M extends HostedMember> {
     public int turn(Predicate<M> visitor) {
         long nowNs = clock.getAsLong();
         if (nowNs >= nextTickNs) {
-            // Default heartbeats are due at the same multiples, so the tick wakes neither this host nor another again.
+            // The default heartbeats of a host's first members are due at the same multiples, and share the wake-up.
             nextTickNs = nowNs + TICK_NS - nowNs % TICK_NS;
             hosts.suspendRetired(this::hasMemberOn);
             hosts.poll();

@@ -11,7 +11,9 @@
  * <p>Only the loop calls the shared transport. A member reaches it through the bounded queues of its
  * {@code GroupTransport}, so any thread can run a <i>visit</i>, which is one duty cycle of one member. A visit that
  * waits keeps its thread and its member, and another thread goes on with the loop. So a member still forces its vote
- * within its cycle, before any message of that term.
+ * within its cycle, before any message of that term. A member whose visits are slow again and again runs on other
+ * threads until they are quick. Forces, snapshots and futures run on the {@code HostPools}, which grow while their
+ * queues stand still; {@code PoolShare} keeps one group's futures from crowding out another's.
  *
  * <p>{@code HostLoop} visits the members that are due, as their {@code Visits} say. {@code PeerHosts} decides where the
  * other hosts are, and {@code LeaderSpread} evens out the leaderships. {@code GroupNotices} tells a member that
