@@ -14,13 +14,16 @@ import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionMachine;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.StateMachine;
 import org.agrona.DirectBuffer;
@@ -316,5 +319,48 @@ class SessionMachineTest {
         assertEquals(new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE), command(SESSION, 5));
         machine = new SessionMachine<>((at, term, command, offset, length) -> null, Codec.LONG, LIMITS);
         assertNull(command(open(), 1).orElseThrow());
+    }
+
+    @Test
+    void theFirstReplyThatCannotBeEncodedIsLogged() {
+        machine = new SessionMachine<>(ledger, Codec.of(reply -> {
+            throw new IllegalStateException("no encoder");
+        }, bytes -> 0L), LIMITS);
+        assertEquals(List.of("the reply to entry 2, a java.lang.Long, cannot be encoded (no encoder): such commands are"
+            + " applied, but a repetition ends as REPLY_GONE; correct the reply or its codec"), loggedByTwoCommands());
+    }
+
+    @Test
+    void theFirstReplyThatCannotBeDecodedIsLogged() {
+        machine = new SessionMachine<>(ledger, Codec.of(Codec.LONG::encode, bytes -> {
+            throw new IllegalStateException("no decoder");
+        }), LIMITS);
+        assertEquals(List.of("the kept reply to entry 2 cannot be decoded (no decoder): such commands are applied, but"
+            + " a repetition at this member ends as REPLY_GONE; give all members the same codec of replies"),
+            loggedByTwoCommands());
+    }
+
+    @Test
+    void repliesThatTheCodecHandlesAreNotLogged() {
+        assertEquals(List.of(), loggedByTwoCommands());
+    }
+
+    /** Applies and repeats two commands in a new session, and returns the lines that were logged meanwhile. */
+    private List<String> loggedByTwoCommands() {
+        final List<String> lines = new CopyOnWriteArrayList<>();
+        final Logger logger = Logger.getLogger(SessionMachine.class.getName());
+        GuardedLogger.flush();
+        logger.setFilter(line -> !lines.add(line.getMessage()));
+        try {
+            final long session = open();
+            for (int sequence = 1; sequence <= 2; sequence++) {
+                command(session, sequence).orElseThrow();
+                command(session, sequence);
+            }
+            GuardedLogger.flush();
+        } finally {
+            logger.setFilter(null);
+        }
+        return lines;
     }
 }

@@ -43,7 +43,6 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
     private final CborOutput replyScratch = new CborOutput();
     private int level = Levels.EXACT_RECORDS;
     private boolean hasWarnedOfForm;
-    private boolean hasWarnedOfReply;
 
     private record Codecs<C, R, S>(RecordCodec<C> commands, RecordCodec<R> replies, RecordCodec<S> states) {
     }
@@ -139,24 +138,12 @@ class EncodedMachine<C, R, S> implements StateMachine<R> {
         return codecs.commands.decode(bytes);
     }
 
-    /**
-     * Encodes {@code reply} for the session's cache, in the form that {@code level} and {@code keepsToLevel} select. It
-     * throws each failure, and logs the first {@code IllegalArgumentException}.
-     */
+    /** Encodes {@code reply} for the session's cache, in the form chosen by {@code level} and {@code keepsToLevel}. */
     private byte[] encodeReply(R reply) {
-        try {
-            if (level >= Levels.EXACT_RECORDS) {
-                return codecs.replies.encodeExact(reply, replyScratch);
-            }
-            return keepsToLevel ? codecs.replies.encodeFormer(reply, false) : codecs.replies.encode(reply);
-        } catch (IllegalArgumentException e) {
-            if (!hasWarnedOfReply) {
-                hasWarnedOfReply = true;
-                LOGGER.log(Level.WARNING, "a reply of " + machine.getClass().getName() + " is not kept, so a repetition"
-                    + " of its command ends as REPLY_GONE: " + e.getMessage());
-            }
-            throw e;
+        if (level >= Levels.EXACT_RECORDS) {
+            return codecs.replies.encodeExact(reply, replyScratch);
         }
+        return keepsToLevel ? codecs.replies.encodeFormer(reply, false) : codecs.replies.encode(reply);
     }
 
     @Override

@@ -14,7 +14,9 @@ import java.util.function.LongPredicate;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.SessionLimits;
 import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.MemoryBudget;
 import io.balsa.raft.spi.OnDisk;
@@ -33,6 +35,7 @@ import org.agrona.DirectBuffer;
  * only after the one before it in its session.
  */
 public class SessionMachine<R> implements StateMachine<R> {
+    private static final System.Logger LOGGER = GuardedLogger.of(SessionMachine.class);
     private static final byte[] MARK = HexFormat.of().parseHex("8942616c736153657373696f6e730d0a");
 
     private final StateMachine<R> machine;
@@ -42,6 +45,8 @@ public class SessionMachine<R> implements StateMachine<R> {
     private final ReplyBudget budget;
     private SessionTable table;
     private int level = Levels.FIRST;
+    private boolean hasWarnedOfEncoding;
+    private boolean hasWarnedOfDecoding;
     private volatile boolean inUse;
 
     /**
@@ -254,18 +259,24 @@ public class SessionMachine<R> implements StateMachine<R> {
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
         }
         final R reply = machine.apply(index, term, entry.buffer(), entry.commandOffset(), entry.commandLength());
-        final byte[] bytes = reply == null ? null : encode(reply);
+        final byte[] bytes = reply == null ? null : encode(index, reply);
         answer.replyBytes = bytes == null ? 0 : bytes.length;
         table.keep(session, new Reply(sequence, index, bytes));
         answer.reply = reply;
         return null;
     }
 
-    /** Returns the encoded reply, or {@link Reply#LOST} if the codec throws. */
-    private byte[] encode(R reply) {
+    /** Returns the encoded reply, or {@link Reply#LOST} if the codec throws. The first such failure is logged. */
+    private byte[] encode(long index, R reply) {
         try {
             return codec.encode(reply);
         } catch (RuntimeException unwritable) { // the state is sound, and only a repetition needs the bytes
+            if (!hasWarnedOfEncoding) {
+                hasWarnedOfEncoding = true;
+                LOGGER.log(System.Logger.Level.WARNING, "the reply to entry " + index + ", a "
+                    + reply.getClass().getName() + ", cannot be encoded (" + Causes.of(unwritable) + "): such commands"
+                    + " are applied, but a repetition ends as REPLY_GONE; correct the reply or its codec");
+            }
             return Reply.LOST;
         }
     }
@@ -273,7 +284,7 @@ public class SessionMachine<R> implements StateMachine<R> {
     /**
      * Returns a duplicate's outcome: the decoded {@code earlier} reply, or {@code REPLY_GONE} if that is lost or
      * unreadable. An {@code Applied} outcome has the original's index. Unless the reply is lost, this also sets
-     * {@code answer.replyBytes}.
+     * {@code answer.replyBytes}. The first unreadable reply is logged.
      */
     private SubmitOutcome<R> repeat(Reply earlier) {
         if (earlier.bytes() == Reply.LOST) {
@@ -284,6 +295,12 @@ public class SessionMachine<R> implements StateMachine<R> {
             return new SubmitOutcome.Applied<>(earlier.index(),
                 earlier.bytes() == null ? null : codec.decode(earlier.bytes().clone()));
         } catch (RuntimeException unreadable) { // from a newer member's snapshot; the state is sound all the same
+            if (!hasWarnedOfDecoding) {
+                hasWarnedOfDecoding = true;
+                LOGGER.log(System.Logger.Level.WARNING, "the kept reply to entry " + earlier.index() + " cannot be"
+                    + " decoded (" + Causes.of(unreadable) + "): such commands are applied, but a repetition at this"
+                    + " member ends as REPLY_GONE; give all members the same codec of replies");
+            }
             return new SubmitOutcome.Unknown<>(SubmitOutcome.Cause.REPLY_GONE);
         }
     }
