@@ -11,7 +11,6 @@ import io.balsa.client.internal.StreamMessages.Reply;
 import io.balsa.raft.LookOutcome;
 import io.balsa.raft.Reading;
 import io.balsa.raft.SubmitOutcome;
-import io.balsa.raft.spi.Codec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class BatchAnswer<R extends @Nullable Object> {
     /** It looks at the outcomes after so many, so most need no action of their own. */
     private static final int STRIDE = 8;
+    /** The bytes that one answer has for its replies, including their headers. */
     private static final int ROOM = Result.MAX_BODY - StreamMessages.REPLIES_HEADER;
 
     private final LocalMember<R> member;
-    private final Codec<R> codec;
+    private final ReplyWriter<R> writer;
     private final IntConsumer onReplyBytes;
     /** Null for those that are taken or cancelled. */
     private final AtomicReferenceArray<@Nullable CompletableFuture<SubmitOutcome<R>>> outcomes;
@@ -35,10 +35,10 @@ final class BatchAnswer<R extends @Nullable Object> {
     private long index;
     private boolean lacksIndex;
 
-    BatchAnswer(LocalMember<R> member, Codec<R> codec, List<CompletableFuture<SubmitOutcome<R>>> submitted,
+    BatchAnswer(LocalMember<R> member, ReplyWriter<R> writer, List<CompletableFuture<SubmitOutcome<R>>> submitted,
                 IntConsumer onReplyBytes) {
         this.member = member;
-        this.codec = codec;
+        this.writer = writer;
         this.onReplyBytes = onReplyBytes;
         outcomes = new AtomicReferenceArray<>(submitted.size());
         for (int place = 0; place < submitted.size(); place++) {
@@ -90,7 +90,7 @@ final class BatchAnswer<R extends @Nullable Object> {
     private boolean take(SubmitOutcome<R> outcome) {
         final Reply reply;
         if (outcome instanceof SubmitOutcome.Applied<R> done) {
-            reply = encode(done);
+            reply = writer.write(done, onReplyBytes);
             index = Math.max(index, done.index());
         } else if (isUnknown(outcome, SubmitOutcome.Cause.REPLY_GONE)) {
             reply = Reply.LOST;
@@ -117,22 +117,6 @@ final class BatchAnswer<R extends @Nullable Object> {
 
     private static boolean isUnknown(SubmitOutcome<?> outcome, SubmitOutcome.Cause cause) {
         return outcome instanceof SubmitOutcome.Unknown<?> unknown && unknown.cause() == cause;
-    }
-
-    private Reply encode(SubmitOutcome.Applied<R> done) {
-        if (done.reply() == null) {
-            onReplyBytes.accept(0);
-            return new Reply(done.index(), Reply.Kind.NULL, Reply.LOST.value());
-        }
-        try {
-            final byte[] value = codec.encode(done.reply());
-            onReplyBytes.accept(value.length);
-            return value.length > ROOM - StreamMessages.REPLY_HEADER ? Reply.LOST
-                : new Reply(done.index(), Reply.Kind.VALUE, value);
-        } catch (RuntimeException unwritable) { // the command is applied all the same
-            onReplyBytes.accept(0);
-            return Reply.LOST;
-        }
     }
 
     private void finish(boolean expired) {

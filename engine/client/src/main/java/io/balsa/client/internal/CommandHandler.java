@@ -31,7 +31,7 @@ public final class CommandHandler<R extends @Nullable Object> {
 
     private final LocalMember<R> member;
     private final Codec<?> commands;
-    private final Codec<R> replies;
+    private final ReplyWriter<R> replies;
     /** For callers that the port does not watch. */
     private final Duration timeout;
     private final int maxCommandBytes;
@@ -40,7 +40,7 @@ public final class CommandHandler<R extends @Nullable Object> {
     private final Quota underWay;
     private final ReplySizes sizes = new ReplySizes();
 
-    private CommandHandler(LocalMember<R> member, Codec<?> commands, Codec<R> replies) {
+    private CommandHandler(LocalMember<R> member, Codec<?> commands, ReplyWriter<R> replies) {
         this.member = member;
         this.commands = commands;
         this.replies = replies;
@@ -53,7 +53,8 @@ public final class CommandHandler<R extends @Nullable Object> {
     /** Offers streams for the group. A command reaches the log only if {@code commands} decodes it to a value. */
     public static <R extends @Nullable Object> void serve(ServedGroup group, LocalMember<R> member, Codec<?> commands,
                                                           Codec<R> replies) {
-        final CommandHandler<R> handler = new CommandHandler<>(member, commands, replies);
+        final CommandHandler<R> handler =
+            new CommandHandler<>(member, commands, new ReplyWriter<>(group.name(), replies));
         group.on(PortOperation.OPEN_STREAM, new RecentOpenings(handler::openStream, group::nowNs))
             .on(PortOperation.SUBMIT, handler::submit).on(PortOperation.CLOSE_STREAM, handler::closeStream)
             .on(PortOperation.OPEN_SESSION, new RecentOpenings(handler::openSession, group::nowNs))
