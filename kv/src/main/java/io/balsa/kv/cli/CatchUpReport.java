@@ -66,7 +66,7 @@ final class CatchUpReport {
             lastTarget = OptionalLong.empty();
         } else if (!keepsUp) {
             snapshot.report("", 0, 0);
-            lookAtLog(node, status);
+            reportProgress(node, status);
         }
         if (status.voter() && !wasVoter) {
             out.accept(node + " holds the log and votes now");
@@ -74,7 +74,7 @@ final class CatchUpReport {
         wasVoter = status.voter();
     }
 
-    private void lookAtLog(String node, RaftStatus status) {
+    private void reportProgress(String node, RaftStatus status) {
         // A follower's own commit index ends with its log.
         final OptionalLong target = status.leaderId() == status.nodeId() ? OptionalLong.of(status.commitIndex())
             : status.peers().stream().filter(peer -> peer.nodeId() == status.leaderId() && !peer.advertised().isEmpty())

@@ -17,7 +17,7 @@ import io.balsa.mmap.MmapStorage;
 
 /**
  * Decides what an empty directory is: that of a member whose disk was lost, or that of a founder. Silent peers prove
- * neither, so the node waits until a peer shows a log or the operator sets the {@link FoundingMark}.
+ * neither, so the node waits until a peer shows a log or the operator sets the {@link FoundingMarker}.
  */
 final class Discovery {
     static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -58,7 +58,7 @@ final class Discovery {
             final Optional<NodeStatus> status = ask(peer).filter(its -> its.lastIndex() > 0);
             if (status.isPresent()) {
                 hasSeenLog = true;
-                new FoundingMark(options.dir()).clear(); // or a restart beside silent peers would found a cluster
+                new FoundingMarker(options.dir()).clear(); // or a restart beside silent peers would found a cluster
             }
             final Optional<Options> rebuilt = status.flatMap(its -> rebuilt(options, peer, its));
             if (rebuilt.isPresent()) {
@@ -66,7 +66,7 @@ final class Discovery {
             }
         }
         final boolean mayHaveHistory = hasSeenLog || !refusing.isEmpty() || options.rebuild();
-        if (!mayHaveHistory && (options.bootstrap() || new FoundingMark(options.dir()).isSet())) {
+        if (!mayHaveHistory && (options.bootstrap() || new FoundingMarker(options.dir()).isSet())) {
             return Optional.of(options.withBootstrap(true));
         }
         if (peers.isEmpty()) {

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Sets the {@link FoundingMark}. */
+/** Sets the {@link FoundingMarker}. */
 @Command(name = "init",
     description = "Marks an empty directory as that of a founder of a new cluster: its node starts once as with "
         + "--bootstrap. For services, whose options stay the same. Run it as the node's user, and never for a node "
@@ -16,7 +16,7 @@ final class InitCommand implements Runnable {
 
     @Override
     public void run() {
-        Results.line(dir + (new FoundingMark(dir).set() ? " is marked: its node founds a new cluster"
+        Results.line(dir + (new FoundingMarker(dir).set() ? " is marked: its node founds a new cluster"
             : " holds data already, and is left as it is"));
     }
 }

@@ -218,7 +218,7 @@ final class NodeCommand implements Callable<Integer> {
                 return KvNode.start(options);
             });
         } finally {
-            new FoundingMark(options.dir()).clearIfUsed();
+            new FoundingMarker(options.dir()).clearIfUsed();
         }
     }
 

@@ -305,7 +305,7 @@ public final class ClientCalls implements AutoCloseable {
         }
 
         @Override
-        boolean accepts(HostPort address, KvReply reply) {
+        boolean handleReply(HostPort address, KvReply reply) {
             if (!(reply instanceof KvReply.Failure failure)) {
                 return true;
             }
@@ -325,7 +325,7 @@ public final class ClientCalls implements AutoCloseable {
                     yield false;
                 }
                 case UNKNOWN -> {
-                    mayBeExecuted();
+                    noteUnknownOutcome();
                     tryAnother();
                     yield false;
                 }

@@ -17,8 +17,8 @@ final class Denials {
     private final Map<String, String> reasons = new HashMap<>();
     private String leader = "";
 
-    /** Takes the failure of an attempt, and tells whether further attempts are useless. */
-    boolean isFinal(HostPort node, IOException failure, List<HostPort> nodes) {
+    /** Records the failure of an attempt, and tells whether further attempts are useless. */
+    boolean recordAndCheckFinal(HostPort node, IOException failure, List<HostPort> nodes) {
         reasons.putIfAbsent(node.toString(), ClientCalls.reason(failure));
         if (!(failure instanceof DeniedException denied)) {
             return false;

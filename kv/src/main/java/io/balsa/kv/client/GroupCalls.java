@@ -115,7 +115,7 @@ public final class GroupCalls {
         }
 
         @Override
-        boolean accepts(HostPort node, KvReply reply) {
+        boolean handleReply(HostPort node, KvReply reply) {
             if (!(reply instanceof KvReply.Failure failure)) {
                 return expected.isInstance(reply) && !reply.equals(KvReply.Bulk.ABSENT);
             }
@@ -123,7 +123,7 @@ public final class GroupCalls {
                 case NOTLEADER -> follow(failure).map(leader -> " takes " + leader + " for the leader")
                     .orElse(" does not lead, and knows no leader");
                 case UNKNOWN -> {
-                    mayBeExecuted();
+                    noteUnknownOutcome();
                     route.prefer(node);
                     keepTrying();
                     yield ": " + failure.message();

@@ -62,7 +62,7 @@ abstract class LeaderSearch {
     abstract String onSilence(HostPort node, IOException failure);
 
     /** Returns whether this reply ends the search; throws where it is a final refusal. */
-    abstract boolean accepts(HostPort node, KvReply reply);
+    abstract boolean handleReply(HostPort node, KvReply reply);
 
     abstract void pause();
 
@@ -81,7 +81,7 @@ abstract class LeaderSearch {
                 if (reply instanceof KvReply.Failure failure && failure.code() == KvReply.Code.NOTLEADER) {
                     denials.leaderIs(failure.message());
                 }
-                if (accepts(node, reply)) {
+                if (handleReply(node, reply)) {
                     return reply;
                 }
             }
@@ -100,7 +100,7 @@ abstract class LeaderSearch {
         } catch (IOException e) {
             unknown |= sent && hasEffect;
             trouble = onSilence(node, e);
-            if (denials.isFinal(node, e, route.nodes.likely())) {
+            if (denials.recordAndCheckFinal(node, e, route.nodes.likely())) {
                 throw denied(node + ": " + ClientCalls.reason(e));
             }
             return null;
@@ -123,7 +123,7 @@ abstract class LeaderSearch {
     }
 
     /** Notes that a node cannot tell the outcome of an attempt. */
-    final void mayBeExecuted() {
+    final void noteUnknownOutcome() {
         unknown |= hasEffect;
     }
 

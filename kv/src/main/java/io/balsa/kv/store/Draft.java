@@ -84,7 +84,7 @@ sealed class Draft implements Keyspace permits TracedDraft {
      * Returns a scratch draft, for a read or a dry run, which is never published. Its index is the view's revision plus
      * 1.
      */
-    static Draft aside(KvView view, long seed) {
+    static Draft scratch(KvView view, long seed) {
         return new Draft(view, view.revision() + 1, seed);
     }
 

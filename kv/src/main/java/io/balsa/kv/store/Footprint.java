@@ -86,7 +86,7 @@ public final class Footprint {
      * {@code Work.ofTryOut}. A command that carries its own allowance is bounded by that instead.
      */
     public static KvReply tryOut(KvView view, Command command, long allowance, LongPredicate memory) {
-        final Execution execution = new Execution(Draft.aside(view, 0));
+        final Execution execution = new Execution(Draft.scratch(view, 0));
         execution.bound(Work.ofTryOut(allowance, memory), true);
         return execution.run(command);
     }
@@ -101,7 +101,7 @@ public final class Footprint {
             return false;
         }
         final AtomicLong left = new AtomicLong(allowance);
-        final Draft draft = Draft.aside(view, 0);
+        final Draft draft = Draft.scratch(view, 0);
         draft.countIn(Work.ofRead(Long.MAX_VALUE, bytes -> left.addAndGet(-bytes) >= 0));
         new Execution(draft).run(command);
         return left.get() < 0;

@@ -83,7 +83,7 @@ public final class KvStateMachine implements StateMachine<KvReply>, Timed {
         this.share = share;
         this.sessions = new Sessions(bounds);
         // This dry run loads the command classes, which would otherwise delay the first write.
-        new Execution(Draft.aside(view, 0)).run(new Command(OpCode.INCRBY, List.of(new byte[0])));
+        new Execution(Draft.scratch(view, 0)).run(new Command(OpCode.INCRBY, List.of(new byte[0])));
     }
 
     /** Returns how much of the heap the state may take. */

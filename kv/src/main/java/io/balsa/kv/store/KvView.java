@@ -100,7 +100,7 @@ public record KvView(TreePMap<byte[], Item> map, TreePSet<Expiry> expiries, long
         if (!command.isRead()) {
             throw new IllegalArgumentException(command.name() + " does not only read");
         }
-        final Draft draft = Draft.aside(this, ThreadLocalRandom.current().nextLong());
+        final Draft draft = Draft.scratch(this, ThreadLocalRandom.current().nextLong());
         if (command.op() == OpCode.CALL) {
             work.allowShortReply();
         }

@@ -38,7 +38,7 @@ public record SpeculativeState(KvView applied, KvView view, long keptBytes) {
         if (command.op() == OpCode.TRANSACTION && !areUntouched(Transaction.of(command.arguments()).watched())) {
             return this;
         }
-        final Draft draft = Draft.aside(view, 0);
+        final Draft draft = Draft.scratch(view, 0);
         new Execution(draft).run(command);
         return with(draft, command);
     }

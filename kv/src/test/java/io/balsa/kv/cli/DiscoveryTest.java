@@ -34,45 +34,45 @@ final class DiscoveryTest {
     private final List<String> said = new ArrayList<>();
 
     @Test
-    void withoutALogAnywhereTheNodeWaitsForTheMark() {
+    void withoutALogAnywhereTheNodeWaitsForTheMarker() {
         final Discovery discovery = besidePeer(0, 1);
         assertEquals(Optional.empty(), discovery.decide(options()));
         assertEquals(Optional.empty(), discovery.decide(options()));
         assertEquals(1, said.size(), said::toString);
-        assertTrue(new FoundingMark(dir).set());
+        assertTrue(new FoundingMarker(dir).set());
         assertTrue(discovery.await(options()).bootstrap());
         assertEquals(Optional.empty(), discovery.decide(options().withRebuild(true)));
     }
 
     @Test
     void aPeerWithALogOverridesTheMarkAndTheOption() {
-        new FoundingMark(dir).set();
+        new FoundingMarker(dir).set();
         assertEquals(options().withRebuild(true).withClusterId(-2).withDurability(Durability.MEMORY_QUORUM),
             besidePeer(9, 1).await(options().withBootstrap(true)));
     }
 
     @Test
     void aClusterThatLacksTheNodeIsNeitherEnteredNorFoundedAgain() {
-        new FoundingMark(dir).set();
+        new FoundingMarker(dir).set();
         assertEquals(Optional.empty(), besidePeer(9, 2).decide(options()));
         assertEquals(Optional.empty(), besidePeer(9, 1).decide(options().withClusterId(5)));
         assertTrue(said.getFirst().contains("--join"), said::toString);
     }
 
     @Test
-    void aDirectoryWithDataStartsAsItIsAndKeepsNoMark() throws IOException {
-        final FoundingMark mark = new FoundingMark(dir);
-        mark.set();
+    void aDirectoryWithDataStartsAsItIsAndKeepsNoMarker() throws IOException {
+        final FoundingMarker marker = new FoundingMarker(dir);
+        marker.set();
         Files.writeString(dir.resolve("vote"), "data");
         assertEquals(options(), besidePeer(9, 1).await(options()));
-        mark.clearIfUsed();
-        assertFalse(mark.set());
-        assertFalse(mark.isSet());
+        marker.clearIfUsed();
+        assertFalse(marker.set());
+        assertFalse(marker.isSet());
     }
 
     @Test
     void aLogThatWasSeenOnceRulesOutFoundingAlsoAfterARestart() {
-        new FoundingMark(dir).set();
+        new FoundingMarker(dir).set();
         final Iterator<String> answers = List.of(status(9, 2), status(0, 2)).iterator();
         final Discovery discovery = new Discovery(List.of("peer:1"), peer -> answers.next(), said::add);
         assertEquals(Optional.empty(), discovery.decide(options().withBootstrap(true)));
@@ -83,7 +83,7 @@ final class DiscoveryTest {
     @Test
     @Tag("system")
     void aPeerThatRefusesTheNodeMayHoldALog() throws IOException {
-        new FoundingMark(dir).set();
+        new FoundingMarker(dir).set();
         try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread.startVirtualThread(new FutureTask<>(() -> {
                 try (Socket asking = peer.accept()) {

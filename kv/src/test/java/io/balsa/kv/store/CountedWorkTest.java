@@ -217,7 +217,7 @@ final class CountedWorkTest {
         long high = 1 << 18;
         while (low < high) {
             final long middle = (low + high) / 2;
-            final Draft draft = Draft.aside(view, 1);
+            final Draft draft = Draft.scratch(view, 1);
             draft.countIn(bound.apply(middle));
             if (new Execution(draft).run(command) instanceof KvReply.Failure why
                 && why.message().contains("nothing was changed")) {

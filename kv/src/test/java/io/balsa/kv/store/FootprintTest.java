@@ -24,7 +24,7 @@ final class FootprintTest {
             final List<String> words = source.next();
             if (CommandTable.find(words.getFirst()).takes(words.size())) {
                 final Command command = Command.call(RandomWords.bytes(words));
-                final Draft draft = Draft.aside(view, i);
+                final Draft draft = Draft.scratch(view, i);
                 new Execution(draft).run(command);
                 final long growth = draft.view().heapBytes() - view.heapBytes();
                 assertTrue(command.runsAtLeader() || growth <= estimate(view, command), words::toString);
@@ -42,7 +42,7 @@ final class FootprintTest {
         for (int i = 0; i < 2 * ElementTable.PACKED_ELEMENTS; i++) {
             for (final String name : List.of("long".repeat(20), "n" + i)) {
                 final Command command = Command.call(RandomWords.bytes(List.of(form.replace("#", name).split(" "))));
-                final Draft draft = Draft.aside(view, i);
+                final Draft draft = Draft.scratch(view, i);
                 new Execution(draft).run(command);
                 assertTrue(draft.view().heapBytes() - view.heapBytes() <= estimate(view, command), name);
                 view = name.startsWith("long") ? view : draft.view();
@@ -53,7 +53,7 @@ final class FootprintTest {
     @Test
     void aKeyThatMsetRepeatsFreesItsOldValueOnce() {
         final String value = "x".repeat(10_000);
-        final Draft draft = Draft.aside(KvView.EMPTY.at(new Moment(1_800_000_000_000L, 0)), 1);
+        final Draft draft = Draft.scratch(KvView.EMPTY.at(new Moment(1_800_000_000_000L, 0)), 1);
         new Execution(draft).run(Command.call(RandomWords.bytes(List.of("SET", "old", value))));
         final Command mset =
             new Command(OpCode.MSET, RandomWords.bytes(List.of("old", "", "old", "", "new", value + value)));

@@ -68,7 +68,7 @@ public final class Permissions {
      * Records that this connection's requests are no longer forwarded to the leader. From now on the client may read
      * the users' version without authenticating.
      */
-    public void direct() {
+    public void noteDirectMode() {
         direct = true;
     }
 

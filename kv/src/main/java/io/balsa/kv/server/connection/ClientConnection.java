@@ -312,7 +312,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
      */
     private void endBatch() {
         if (batch.becomesDirect()) {
-            pipeline.direct();
+            pipeline.disableForwarding();
         }
         batch.clear();
         socket.startStallTimer(activeNs);

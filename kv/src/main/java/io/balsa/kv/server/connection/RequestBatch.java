@@ -346,7 +346,7 @@ final class RequestBatch {
             }
             case DIRECT -> {
                 becomesDirect = true;
-                permissions.direct();
+                permissions.noteDirectMode();
                 slots.add(Slot.answered(KvReply.Ok.OK));
             }
             case SHARED -> {

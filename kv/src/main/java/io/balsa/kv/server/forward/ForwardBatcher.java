@@ -161,16 +161,16 @@ final class ForwardBatcher {
     private void forward(Caller caller, List<ForwardedCall> batch) {
         final long byNs = deadlineNs;
         int answered = 0;
-        try (Route way = leader.apply(byNs).orElse(null)) {
-            if (way == null) {
+        try (Route route = leader.apply(byNs).orElse(null)) {
+            if (route == null) {
                 return;
             }
-            way.actFor(caller);
+            route.actFor(caller);
             final List<Attempt> attempts = new ArrayList<>(batch.size());
             for (final ForwardedCall forwarded : batch) {
-                attempts.add(forwarded.submitTo(way));
+                attempts.add(forwarded.submitTo(route));
             }
-            way.flush();
+            route.flush();
             for (long dropped = 0; answered < batch.size(); answered++) {
                 final ForwardedCall forwarded = batch.get(answered);
                 if (dropped > MAX_DROPPED_BYTES && forwarded.call instanceof Call.Look) {

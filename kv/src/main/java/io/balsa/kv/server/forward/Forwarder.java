@@ -81,9 +81,9 @@ public final class Forwarder {
             || !SharedRoute.takes(slots, machine.view())) {
             return null;
         }
-        final Route way = new SharedRoute(batcher, replies, deadlineNs);
-        way.actFor(caller);
-        return way;
+        final Route route = new SharedRoute(batcher, replies, deadlineNs);
+        route.actFor(caller);
+        return route;
     }
 
     /** Sends what waits on shared routes. A socket loop calls this after each turn. Does not wait. */

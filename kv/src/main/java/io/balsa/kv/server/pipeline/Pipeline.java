@@ -138,7 +138,7 @@ public final class Pipeline {
     }
 
     /** Turns forwarding off for good: later requests that need the leader get NOTLEADER at a follower. */
-    public void direct() {
+    public void disableForwarding() {
         direct = true;
     }
 
@@ -174,13 +174,13 @@ public final class Pipeline {
         if (!asks) {
             return;
         }
-        final Route way = direct || router.servesHere(reads.needed()) ? nonBlockingRoute
+        final Route route = direct || router.servesHere(reads.needed()) ? nonBlockingRoute
             : router.forwarder().shared(slots, caller, systemDeadlineNs());
-        if (way != null && (!way.equals(nonBlockingRoute) || takeRoom(slots, false))) {
-            sharedRoute = way.equals(nonBlockingRoute) ? null : way;
+        if (route != null && (!route.equals(nonBlockingRoute) || tryReserveOnce(slots, false))) {
+            sharedRoute = route.equals(nonBlockingRoute) ? null : route;
             numberFrom(slots, 0);
-            submit(way, slots, 0);
-            way.flush();
+            submit(route, slots, 0);
+            route.flush();
             begun = true;
         }
     }
@@ -257,7 +257,7 @@ public final class Pipeline {
     private void end() {
         running = false;
         if (reads.room() != null) {
-            reads.room().endExpecting();
+            reads.room().releaseReplies();
         }
         begun = false;
         closeSharedRoute();
@@ -309,11 +309,11 @@ public final class Pipeline {
         final Slot open = Slot.of(new Call.OpenSession());
         pauseNs = FIRST_PAUSE_NS;
         while (open.reply == null) {
-            final Optional<Route> route = route();
-            if (route.isPresent()) {
-                try (Route way = route.get()) {
-                    open.attempt = way.submit(open.call);
-                    way.flush();
+            final Optional<Route> chosen = chooseRoute();
+            if (chosen.isPresent()) {
+                try (Route route = chosen.get()) {
+                    open.attempt = route.submit(open.call);
+                    route.flush();
                     judge(open, open.attempt.await(systemDeadlineNs()));
                 }
             } else {
@@ -351,12 +351,12 @@ public final class Pipeline {
      * Returns the route for the next round, or empty if the batch needs a leader and none is known. A {@code direct}
      * pipeline always gets the local route. This method sets the route's caller, and resets {@code lastRound}.
      */
-    private Optional<Route> route() {
-        final Optional<Route> way =
+    private Optional<Route> chooseRoute() {
+        final Optional<Route> chosen =
             direct ? Optional.of(blockingRoute) : router.route(blockingRoute, reads, lastRound, systemDeadlineNs());
-        way.ifPresent(route -> route.actFor(caller));
+        chosen.ifPresent(route -> route.actFor(caller));
         lastRound = LastRound.FINE;
-        return way;
+        return chosen;
     }
 
     /**
@@ -373,19 +373,19 @@ public final class Pipeline {
         }
         final boolean underWay = begun && slots.get(next).attempt != null;
         begun = false;
-        final Optional<Route> route = underWay ? Optional.of(nonBlockingRoute) : route();
-        if (route.isEmpty()) {
+        final Optional<Route> chosen = underWay ? Optional.of(nonBlockingRoute) : chooseRoute();
+        if (chosen.isEmpty()) {
             updateSession(judge(slots.get(next), NO_LEADER), slots, next);
             return;
         }
-        try (Route way = route.get()) {
+        try (Route route = chosen.get()) {
             if (!underWay) {
-                if (way.equals(blockingRoute) && !takeRoom(slots, true)) {
+                if (route.equals(blockingRoute) && !tryReserveOnce(slots, true)) {
                     updateSession(judge(slots.get(next), new Result.Refused(ReplyRoom.NO_ROOM, false)), slots, next);
                     return;
                 }
-                submit(way, slots, next);
-                way.flush();
+                submit(route, slots, next);
+                route.flush();
             }
             while (next < slots.size() && slots.get(next).attempt != null) {
                 final Slot slot = slots.get(next);
@@ -407,10 +407,10 @@ public final class Pipeline {
      * Reserves memory for the replies, and tells whether it succeeded. A wait extends the deadline by its length. After
      * one success it reserves no more for this batch.
      */
-    private boolean takeRoom(List<Slot> slots, boolean mayWait) {
+    private boolean tryReserveOnce(List<Slot> slots, boolean mayWait) {
         if (!hasRoom) {
             final long sinceNs = mayWait ? clock.nowNs() : 0;
-            hasRoom = reads.room() == null || router.expect(slots, next, reads.room(), mayWait);
+            hasRoom = reads.room() == null || router.tryReserveReplies(slots, next, reads.room(), mayWait);
             deadlineNs += mayWait ? clock.nowNs() - sinceNs : 0;
         }
         return hasRoom;
@@ -447,8 +447,8 @@ public final class Pipeline {
      * the local replica for a slot after {@code first} with {@code expectedBytes} is watched, so that its reply is
      * charged on arrival.
      */
-    private void submit(Route way, List<Slot> slots, int first) {
-        final boolean isLocal = way.equals(nonBlockingRoute) || way.equals(blockingRoute);
+    private void submit(Route route, List<Slot> slots, int first) {
+        final boolean isLocal = route.equals(nonBlockingRoute) || route.equals(blockingRoute);
         Slot lastWrite = null;
         for (int i = first; i < slots.size(); i++) {
             final Slot slot = slots.get(i);
@@ -469,13 +469,13 @@ public final class Pipeline {
             slot.attempt = switch (slot.call) {
                 case Call.Update update -> {
                     final long acknowledged = slot.numberedHere ? session.acknowledged() : slot.acknowledged;
-                    yield way.resubmit(slot.client, slot.sequence, acknowledged, update.command(),
+                    yield route.resubmit(slot.client, slot.sequence, acknowledged, update.command(),
                         Math.max(slot.outdated, wasOutdated ? 1 : 0));
                 }
-                case Call.Look look -> way.submit(look);
-                case Call.OpenSession open -> way.submit(open);
-                case Call.CloseSession close -> way.submit(close);
-                case Call.ChangeUsers change -> way.submit(change);
+                case Call.Look look -> route.submit(look);
+                case Call.OpenSession open -> route.submit(open);
+                case Call.CloseSession close -> route.submit(close);
+                case Call.ChangeUsers change -> route.submit(change);
             };
             if (isLocal && i > first && slot.expectedBytes > 0 && slot.attempt instanceof ReplicaCall call) {
                 reads.room().watch(slot, call);

@@ -124,7 +124,7 @@ public final class Router {
      * @param mayTakeTime whether this thread may do a dry run; if not, a command that needs one yields false.
      *     That includes the dry run before a proposal; see {@code countsWork}
      */
-    boolean expect(List<Slot> slots, int first, ReplyRoom room, boolean mayTakeTime) {
+    boolean tryReserveReplies(List<Slot> slots, int first, ReplyRoom room, boolean mayTakeTime) {
         long bytes = 0;
         Function<LongPredicate, KvReply> dryRun = null;
         for (int i = first; i < slots.size(); i++) {
@@ -140,7 +140,7 @@ public final class Router {
                 }
             }
         }
-        return room.expect(bytes, dryRun);
+        return room.tryReserveReplies(bytes, dryRun);
     }
 
     /** Tells whether the local replica serves a batch of this consistency without forwarding. Does not block. */

@@ -40,8 +40,10 @@ public final class ReplyRoom {
     private long heldBehind;
     /** The bytes of the watched replies that have arrived and are not yet handed out. */
     private long arrived;
-    /** Whether {@code expect} was called since the last {@code endExpecting}, which otherwise does nothing. */
-    private boolean expects;
+    /**
+     * Whether {@code tryReserveReplies} was called since the last {@code releaseReplies}, which otherwise does nothing.
+     */
+    private boolean isReserving;
     /**
      * The bytes that the running read has asked for. After the run it is the reply's size, or {@code GROWTH} times
      * those bytes if the read was refused memory.
@@ -59,13 +61,13 @@ public final class ReplyRoom {
     }
 
     /**
-     * Calls {@link #endExpecting}, then runs {@code read} within the budget. Returns its result, or a refusal for lack
-     * of memory.
+     * Calls {@link #releaseReplies}, then runs {@code read} within the budget. Returns its result, or a refusal for
+     * lack of memory.
      *
      * @param read asks its argument for memory as it goes. It may run again, and must hold no view between runs
      */
     Result build(Function<LongPredicate, Result> read) {
-        endExpecting(); // logged commands precede the reads of their batch
+        releaseReplies(); // logged commands precede the reads of their batch
         return runOrWait(read);
     }
 
@@ -196,8 +198,8 @@ public final class ReplyRoom {
      *
      * @param dryRun builds one further reply without changing the state, to measure it; or null
      */
-    public boolean expect(long bytes, Function<LongPredicate, KvReply> dryRun) {
-        expects = true;
+    public boolean tryReserveReplies(long bytes, Function<LongPredicate, KvReply> dryRun) {
+        isReserving = true;
         if (dryRun != null
             && runOrWait(memory -> new Result.Answered(dryRun.apply(memory))) instanceof Result.Refused) {
             return false;
@@ -259,9 +261,9 @@ public final class ReplyRoom {
     }
 
     /** Gives back what is left of the memory for logged commands, once all are answered. */
-    public void endExpecting() {
-        if (expects) {
-            expects = false;
+    public void releaseReplies() {
+        if (isReserving) {
+            isReserving = false;
             account.releaseReply(takeFromBehind(Long.MAX_VALUE));
         }
     }

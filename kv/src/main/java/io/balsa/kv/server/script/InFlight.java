@@ -65,7 +65,7 @@ final class InFlight {
     /** Lists a command just before it is offered. If the list was empty, the current view becomes {@code applied}. */
     synchronized Entry add(Command command, long nowNs) {
         final long serial = lastSerial + 1;
-        if (isEmpty()) {
+        if (pruneAndCheckEmpty()) {
             applied = new Applied(serial - 1, machine.view());
         }
         lastSerial = serial;
@@ -120,14 +120,17 @@ final class InFlight {
     }
 
     /** Removes the leading entries that are applied or have failed, and tells whether none is left. */
-    synchronized boolean isEmpty() {
+    synchronized boolean pruneAndCheckEmpty() {
         dropUpTo(applied);
         return entries.isEmpty();
     }
 
-    /** Tells whether the effects of a script are still listed, after pruning the list as {@code isEmpty} does. */
+    /**
+     * Tells whether the effects of a script are still listed, after pruning the list as {@code pruneAndCheckEmpty}
+     * does.
+     */
     synchronized boolean hasScripts() {
-        return !isEmpty() && entries.stream().anyMatch(entry -> entry.command.op() == OpCode.EFFECTS);
+        return !pruneAndCheckEmpty() && entries.stream().anyMatch(entry -> entry.command.op() == OpCode.EFFECTS);
     }
 
     /** Removes the leading entries that have failed or that {@code last} includes. */
@@ -143,7 +146,7 @@ final class InFlight {
      * {@code nowNs} if there is none. Only entries that were listed here count.
      */
     synchronized boolean isBusy(long nowNs) {
-        return (isEmpty() ? nowNs : entries.getFirst().offeredNs) - appliedNs <= MAX_IDLE_NS;
+        return (pruneAndCheckEmpty() ? nowNs : entries.getFirst().offeredNs) - appliedNs <= MAX_IDLE_NS;
     }
 
     /** Tells whether an entry was added that the last speculative state lacks. */

@@ -121,7 +121,7 @@ public final class ScriptRunner {
         final long nowNs = driver.nowNs();
         final boolean isDrained = drains;
         if (isDrained) {
-            if (!inFlight.isEmpty() && drainedByNs - nowNs > 0) {
+            if (!inFlight.pruneAndCheckEmpty() && drainedByNs - nowNs > 0) {
                 return drainedByNs - nowNs;
             }
             drains = false;

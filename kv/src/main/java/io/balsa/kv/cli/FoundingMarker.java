@@ -10,16 +10,16 @@ import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 
 /**
- * Permits one empty directory to found a cluster. The mark is a file in that directory, so it is lost with the disk,
+ * Permits one empty directory to found a cluster. The marker is a file in that directory, so it is lost with the disk,
  * while a {@code --bootstrap} in a service's options would outlive the votes that the disk held.
  */
-record FoundingMark(Path dir) {
+record FoundingMarker(Path dir) {
     /** Hidden, so that the directory still counts as empty. */
     private Path file() {
         return dir.resolve(".bootstrap");
     }
 
-    /** Sets the mark, and returns false where the directory holds data. */
+    /** Sets the marker, and returns false where the directory holds data. */
     boolean set() {
         if (!MmapStorage.isEmpty(dir)) {
             return false;
@@ -38,7 +38,7 @@ record FoundingMark(Path dir) {
         return Files.exists(file());
     }
 
-    /** Removes the mark once the directory holds data: {@code rm DIR/*} would leave it behind. */
+    /** Removes the marker once the directory holds data: {@code rm DIR/*} would leave it behind. */
     void clearIfUsed() {
         if (isSet() && !MmapStorage.isEmpty(dir)) {
             clear();
