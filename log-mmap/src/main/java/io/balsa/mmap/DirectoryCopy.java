@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.balsa.mmap.internal.directory.DirectoryLock;
-import io.balsa.mmap.internal.directory.StoreMark;
+import io.balsa.mmap.internal.directory.StoreMarker;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.recovery.DamagedFiles;
@@ -60,8 +60,8 @@ public final class DirectoryCopy {
         final List<Path> files = new ArrayList<>(List.of(VoteFile.path(dir)));
         files.addAll(SegmentFiles.list(dir).values());
         files.addAll(SnapshotDirectory.list(SnapshotDirectory.of(dir)));
-        if (Files.exists(StoreMark.SECOND_FOUNDING.path(dir))) {
-            files.add(StoreMark.SECOND_FOUNDING.path(dir));
+        if (Files.exists(StoreMarker.SECOND_FOUNDING.path(dir))) {
+            files.add(StoreMarker.SECOND_FOUNDING.path(dir));
         }
         for (final Path file : files) {
             Files.copy(file, target.resolve(dir.relativize(file)));

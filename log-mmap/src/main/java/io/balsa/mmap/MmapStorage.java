@@ -16,8 +16,8 @@ import io.balsa.mmap.internal.directory.FoundersFile;
 import io.balsa.mmap.internal.directory.GenerationFile;
 import io.balsa.mmap.internal.directory.MembersFile;
 import io.balsa.mmap.internal.directory.NodeFolder;
-import io.balsa.mmap.internal.directory.StoreMark;
-import io.balsa.mmap.internal.directory.VolumeMarks;
+import io.balsa.mmap.internal.directory.StoreMarker;
+import io.balsa.mmap.internal.directory.VolumeMarkers;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.directory.WatchedDisk;
 import io.balsa.mmap.internal.disk.Disk;
@@ -142,7 +142,7 @@ public final class MmapStorage implements Storage {
                 // The vote file is created last, because it makes the directory count as formatted.
                 disk.forceDirectory(dir.toRealPath().getParent());
                 if (identity.voter()) {
-                    StoreMark.FOUNDER.write(dir, identity.storeId(), disk);
+                    StoreMarker.FOUNDER.write(dir, identity.storeId(), disk);
                     disk.forceDirectory(dir);
                 }
                 VoteFile.create(dir, identity, disk);
@@ -300,10 +300,10 @@ public final class MmapStorage implements Storage {
             final SpareSpace spare =
                 pools.isPresent() ? new SpareSpace(disk, config.tailBytes()) : new SpareSpace(disk);
             votes = VoteFile.open(dir, spare);
-            VolumeMarks.update(dir, disk);
+            VolumeMarkers.update(dir, disk);
             Housekeeping.writeFilesAnew(dir, votes.slot(), spare);
             if (votes.identity().standing() == Standing.VOTE_LOST) {
-                StoreMark.FOUNDER.erase(dir, disk); // it may succeed another directory, which no founder does
+                StoreMarker.FOUNDER.erase(dir, disk); // it may succeed another directory, which no founder does
             }
             snapshots = SnapshotFiles.open(dir, votes.identity().clusterId(), config.snapshotPace(), disk);
             final Path logDirectory = SegmentFiles.logDirectory(dir);
@@ -387,18 +387,18 @@ public final class MmapStorage implements Storage {
 
     @Override
     public boolean upgradesByItself() {
-        return has(StoreMark.FOUNDER, dir, identity, disk);
+        return has(StoreMarker.FOUNDER, dir, identity, disk);
     }
 
     @Override
     public boolean isSecondFounding() {
-        return has(StoreMark.SECOND_FOUNDING, dir, identity, disk);
+        return has(StoreMarker.SECOND_FOUNDING, dir, identity, disk);
     }
 
     @Override
     public void markSecondFounding() {
         try {
-            StoreMark.SECOND_FOUNDING.write(dir, identity.storeId(), disk);
+            StoreMarker.SECOND_FOUNDING.write(dir, identity.storeId(), disk);
             disk.forceDirectory(dir);
         } catch (IOException e) {
             throw new StorageException("directory " + dir + " founded a group that existed already, and that could not"
@@ -408,7 +408,7 @@ public final class MmapStorage implements Storage {
 
     @Override
     public boolean isNamingKept() {
-        return has(StoreMark.NAMED, dir, identity, disk);
+        return has(StoreMarker.NAMED, dir, identity, disk);
     }
 
     /**
@@ -420,13 +420,13 @@ public final class MmapStorage implements Storage {
         Threads.uninterrupted(() -> {
             try {
                 if (isCommitted) {
-                    StoreMark.NAMED.write(dir, identity.storeId(), disk);
+                    StoreMarker.NAMED.write(dir, identity.storeId(), disk);
                     disk.forceDirectory(dir);
                 } else {
-                    StoreMark.NAMED.erase(dir, disk);
+                    StoreMarker.NAMED.erase(dir, disk);
                 }
             } catch (IOException e) {
-                LOGGER.log(System.Logger.Level.WARNING, StoreMark.NAMED.path(dir) + " cannot be changed ("
+                LOGGER.log(System.Logger.Level.WARNING, StoreMarker.NAMED.path(dir) + " cannot be changed ("
                     + Causes.of(e)
                     + "): check the disk's space and rights, and wipe this directory if it is ever replaced");
             }
@@ -435,12 +435,12 @@ public final class MmapStorage implements Storage {
 
     /** Returns {@link #upgradesByItself()} of a directory without opening it; false if it is not formatted. */
     public static boolean upgradesByItself(Path dir) {
-        return identityOf(dir).filter(identity -> has(StoreMark.FOUNDER, dir, identity, RealDisk.REAL)).isPresent();
+        return identityOf(dir).filter(identity -> has(StoreMarker.FOUNDER, dir, identity, RealDisk.REAL)).isPresent();
     }
 
-    private static boolean has(StoreMark mark, Path dir, Identity identity, Disk disk) {
+    private static boolean has(StoreMarker marker, Path dir, Identity identity, Disk disk) {
         try {
-            return mark.names(dir, identity.storeId(), disk);
+            return marker.names(dir, identity.storeId(), disk);
         } catch (IOException e) {
             throw new RaftException("directory " + dir + " cannot be read: " + Causes.of(e)
                 + "; check its path and rights", e);
@@ -453,13 +453,13 @@ public final class MmapStorage implements Storage {
         Threads.uninterrupted(() -> {
             try {
                 if (!isOnDisk) {
-                    StoreMark.STATE_ON_DISK.erase(dir, disk);
-                } else if (!StoreMark.STATE_ON_DISK.names(dir, identity.storeId(), disk)) {
-                    StoreMark.STATE_ON_DISK.write(dir, identity.storeId(), disk);
+                    StoreMarker.STATE_ON_DISK.erase(dir, disk);
+                } else if (!StoreMarker.STATE_ON_DISK.names(dir, identity.storeId(), disk)) {
+                    StoreMarker.STATE_ON_DISK.write(dir, identity.storeId(), disk);
                     disk.forceDirectory(dir);
                 }
             } catch (IOException e) {
-                throw new StorageException(StoreMark.STATE_ON_DISK.path(dir) + " cannot be changed: " + Causes.of(e)
+                throw new StorageException(StoreMarker.STATE_ON_DISK.path(dir) + " cannot be changed: " + Causes.of(e)
                     + "; check the disk's space and rights, or delete that file", e);
             }
         });

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 import io.balsa.harness.Launch;
 import io.balsa.mmap.internal.directory.DirectoryLock;
-import io.balsa.mmap.internal.directory.StoreMark;
+import io.balsa.mmap.internal.directory.StoreMarker;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.raft.spi.GroupId;
@@ -176,8 +176,8 @@ class GroupDirectoriesTest {
     void onlyTheMembersFilesAreRemoved() throws IOException {
         linkToVolume("g/snapshots");
         found(OLD);
-        for (final StoreMark mark : StoreMark.values()) {
-            Files.writeString(mark.path(dir), "7\n");
+        for (final StoreMarker marker : StoreMarker.values()) {
+            Files.writeString(marker.path(dir), "7\n");
         }
         Files.writeString(dir.resolve("snapshots/notes"), "mine");
         Files.createSymbolicLink(dir.resolve("log/run-0000000003"), machine.resolve("volume-snapshots"));
@@ -205,7 +205,7 @@ class GroupDirectoriesTest {
     @EnumSource
     void aGroupWhoseVolumeIsNotMountedStaysWhole(DataFolder folder) throws IOException {
         found(OLD);
-        Files.createFile(folder.markInDirectory(dir));
+        Files.createFile(folder.markerInDirectory(dir));
         final List<String> whole = files(machine);
         assertRefused("is not mounted", () -> groups.delete("g", 1));
         assertFalse(isGoneAfterRestart(machine, whole));

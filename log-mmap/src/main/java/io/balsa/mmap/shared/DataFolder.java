@@ -36,13 +36,13 @@ public enum DataFolder {
     }
 
     /** Returns the empty file which says that the folder led to a mount point at the last start. */
-    public Path markInDirectory(Path dir) {
+    public Path markerInDirectory(Path dir) {
         return dir.resolve("." + fileName + "-volume");
     }
 
     /** Returns the empty file that tells the volume, or a copy of it, from the folder that its mount covers. */
-    public Path markOnVolume(Path dir) {
-        return markInDirectory(of(dir));
+    public Path markerOnVolume(Path dir) {
+        return markerInDirectory(of(dir));
     }
 
     /** Does {@link #requireVolume} for both folders. */
@@ -65,10 +65,10 @@ public enum DataFolder {
                     + ", where no folder can be reached; mount its volume and check its rights, or make that folder "
                     + "if the volume is new");
             }
-            if (Files.exists(markInDirectory(dir)) && !Files.exists(markOnVolume(dir))
+            if (Files.exists(markerInDirectory(dir)) && !Files.exists(markerOnVolume(dir))
                 && !Mounts.isMountPoint(folder)) {
                 throw new StorageException(folder + " had a volume of its own, which is not mounted there; mount it, "
-                    + "or delete " + markInDirectory(dir) + " if that volume is gone for good");
+                    + "or delete " + markerInDirectory(dir) + " if that volume is gone for good");
             }
         } catch (IOException e) {
             throw new StorageException(folder + " cannot be read: " + Causes.of(e) + "; check its volume and rights",

@@ -15,7 +15,7 @@ import io.balsa.raft.spi.Storage;
 
 /**
  * Keeps {@link Storage#founders} in the file {@code .founders}, as one line of store id, founders and checksum. The
- * name is hidden and the line names its store, for the reasons that {@link StoreMark} gives.
+ * name is hidden and the line names its store, for the reasons that {@link StoreMarker} gives.
  */
 public final class FoundersFile {
     private static final String NAME = ".founders";

@@ -1,5 +1,5 @@
 /**
- * Keeps the small files beside the log: lock, vote, members and marks. {@code FileWatch} notices when a file of the
+ * Keeps the small files beside the log: lock, vote, members and markers. {@code FileWatch} notices when a file of the
  * directory is removed or replaced.
  */
 package io.balsa.mmap.internal.directory;

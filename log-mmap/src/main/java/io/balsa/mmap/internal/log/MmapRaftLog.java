@@ -292,7 +292,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         lastIndex = index;
         terms.add(index, term);
         if (!inBatch) {
-            handOver();
+            publishToWriter();
         }
         if (kind == CONFIGURATION && countsInMemory) {
             unforcedConfigurations.add(index);
@@ -427,7 +427,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     private void publish(long start) {
         appended = tail.next(start);
         if (!inBatch) {
-            handOver();
+            publishToWriter();
         }
     }
 
@@ -436,7 +436,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     public void forceSoon() {
         urgent = appended;
         if (!inBatch) {
-            handOver();
+            publishToWriter();
         }
     }
 
@@ -470,7 +470,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     @Override
     public void endBatch() {
         inBatch = false;
-        handOver();
+        publishToWriter();
     }
 
     /**
@@ -509,7 +509,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
      * Closes the open run and gives the writer what was appended, with one fence and one wake-up for all of it. It also
      * ends the pause between forces if items are urgent or the tail is filling.
      */
-    private void handOver() {
+    private void publishToWriter() {
         if (published != appended) {
             run.close();
             published = appended;
@@ -583,7 +583,7 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
     @Override
     public boolean giveBack(boolean drains) {
         isDraining = false;
-        final boolean isAwaited = growth.isAwaited(appended);
+        final boolean isAwaited = growth.takeDemand(appended);
         if (isAwaited && !growth.waitsForBudget()) {
             return false; // otherwise a long entry could lose its turn each time
         }

@@ -36,7 +36,7 @@ final class TailGrowth {
     private ByteBuffer first;
     /**
      * Whether entries that need more than about a third of {@code first} have asked for room since the last
-     * {@link #isAwaited}.
+     * {@link #takeDemand}.
      */
     private boolean isAsked;
     /**
@@ -96,7 +96,7 @@ final class TailGrowth {
 
     /**
      * Borrows a tail of at least {@code 3 * (needed + SLACK_BYTES)} bytes, up to {@code maxBytes}, and says whether the
-     * tail is that long now. It updates {@code isAsked} and {@code servedAt} for {@code isAwaited}. It borrows nothing
+     * tail is that long now. It updates {@code isAsked} and {@code servedAt} for {@code takeDemand}. It borrows nothing
      * if the tail is long enough already.
      */
     private boolean borrowFor(long needed, long appended) {
@@ -118,7 +118,7 @@ final class TailGrowth {
      * Returns whether the entries for which memory was demanded are still to be appended, and have asked for room since
      * the last call. It clears {@code isAsked}.
      */
-    boolean isAwaited(long appended) {
+    boolean takeDemand(long appended) {
         final boolean isAwaited = isAsked && appended < servedAt;
         isAsked = false;
         return isAwaited;

@@ -12,7 +12,7 @@ import java.util.Set;
 
 import io.balsa.mmap.internal.directory.DirectoryLock;
 import io.balsa.mmap.internal.directory.MembersFile;
-import io.balsa.mmap.internal.directory.StoreMark;
+import io.balsa.mmap.internal.directory.StoreMarker;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.segment.RecordBodies;
@@ -163,14 +163,14 @@ public final class Rebuild {
     }
 
     private void refuseStateOnDisk() throws IOException {
-        if (!Files.exists(StoreMark.STATE_ON_DISK.path(dir)) || !Files.exists(VoteFile.path(dir))) {
+        if (!Files.exists(StoreMarker.STATE_ON_DISK.path(dir)) || !Files.exists(VoteFile.path(dir))) {
             return;
         }
         final Optional<VoteFile.Slot> slot = VoteFile.readableSlots(dir, disk).newest();
-        if (slot.isPresent() && StoreMark.STATE_ON_DISK.names(dir, slot.get().identity().storeId(), disk)) {
+        if (slot.isPresent() && StoreMarker.STATE_ON_DISK.names(dir, slot.get().identity().storeId(), disk)) {
             throw new RaftException("directory " + dir + " is that of a member whose state is on disk, and may be sound"
                 + " with that state; give BalsaNode.start or open the OnDisk machine, or, to go back to a state in"
-                + " memory, delete " + StoreMark.STATE_ON_DISK.path(dir));
+                + " memory, delete " + StoreMarker.STATE_ON_DISK.path(dir));
         }
     }
 

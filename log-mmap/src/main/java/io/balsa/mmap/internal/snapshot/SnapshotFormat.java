@@ -58,7 +58,7 @@ public final class SnapshotFormat {
     private static final int VERSION_AT = 8;
     private static final int MEMBER_COUNT_AT = 12;
     private static final int CONFIGURATION_LENGTH_AT = MEMBER_COUNT_AT;
-    private static final int MOST_MEMBERS = 1 << 16;
+    private static final int MAX_MEMBERS = 1 << 16;
     private static final int MAX_CONFIGURATION_BYTES = 1 << 16;
 
     private SnapshotFormat() {
@@ -198,8 +198,8 @@ public final class SnapshotFormat {
             return configurationHeaderLength(length);
         }
         final int members = prefix.getInt(MEMBER_COUNT_AT);
-        if (members < 0 || members > MOST_MEMBERS) {
-            throw new Damage("names " + members + " members, at most " + MOST_MEMBERS + " can be");
+        if (members < 0 || members > MAX_MEMBERS) {
+            throw new Damage("names " + members + " members, at most " + MAX_MEMBERS + " can be");
         }
         return headerLength(members);
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Forces keep their distance where entries count in memory, unless something waits for one. */
 class ForcePauseTest {
     private static final int ROUNDS = 120;
-    private static final MmapConfig LONGEST = Directories.SMALL.withForcePause(Duration.ofSeconds(1));
+    private static final MmapConfig MAX_PAUSE = Directories.SMALL.withForcePause(Duration.ofSeconds(1));
 
     @TempDir(factory = MemoryDir.class)
     private Path temp;
@@ -87,7 +87,7 @@ class ForcePauseTest {
     @EnumSource
     @Tag("system")
     void nothingThatWaitsForAForceWaitsForThePause(Cause cause) {
-        try (MmapStorage storage = open(Durability.MEMORY_QUORUM, LONGEST)) {
+        try (MmapStorage storage = open(Durability.MEMORY_QUORUM, MAX_PAUSE)) {
             final RaftLog log = storage.log();
             Directories.append(log, 1, 8);
             Directories.append(log, 1, 8); // so that the first compaction has an entry to drop
@@ -106,7 +106,7 @@ class ForcePauseTest {
     @Test
     @Tag("system")
     void aBatchThatSomebodyWaitsForEndsThePauseEachTime() {
-        try (MmapStorage storage = open(Durability.MEMORY_QUORUM, LONGEST)) {
+        try (MmapStorage storage = open(Durability.MEMORY_QUORUM, MAX_PAUSE)) {
             final RaftLog log = storage.log();
             for (int i = 0; i < 4; i++) {
                 log.beginBatch();
@@ -124,7 +124,7 @@ class ForcePauseTest {
     @EnumSource
     @Tag("system")
     void noForcePausesUnderForcedDurabilityOrWithoutAPause(Durability durability) {
-        final MmapConfig config = durability == Durability.FORCED ? LONGEST : LONGEST.withForcePause(Duration.ZERO);
+        final MmapConfig config = durability == Durability.FORCED ? MAX_PAUSE : MAX_PAUSE.withForcePause(Duration.ZERO);
         try (MmapStorage storage = open(durability, config)) {
             for (int i = 0; i < ROUNDS; i++) {
                 Directories.append(storage.log(), 1, 8);
@@ -150,7 +150,7 @@ class ForcePauseTest {
     @Test
     void thePauseIsBoundedSoThatForcingCannotBeTurnedOff() {
         assertEquals(Duration.ofMillis(5), MmapConfig.defaults().forcePause());
-        assertThrows(IllegalArgumentException.class, () -> LONGEST.withForcePause(Duration.ofMillis(1_001)));
-        assertThrows(IllegalArgumentException.class, () -> LONGEST.withForcePause(Duration.ofMillis(-1)));
+        assertThrows(IllegalArgumentException.class, () -> MAX_PAUSE.withForcePause(Duration.ofMillis(1_001)));
+        assertThrows(IllegalArgumentException.class, () -> MAX_PAUSE.withForcePause(Duration.ofMillis(-1)));
     }
 }

@@ -16,7 +16,7 @@ import io.balsa.raft.spi.Storage;
  * Notes a fact about a directory in a file of its own. The name is hidden, since older versions leave hidden files
  * alone. The file holds the store id, since {@code rm dir/*} leaves it for the next directory in this place.
  */
-public enum StoreMark {
+public enum StoreMarker {
     /** It was formatted to found a group, see {@link Storage#upgradesByItself}. */
     FOUNDER(".founder"),
     /** That group existed already, see {@link Storage#markSecondFounding}. */
@@ -28,7 +28,7 @@ public enum StoreMark {
 
     private final String file;
 
-    StoreMark(String file) {
+    StoreMarker(String file) {
         this.file = file;
     }
 
