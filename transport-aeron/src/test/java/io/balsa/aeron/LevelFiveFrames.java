@@ -21,7 +21,7 @@ final class LevelFiveFrames {
         ARRIVED.forEach(report::add);
         report.heldNs = 11;
         report.rebuilt = 12;
-        report.longestTerm = 13;
+        report.maxTermLength = 13;
         final byte[] bytes = new byte[Report.LENGTH];
         report.write(new UnsafeBuffer(bytes), 0);
 

@@ -28,7 +28,7 @@ class LevelFiveFramesTest {
         final Report report = new Report();
         report.read(new UnsafeBuffer(HexFormat.of().parseHex(bytes)), 0);
         assertEquals(List.of(300L, 11L, 12L, 13L),
-            List.of(report.newest, report.heldNs, report.rebuilt, (long) report.longestTerm));
+            List.of(report.newest, report.heldNs, report.rebuilt, (long) report.maxTermLength));
         assertEquals(LevelFiveFrames.ARRIVED, LongStream.range(1, 400).filter(report::has).boxed().toList());
     }
 }

@@ -28,17 +28,17 @@ public final class ConnectionCap {
     }
 
     /** Returns the longest term that a sender is granted now. */
-    int longestTerm() {
-        return Math.min(MAX_TERM_LENGTH, flows.longestTerm());
+    int maxTermLength() {
+        return Math.min(MAX_TERM_LENGTH, flows.maxTermLength());
     }
 
     /** Returns whether Aeron may see a sender's request to connect, which a refused sender repeats. */
-    boolean admits(int sessionId, int streamId, int termLength) {
+    boolean tryAdmit(int sessionId, int streamId, int termLength) {
         if (flows.receiving(sessionId, streamId) != null) {
             return true;
         }
         if (flows.images() < most) {
-            return termLength <= longestTerm() && hasRoom(termLength);
+            return termLength <= maxTermLength() && hasRoom(termLength);
         }
         warn("", "share one client among the threads of a process");
         return false;

@@ -119,13 +119,13 @@ public final class DriverSockets {
      * Returns whether the connection limit, if there is one, admits the sender of {@code setup}. A sender that is
      * already connected is always admitted. A refusal may log a warning.
      */
-    boolean admits(SetupFlyweight setup) {
-        return cap.isEmpty() || cap.get().admits(setup.sessionId(), setup.streamId(), setup.termLength());
+    boolean tryAdmit(SetupFlyweight setup) {
+        return cap.isEmpty() || cap.get().tryAdmit(setup.sessionId(), setup.streamId(), setup.termLength());
     }
 
     /** Returns the maximum term buffer length that is offered to senders. */
-    int longestTerm() {
-        return cap.isEmpty() ? flows.longestTerm() : cap.get().longestTerm();
+    int maxTermLength() {
+        return cap.isEmpty() ? flows.maxTermLength() : cap.get().maxTermLength();
     }
 
     /**

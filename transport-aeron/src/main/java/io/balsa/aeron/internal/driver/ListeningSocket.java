@@ -131,7 +131,7 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
     @Override
     public void onSetupMessage(SetupFlyweight setup, UnsafeBuffer buffer, int length, InetSocketAddress source,
                                int transportIndex) {
-        if (sockets.admits(setup)) {
+        if (sockets.tryAdmit(setup)) {
             super.onSetupMessage(setup, buffer, length, source, transportIndex);
         }
     }
@@ -174,10 +174,10 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
         if (reply.headerType() == HeaderFlyweight.HDR_TYPE_SM) {
             status.putBytes(0, reply, 0, StatusMessageFlyweight.HEADER_LENGTH);
             status.frameLength(STATUS_LENGTH).flags((short) (status.flags() | statusFlags(flow)));
-            flow.writeReport(status, StatusMessageFlyweight.HEADER_LENGTH, sockets.longestTerm(), clock.nanoTime());
+            flow.writeReport(status, StatusMessageFlyweight.HEADER_LENGTH, sockets.maxTermLength(), clock.nanoTime());
             replyTo(flow, statusBytes.clear());
         } else if (reply.headerType() != HeaderFlyweight.HDR_TYPE_NAK
-            || flow.admitsNak(reply.length(), clock.nanoTime())) {
+            || flow.tryAcquireNak(reply.length(), clock.nanoTime())) {
             replyTo(flow, buffer);
         }
     }

@@ -133,7 +133,7 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         }
         // The turn's own time is too old here: the system may have run other threads during the last send.
         final long nowNs = context.nanoClock().nanoTime();
-        final int sent = flow.admits(header, nowNs) ? transmit(buffer) : 0;
+        final int sent = flow.tryBeginSend(header, nowNs) ? transmit(buffer) : 0;
         if (sent > 0) {
             flow.onSent(header, sent, nowNs);
             sockets.expectMore();

@@ -35,7 +35,7 @@ public final class Flows {
     private SendFlow initialized;
     private int publications;
     private AtomicCounter mappedBytes;
-    private volatile int longestWanted = TermLengths.MAX_LENGTH;
+    private volatile int maxWantedTermLength = TermLengths.MAX_LENGTH;
 
     public Flows(Predicate<InetAddress> isOnThisHost, long growthLimit, LogAllocator allocator,
                  TransportThreads threads) {
@@ -67,7 +67,7 @@ public final class Flows {
     }
 
     /**
-     * Fetches the driver's counter of mapped bytes, which {@code longestTerm}, {@code mappedBytes} and
+     * Fetches the driver's counter of mapped bytes, which {@code maxTermLength}, {@code mappedBytes} and
      * {@code growAtMostBy} need.
      */
     public void onLaunched(MediaDriver.Context driver) {
@@ -78,7 +78,7 @@ public final class Flows {
      * Returns the largest term buffer length whose three buffers take at most half of what is left of
      * {@code growthLimit}. It returns the minimum length even if nothing is left.
      */
-    public int longestTerm() {
+    public int maxTermLength() {
         return TermLengths.fitting(growthLimit - mappedBytes.get());
     }
 
@@ -97,12 +97,12 @@ public final class Flows {
      * thread may call this.
      */
     public void wantAtMost(int term) {
-        longestWanted = term;
+        maxWantedTermLength = term;
     }
 
     /** Returns the maximum term buffer length to which publications grow; see {@link #wantAtMost}. */
-    public int longestWanted() {
-        return longestWanted;
+    public int maxWantedTermLength() {
+        return maxWantedTermLength;
     }
 
     /** Returns whether some publication goes to another host. */

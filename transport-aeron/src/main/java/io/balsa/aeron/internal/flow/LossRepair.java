@@ -31,7 +31,10 @@ final class LossRepair {
     /** When the probe timer began: at the last report of a newer datagram, the last probe, or a send after idleness. */
     private long waitingSinceNs;
     private int doublings;
-    /** Whether {@code resender} is running. It tells {@code admits} and {@code onSent} that the datagram is not new. */
+    /**
+     * Whether {@code resender} is running. It tells {@code requestSend} and {@code onSent} that the datagram is not
+     * new.
+     */
     private boolean isResending;
     /** Whether a new datagram waits to be sent. */
     private boolean isWaiting;
@@ -42,7 +45,7 @@ final class LossRepair {
         this.resender = resender;
     }
 
-    /** Sends a datagram again, through {@link #admits} and {@link #onSent} like a new one. */
+    /** Sends a datagram again, through {@link #requestSend} and {@link #onSent} like a new one. */
     @FunctionalInterface
     interface Resender {
         void resend(long position, int length);
@@ -53,7 +56,7 @@ final class LossRepair {
      * may. A new datagram needs an open window and an empty {@code lost}, and asking for it sets {@code isWaiting},
      * which {@code restNs} heeds.
      */
-    boolean admits(long nowNs) {
+    boolean requestSend(long nowNs) {
         isWaiting |= !isResending;
         return isResending || (lost.isEmpty() && window.isOpen(nowNs));
     }

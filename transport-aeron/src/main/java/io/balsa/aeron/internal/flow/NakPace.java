@@ -22,7 +22,7 @@ final class NakPace {
     }
 
     /** Returns whether a NAK for so many bytes may pass. The receiver repeats one that may not. */
-    boolean admits(int length, long nowNs) {
+    boolean tryAcquire(int length, long nowNs) {
         if (nowNs - opensNs < 0) {
             return false;
         }

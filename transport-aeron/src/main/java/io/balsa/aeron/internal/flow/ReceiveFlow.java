@@ -121,11 +121,11 @@ public final class ReceiveFlow implements CongestionControl {
     }
 
     /**
-     * Encodes the report at {@code offset} and marks it as sent. It offers term buffers of up to {@code longestTerm}
+     * Encodes the report at {@code offset} and marks it as sent. It offers term buffers of up to {@code maxTermLength}
      * bytes.
      */
-    public void writeReport(MutableDirectBuffer buffer, int offset, int longestTerm, long nowNs) {
-        report.longestTerm = longestTerm;
+    public void writeReport(MutableDirectBuffer buffer, int offset, int maxTermLength, long nowNs) {
+        report.maxTermLength = maxTermLength;
         report.heldNs = nowNs - newestArrivedNs;
         report.write(buffer, offset);
         reportedNs = nowNs;
@@ -137,9 +137,9 @@ public final class ReceiveFlow implements CongestionControl {
      * Returns whether the rate limit allows a NAK for {@code length} bytes now, and if so counts it as sent. A sender
      * on this host that does not number its datagrams has no limit.
      */
-    public boolean admitsNak(int length, long nowNs) {
+    public boolean tryAcquireNak(int length, long nowNs) {
         if (report.newest == 0) {
-            return isOnThisHost || nakPace.admits(length, nowNs);
+            return isOnThisHost || nakPace.tryAcquire(length, nowNs);
         }
         if (nowNs - lastNakNs < NAK_INTERVAL_NS) {
             return false;

@@ -14,7 +14,7 @@ import org.agrona.MutableDirectBuffer;
  *
  * <pre>
  *  0        8         16        24             28                                                    60
- *  | newest | held ns | rebuilt | longest term | a bit for each of the last 256 numbers, at n mod 256 |  little-endian
+ *  | newest | held ns | rebuilt | term length  | a bit for each of the last 256 numbers, at n mod 256 |  little-endian
  * </pre>
  */
 public final class Report {
@@ -25,7 +25,7 @@ public final class Report {
     static final int DATAGRAMS = 32;
     private static final int HELD_OFFSET = 8;
     private static final int REBUILT_OFFSET = 16;
-    private static final int LONGEST_TERM_OFFSET = 24;
+    private static final int MAX_TERM_LENGTH_OFFSET = 24;
     private static final int BITS_OFFSET = 28;
     public static final int LENGTH = BITS_OFFSET + SPAN / Byte.SIZE;
 
@@ -36,7 +36,7 @@ public final class Report {
     /** The stream position up to which the receiver has all data, without gaps. */
     public long rebuilt;
     /** The maximum term buffer length for which the receiver has memory. */
-    public int longestTerm;
+    public int maxTermLength;
     private final long[] bits = new long[SPAN / Long.SIZE];
 
     /**
@@ -63,7 +63,7 @@ public final class Report {
         buffer.putLong(offset, newest, LITTLE_ENDIAN);
         buffer.putLong(offset + HELD_OFFSET, heldNs, LITTLE_ENDIAN);
         buffer.putLong(offset + REBUILT_OFFSET, rebuilt, LITTLE_ENDIAN);
-        buffer.putInt(offset + LONGEST_TERM_OFFSET, longestTerm, LITTLE_ENDIAN);
+        buffer.putInt(offset + MAX_TERM_LENGTH_OFFSET, maxTermLength, LITTLE_ENDIAN);
         for (int i = 0; i < bits.length; i++) {
             buffer.putLong(offset + BITS_OFFSET + i * Long.BYTES, bits[i], LITTLE_ENDIAN);
         }
@@ -74,7 +74,7 @@ public final class Report {
         newest = buffer.getLong(offset, LITTLE_ENDIAN);
         heldNs = buffer.getLong(offset + HELD_OFFSET, LITTLE_ENDIAN);
         rebuilt = buffer.getLong(offset + REBUILT_OFFSET, LITTLE_ENDIAN);
-        longestTerm = buffer.getInt(offset + LONGEST_TERM_OFFSET, LITTLE_ENDIAN);
+        maxTermLength = buffer.getInt(offset + MAX_TERM_LENGTH_OFFSET, LITTLE_ENDIAN);
         for (int i = 0; i < bits.length; i++) {
             bits[i] = buffer.getLong(offset + BITS_OFFSET + i * Long.BYTES, LITTLE_ENDIAN);
         }

@@ -93,11 +93,11 @@ public final class SendFlow extends UnicastFlowControl {
 
     /**
      * Returns whether {@code datagram} may be sent now, and if so writes its sequence number into its header, or 0 if
-     * the receiver sends no reports. A held flow refuses every datagram. Otherwise {@code LossRepair.admits} decides if
-     * the receiver sends reports, and without reports every datagram may go.
+     * the receiver sends no reports. A held flow refuses every datagram. Otherwise {@code LossRepair.requestSend}
+     * decides if the receiver sends reports, and without reports every datagram may go.
      */
-    public boolean admits(DataHeaderFlyweight datagram, long nowNs) {
-        if (isHeld || (isReported && !repair.admits(nowNs))) {
+    public boolean tryBeginSend(DataHeaderFlyweight datagram, long nowNs) {
+        if (isHeld || (isReported && !repair.requestSend(nowNs))) {
             return false;
         }
         datagram.reservedValue(isReported ? repair.nextNumber() : 0);
@@ -159,7 +159,7 @@ public final class SendFlow extends UnicastFlowControl {
      */
     public boolean onNak(int termId, int termOffset, int length, long nowNs) {
         stuckGap.onNak(position(termId, termOffset), nowNs);
-        return isReported ? repair.isSettled() : nakPace.admits(length, nowNs);
+        return isReported ? repair.isSettled() : nakPace.tryAcquire(length, nowNs);
     }
 
     /** Retransmits lost datagrams while the receiver sends reports, and returns the work count. */
@@ -195,8 +195,8 @@ public final class SendFlow extends UnicastFlowControl {
     }
 
     /** Returns the maximum term buffer length that the receiver accepts, or 0 if it sends no reports. */
-    public int longestTerm() {
-        return isReported ? report.longestTerm : 0;
+    public int maxTermLength() {
+        return isReported ? report.maxTermLength : 0;
     }
 
     /**

@@ -86,7 +86,7 @@ final class TermChange {
                 registrationId = client.asyncAddExclusivePublication(channel.sparseUri(enough), streamId);
             }
             flow.resetPeakSpan();
-        } else if (!hasFailed && flow.longestTerm() > 0
+        } else if (!hasFailed && flow.maxTermLength() > 0
             && (TermLengths.isTight(term, flow.peakSpan()) || expected > term)) {
             lengthen(channel, term, flow, expected, nowNs);
         }
@@ -94,20 +94,22 @@ final class TermChange {
 
     /**
      * Requests a successor with longer term buffers, if the limits allow any. It aims at eight times {@code term}, or
-     * more if {@code expected} bytes need that. The limits are {@code flows.longestWanted()}, what the path can use,
-     * and the memory of both ends. It warns once if memory prevents all growth and the window has been full.
+     * more if {@code expected} bytes need that. The limits are {@code flows.maxWantedTermLength()}, what the path can
+     * use, and the memory of both ends. It warns once if memory prevents all growth and the window has been full.
      */
     private void lengthen(Channel channel, int term, SendFlow flow, long expected, long nowNs) {
         final int wanted = Math.min(Math.max(TermLengths.after(term), TermLengths.holding(expected)),
-            Math.min(flows.longestWanted(), TermLengths.usable(flow.roundTrip().baseNs())));
-        final int length = Math.min(wanted, Math.min(flows.longestTerm(), Integer.highestOneBit(flow.longestTerm())));
+            Math.min(flows.maxWantedTermLength(), TermLengths.usable(flow.roundTrip().baseNs())));
+        final int length = Math.min(wanted,
+            Math.min(flows.maxTermLength(), Integer.highestOneBit(flow.maxTermLength())));
         if (length > term) {
             periodBeganNs = nowNs;
             registrationId = client.asyncAddExclusivePublication(channel.sparseUri(length), streamId);
         } else if (wanted > term && flow.peakSpan() > TermLengths.window(term) - channel.mtu() && !hasWarnedOfMemory) {
             hasWarnedOfMemory = true;
-            flows.threads.warn("memory " + (flows.longestTerm() <= term ? "here" : "there") + " limits sending to UDP "
-                + OwnAddress.text(channel.address()) + " to " + (TermLengths.window(term) >> 10) + " KiB a round trip. "
+            flows.threads.warn("memory " + (flows.maxTermLength() <= term ? "here" : "there")
+                + " limits sending to UDP " + OwnAddress.text(channel.address()) + " to "
+                + (TermLengths.window(term) >> 10) + " KiB a round trip. "
                 + "Give that process more memory and shared memory (docker: --shm-size), and no fixed Profile");
         }
     }

@@ -110,14 +110,14 @@ class BufferPlanTest {
     @Test
     void termsGrowOnlyIntoMemoryThatIsSpare() {
         final BufferPlan small = BufferPlan.of(Profile.SMALL, PEERS, USUAL, false);
-        assertEquals(32 * MIB, longestTerm(small, false, PLENTY, PLENTY));
-        assertEquals(4 * MIB, longestTerm(small, false, 64 * MIB, PLENTY), "a container's shared memory");
-        assertEquals(16 * MIB, longestTerm(small, false, PLENTY, 512 * MIB));
-        assertEquals(BufferPlan.CONTROL_TERM, longestTerm(small, false, PLENTY, 64 * MIB));
-        assertTrue(small.grown() + 3L * longestTerm(small, true, PLENTY, PLENTY) <= ProfileSizes.SMALL.budget());
+        assertEquals(32 * MIB, maxTermLength(small, false, PLENTY, PLENTY));
+        assertEquals(4 * MIB, maxTermLength(small, false, 64 * MIB, PLENTY), "a container's shared memory");
+        assertEquals(16 * MIB, maxTermLength(small, false, PLENTY, 512 * MIB));
+        assertEquals(BufferPlan.CONTROL_TERM, maxTermLength(small, false, PLENTY, 64 * MIB));
+        assertTrue(small.grown() + 3L * maxTermLength(small, true, PLENTY, PLENTY) <= ProfileSizes.SMALL.budget());
     }
 
-    private static int longestTerm(BufferPlan plan, boolean isAsked, long free, long memory) {
+    private static int maxTermLength(BufferPlan plan, boolean isAsked, long free, long memory) {
         return TermLengths.fitting(plan.growthLimit(isAsked, free, memory) - plan.total());
     }
 

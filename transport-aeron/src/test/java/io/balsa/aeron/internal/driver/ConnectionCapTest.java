@@ -25,23 +25,23 @@ class ConnectionCapTest {
     @Test
     void aClientGetsShortTermsHoweverMuchMemoryIsFree() {
         final ConnectionCap cap = cap(1L << 30, 1L << 30);
-        assertTrue(cap.admits(1, 1, 1 << 20));
-        assertFalse(cap.admits(1, 1, 2 << 20));
+        assertTrue(cap.tryAdmit(1, 1, 1 << 20));
+        assertFalse(cap.tryAdmit(1, 1, 2 << 20));
     }
 
     @Test
     void clientsLeaveHalfOfTheRoomToRaftAndComeInWhenItIsBack() {
         final ConnectionCap cap = cap(1L << 30, 40 << 20);
         free.set((20 << 20) + 2 * ConnectionCap.SHORTEST_LOG - 1);
-        assertFalse(cap.admits(1, 1, BufferPlan.CONTROL_TERM));
+        assertFalse(cap.tryAdmit(1, 1, BufferPlan.CONTROL_TERM));
         free.incrementAndGet();
-        assertTrue(cap.admits(1, 1, BufferPlan.CONTROL_TERM));
+        assertTrue(cap.tryAdmit(1, 1, BufferPlan.CONTROL_TERM));
     }
 
     @Test
     void termsGrowOnlyWithinTheBound() {
-        assertEquals(512 << 10, cap(4 << 20, 1L << 30).longestTerm());
-        assertEquals(512 << 10, cap(1L << 30, 8 << 20).longestTerm());
+        assertEquals(512 << 10, cap(4 << 20, 1L << 30).maxTermLength());
+        assertEquals(512 << 10, cap(1L << 30, 8 << 20).maxTermLength());
     }
 
     private ConnectionCap cap(long mostBytes, long freeBytes) {

@@ -77,7 +77,7 @@ final class ModelPath {
 
         private void turn() {
             repair.repair(nowNs);
-            while (sent < offered && repair.admits(nowNs)) {
+            while (sent < offered && repair.requestSend(nowNs)) {
                 send(sent++);
             }
             report();

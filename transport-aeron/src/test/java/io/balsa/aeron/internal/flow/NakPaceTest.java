@@ -24,18 +24,18 @@ final class NakPaceTest {
     @CsvSource({"1184, 1000", "50000, 100", "1048576, 5", "2147483647, 5", "-1, 1000"})
     void thePauseGrowsWithTheGapUpToABound(int length, long expected) {
         final NakPace pace = new NakPace(0);
-        assertEquals(expected, passed(nowNs -> pace.admits(length, nowNs)));
+        assertEquals(expected, passed(nowNs -> pace.tryAcquire(length, nowNs)));
     }
 
     @Test
     void aReceiverPacesItsNaksToAnOlderSenderOnAnotherHost() {
         final ReceiveFlow flow = new ReceiveFlow(null, 0, null, false, null, WINDOW, 0);
-        assertEquals(5, passed(nowNs -> flow.admitsNak(WINDOW, nowNs)));
+        assertEquals(5, passed(nowNs -> flow.tryAcquireNak(WINDOW, nowNs)));
     }
 
     @Test
     void onOneHostEveryNakLeaves() {
         final ReceiveFlow flow = new ReceiveFlow(null, 0, null, true, null, WINDOW, 0);
-        assertEquals(REPEATS, passed(nowNs -> flow.admitsNak(WINDOW, nowNs)));
+        assertEquals(REPEATS, passed(nowNs -> flow.tryAcquireNak(WINDOW, nowNs)));
     }
 }
