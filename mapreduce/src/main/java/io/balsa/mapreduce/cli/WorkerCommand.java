@@ -43,7 +43,7 @@ final class WorkerCommand implements Callable<Integer> {
         final AtomicBoolean orphaned = new AtomicBoolean();
         final boolean deaf;
         try (RemoteCoordination coordination = service.connect(patience);
-             Worker worker = Worker.ofProcess(coordination, new Tasks(), CpuPermits.ofThisMachine(),
+             Worker worker = Worker.ofProcess(coordination, new Tasks(), CpuPermits.ofThisComputer(),
                  slots == null ? Runtime.getRuntime().availableProcessors() : slots)) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(worker, coordination), "close-worker"));
             if (untilStdinEnds) {

@@ -10,7 +10,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.Copies;
 import io.balsa.mapreduce.code.HeldJars;
-import io.balsa.mapreduce.code.Seals;
+import io.balsa.mapreduce.code.ReadOnlyCopies;
 import io.balsa.mapreduce.streaming.SideFiles;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.raft.spi.Causes;
@@ -35,8 +35,8 @@ public final class FrozenFiles {
             final Map<String, String> files = new TreeMap<>();
             for (final Map.Entry<String, String> file : spec.files().entrySet()) {
                 files.put(file.getKey(), copies.sideFile(file.getKey(), file.getValue()));
-                if (SideFiles.needSeals(spec)) {
-                    Seals.seal(Path.of(files.get(file.getKey())));
+                if (SideFiles.needReadOnlyCopies(spec)) {
+                    ReadOnlyCopies.protect(Path.of(files.get(file.getKey())));
                 }
             }
             HeldJars.share(spec.jars(), jars);

@@ -29,11 +29,11 @@ import io.balsa.mapreduce.task.MapInput;
  */
 public record StoredPlan(int maps, long length, int checksum, boolean indexed, InputSize input) {
     /** How many maps the messages of a coordinator can count. */
-    public static final int MOST_MAPS = 65_534;
+    public static final int MAX_MAPS = 65_534;
 
     /** @throws IllegalArgumentException if a number is impossible */
     public StoredPlan {
-        if (maps < 1 || maps > MOST_MAPS || length < 0) {
+        if (maps < 1 || maps > MAX_MAPS || length < 0) {
             throw new IllegalArgumentException("a plan of " + maps + " maps in " + length + " bytes");
         }
     }

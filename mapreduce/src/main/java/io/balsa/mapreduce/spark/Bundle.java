@@ -27,7 +27,7 @@ import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.Locations;
 import io.balsa.mapreduce.code.Copies;
-import io.balsa.mapreduce.code.Seals;
+import io.balsa.mapreduce.code.ReadOnlyCopies;
 import io.balsa.mapreduce.streaming.SideFiles;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Trees;
@@ -121,24 +121,25 @@ record Bundle(String name, List<String> jars, Map<String, String> files) impleme
             return spec;
         }
         final Path folder = unpack(Path.of(SparkFiles.get(name)).toAbsolutePath().normalize(),
-            SideFiles.needSeals(spec) ? files.values() : List.of());
+            SideFiles.needReadOnlyCopies(spec) ? files.values() : List.of());
         final Map<String, String> copies = new TreeMap<>();
         files.forEach((as, file) -> copies.put(as, folder.resolve(file).toString()));
         return spec.withCopies(jars.stream().map(jar -> folder.resolve(jar).toString()).toList(), copies);
     }
 
-    private static boolean hasBrokenSeal(Path folder, Collection<String> sealed) throws IOException {
-        for (final String file : sealed) {
-            if (Seals.firstBroken(folder.resolve(file)).isPresent()) {
+    private static boolean hasChangedCopy(Path folder, Collection<String> readOnly) throws IOException {
+        for (final String file : readOnly) {
+            if (ReadOnlyCopies.firstChanged(folder.resolve(file)).isPresent()) {
                 return true;
             }
         }
         return false;
     }
 
-    private static synchronized Path unpack(Path archive, Collection<String> toSeal) throws IOException {
-        Path folder = Path.of(archive + (toSeal.isEmpty() ? ".files" : ".sealed"));
-        for (int next = 1; hasBrokenSeal(folder, toSeal); next++) { // later jobs with the same files share the folder
+    private static synchronized Path unpack(Path archive, Collection<String> readOnly) throws IOException {
+        Path folder = Path.of(archive + (readOnly.isEmpty() ? ".files" : ".sealed"));
+        // Later jobs with the same files share the folder.
+        for (int next = 1; hasChangedCopy(folder, readOnly); next++) {
             folder = Path.of(archive + ".sealed-" + next);
         }
         if (Files.isDirectory(folder)) {
@@ -155,8 +156,8 @@ record Bundle(String name, List<String> jars, Map<String, String> files) impleme
                     final boolean unused = file.toFile().setExecutable(true); // as Copies does
                 }
             }
-            for (final String file : toSeal) {
-                Seals.seal(unfinished.resolve(file));
+            for (final String file : readOnly) {
+                ReadOnlyCopies.protect(unfinished.resolve(file));
             }
             return Files.move(unfinished, folder, StandardCopyOption.ATOMIC_MOVE);
         } finally {

@@ -157,7 +157,7 @@ public final class Commands implements AutoCloseable {
         }
     }
 
-    /** Fails a task that may have read a changed side file. Call it last, for a job whose copies are sealed. */
+    /** Fails a task that may have read a changed side file. Call it last, for a job whose copies are read-only. */
     public void requireUnchangedSideFiles() throws TaskFailed {
         final Optional<String> changed;
         try {

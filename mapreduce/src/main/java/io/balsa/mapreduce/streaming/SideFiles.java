@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.balsa.mapreduce.JobSpec;
-import io.balsa.mapreduce.code.Seals;
+import io.balsa.mapreduce.code.ReadOnlyCopies;
 
 /** The side files as commands meet them: programs that win over the system's, and copies that all tasks share. */
 public final class SideFiles {
@@ -31,8 +31,8 @@ public final class SideFiles {
         }
     }
 
-    /** Returns whether the copies of a job's side files are to get {@link Seals}. */
-    public static boolean needSeals(JobSpec spec) {
+    /** Returns whether the copies of a job's side files are to be {@link ReadOnlyCopies}. */
+    public static boolean needReadOnlyCopies(JobSpec spec) {
         return spec.followsHadoop() && spec.hasCommands();
     }
 
@@ -84,9 +84,9 @@ public final class SideFiles {
     /** Returns the name of a side file that some task has changed. */
     Optional<String> changed() throws IOException {
         for (final String copy : spec.files().values()) {
-            final Optional<String> broken = Seals.firstBroken(Path.of(copy));
-            if (broken.isPresent()) {
-                return broken;
+            final Optional<String> changed = ReadOnlyCopies.firstChanged(Path.of(copy));
+            if (changed.isPresent()) {
+                return changed;
             }
         }
         return Optional.empty();

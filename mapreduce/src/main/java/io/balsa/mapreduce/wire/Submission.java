@@ -56,9 +56,9 @@ final class Submission {
      * @throws InvalidJobException if it is refused
      */
     void send(Duration timeout) {
-        if (plan.maps().size() > StoredPlan.MOST_MAPS) {
+        if (plan.maps().size() > StoredPlan.MAX_MAPS) {
             throw new InvalidJobException("job " + spec.name() + " would have " + plan.maps().size() + " maps, and "
-                + StoredPlan.MOST_MAPS + " can be; "
+                + StoredPlan.MAX_MAPS + " can be; "
                 + (spec.lab() ? "leave out --lab, which has a map for each file" : "give a larger --split"));
         }
         if (spec.lab() && spec.reduces() > MAX_RUNS) {
@@ -138,7 +138,7 @@ final class Submission {
         if (spec.reduces() > MAX_RUNS) {
             return "has more than " + MAX_RUNS + " reduces";
         }
-        return splits.size() > StoredPlan.MOST_MAPS ? tooMany(splits) : "";
+        return splits.size() > StoredPlan.MAX_MAPS ? tooMany(splits) : "";
     }
 
     private static String tooMany(List<Split> splits) {

@@ -19,7 +19,7 @@ public final class CpuPermits {
     }
 
     /** One for each processor of this machine. */
-    public static CpuPermits ofThisMachine() {
+    public static CpuPermits ofThisComputer() {
         return new CpuPermits(Runtime.getRuntime().availableProcessors());
     }
 

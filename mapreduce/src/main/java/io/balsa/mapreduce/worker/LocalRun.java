@@ -57,7 +57,7 @@ public final class LocalRun {
             final Ledger ledger = new Ledger(tasks, coordinator, spec.reduces() == 0);
             final JobClient client = new JobClient(coordinator);
             client.submitInterruptibly(id, spec);
-            final Worker worker = Worker.ofThreads(ledger, ledger, CpuPermits.ofThisMachine(), threads, taskClock);
+            final Worker worker = Worker.ofThreads(ledger, ledger, CpuPermits.ofThisComputer(), threads, taskClock);
             final Thread watcher = Thread.ofPlatform().daemon().name("mr-watch")
                 .start(() -> watch(client, id, status -> watch.accept(explained(status, worker))));
             try (worker) {

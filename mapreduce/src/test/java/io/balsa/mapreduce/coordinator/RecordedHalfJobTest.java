@@ -86,7 +86,7 @@ final class RecordedHalfJobTest {
             for (int i = 0; i < 3; i++) {
                 coordinator.ask(command(i)).join();
             }
-            try (Worker worker = new Worker(coordinator, new Tasks(), CpuPermits.ofThisMachine(), 1)) {
+            try (Worker worker = new Worker(coordinator, new Tasks(), CpuPermits.ofThisComputer(), 1)) {
                 worker.run();
             }
             final JobStatus end = new JobClient(coordinator).look(Play.JOB);

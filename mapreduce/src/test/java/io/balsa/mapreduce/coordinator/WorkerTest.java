@@ -118,7 +118,7 @@ final class WorkerTest {
                 nowNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(400)); // a longer step would pass for a pause
             }
             return coordinator.ask(request);
-        }, busy, CpuPermits.ofThisMachine(), processors)) {
+        }, busy, CpuPermits.ofThisComputer(), processors)) {
             submit(coordinator, processors, 600_000);
             worker.run();
             assertEquals(Ended.DONE, look(coordinator).ended());
@@ -228,7 +228,7 @@ final class WorkerTest {
             }
         };
         try (Coordinator coordinator = started();
-             Worker worker = clock.workerOfProcess(coordinator, deaf, CpuPermits.ofThisMachine(), processors)) {
+             Worker worker = clock.workerOfProcess(coordinator, deaf, CpuPermits.ofThisComputer(), processors)) {
             submit(coordinator, processors, TIMEOUT.toMillis());
             worker.run();
             assertTrue(worker.mustBeReplaced());
