@@ -77,7 +77,7 @@ public final class Backup {
      * @param node    the one to take and send the snapshot
      * @param timeout how long the snapshot may take to be written, and each piece of it to come
      * @throws KvException.Unavailable when the cluster has no leader or the node does not answer (any more)
-     * @throws RaftException           when the node or this machine cannot do it, or the node is of another cluster
+     * @throws RaftException           when the node or this computer cannot do it, or the node is of another cluster
      */
     public static Contents save(Path file, List<String> cluster, String node, Duration timeout) {
         return save(file, cluster, node, timeout, Credentials.NONE);

@@ -55,7 +55,7 @@ public final class KvNode implements AutoCloseable {
      *                          hints
      * @param raftBind          where to listen for peers, if not at the address in {@code members}; a host alone goes
      *                          with the port there
-     * @param respHost          where to listen for clients; a name or a numeric address of this machine
+     * @param respHost          where to listen for clients; a name or a numeric address of this computer
      * @param respPort          likewise; 0 for any free port
      * @param respAdvertised    {@code host:port} that clients and other nodes are told; if absent, {@code respHost}, or
      *                          the host in {@code members} when {@code respHost} means all addresses

@@ -121,7 +121,7 @@ final class NodeParts {
     }
 
     /**
-     * Where others reach this node's clients' port: all addresses of a machine are none to be told.
+     * Where others reach this node's clients' port: all addresses of a computer are none to be told.
      *
      * @param raftAddress where its peers reach it
      */

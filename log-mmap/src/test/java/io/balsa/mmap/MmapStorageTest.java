@@ -180,7 +180,7 @@ class MmapStorageTest {
         try (MmapStorage storage = MmapStorage.open(dir, Directories.SMALL)) {
             assertEquals(0, storage.log().lastIndex());
         } finally {
-            assertTrue(Thread.interrupted(), "the mark stays");
+            assertTrue(Thread.interrupted(), "the interrupt flag stays");
         }
         assertEquals(Directories.records(dir).size(), VoteFile.read(dir).durableRecords());
     }

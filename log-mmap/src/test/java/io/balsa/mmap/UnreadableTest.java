@@ -141,7 +141,7 @@ class UnreadableTest {
             try {
                 assertEquals(COUNT, Directories.terms(storage.log()).size());
             } finally {
-                assertTrue(Thread.interrupted(), "the mark stays");
+                assertTrue(Thread.interrupted(), "the interrupt flag stays");
             }
         });
     }

@@ -286,7 +286,7 @@ public record JobSpec(String name, JobClasses classes, List<String> jars, InputF
             sortValues, maxSkipped, maxAttempts, taskTimeoutMs, backups, options);
     }
 
-    /** Returns this in bytes that {@link #decode} understands, on any machine. */
+    /** Returns this in bytes that {@link #decode} understands, on any computer. */
     public byte[] encode() {
         return JobSpecCodec.encode(this);
     }

@@ -29,7 +29,7 @@ public final class Locations {
         return scheme.lookingAt() ? Optional.of(scheme.group(1).toLowerCase(Locale.ROOT)) : Optional.empty();
     }
 
-    /** Returns whether a location of a {@link JobSpec} is a path on this machine. */
+    /** Returns whether a location of a {@link JobSpec} is a path on this computer. */
     public static boolean isLocal(String location) {
         return scheme(location).isEmpty();
     }

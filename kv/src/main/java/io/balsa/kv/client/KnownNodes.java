@@ -42,7 +42,7 @@ final class KnownNodes {
     /**
      * Returns the address to try after this one.
      *
-     * @param widely whether to include given addresses that no member has: each costs a timeout if its machine is gone
+     * @param widely whether to include given addresses that no member has: each costs a timeout if its computer is gone
      */
     HostPort after(HostPort last, boolean widely) {
         final Set<HostPort> distinct = new LinkedHashSet<>(given);

@@ -6,7 +6,7 @@ import java.util.List;
 public sealed interface Value permits StringValue, TableValue, ListValue, StreamValue {
     ValueType type();
 
-    /** Returns a digest of the contents, the same on every machine however they came about. O(1) for a collection. */
+    /** Returns a digest of the contents, the same on every computer however they came about. O(1) for a collection. */
     long digest();
 
     /** Returns what it takes on this JVM's heap, in O(1). */

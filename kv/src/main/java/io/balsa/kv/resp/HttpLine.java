@@ -5,7 +5,7 @@ import java.util.Set;
 
 /**
  * Recognises HTTP where a command should be. Any web page can have a browser send a request to a port of the reader's
- * own machine, with commands in its body; none of them may be executed.
+ * own computer, with commands in its body; none of them may be executed.
  */
 final class HttpLine {
     private static final Set<String> METHODS =

@@ -18,7 +18,7 @@ public final class Copies {
 
     /**
      * @param folder  exists; a copy that it holds already stays as it is
-     * @param durable whether the copies must outlast a crash of the machine
+     * @param durable whether the copies must outlast a crash of the computer
      */
     public Copies(Path folder, boolean durable) {
         this.folder = folder;

@@ -156,7 +156,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
      *
      * @param port of UDP, or {@link RequestLink#ANY_PORT}
      * @return the caller's to close, before this
-     * @throws TransportException when the port is in use, or this machine cannot
+     * @throws TransportException when the port is in use, or this computer cannot
      */
     public RequestLink serve(String host, int port) {
         return RequestLink.open(host, port, AeronConfig.defaultDirectoryBase(), handler());
@@ -403,7 +403,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
                 beforeTick.run();
                 tick();
                 LockSupport.parkNanos(this, TICK_NS);
-                Thread.interrupted(); // with the mark no park would last
+                Thread.interrupted(); // a park returns at once while the interrupt flag is set
             }
         } catch (RuntimeException | Error e) { // nobody foresaw it, and whoever asks must not wait for what has died
             failure = Optional.of("the coordinator has stopped: " + Causes.of(e));

@@ -61,7 +61,7 @@ public final class CoordinatorNode implements AutoCloseable {
      * @param lease        how long a worker is believed to be alive without a word
      * @param clusterKey   seals all messages of coordinators, workers and clients; if empty, every host that reaches a
      *                     port can run code on the workers
-     * @param start        how it comes into its group, and what its machine needs
+     * @param start        how it comes into its group, and what its computer needs
      */
     public record Options(int id, SortedMap<Integer, String> members, String link, Path dir, boolean bootstrap,
                           boolean endsWithJobs, Duration lease, Optional<ClusterKey> clusterKey, Start start) {

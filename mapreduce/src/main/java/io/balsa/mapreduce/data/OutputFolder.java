@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 
 /** Changes the files in a job's output folder, on some file system. Names are relative; the empty one is the folder. */
 public interface OutputFolder {
-    /** Returns a folder of this machine. */
+    /** Returns a folder of this computer. */
     static OutputFolder of(Path directory) {
         return new LocalFolder(directory);
     }

@@ -23,7 +23,7 @@ import io.balsa.mapreduce.task.TaskRunner;
 public final class Tasks implements TaskRunner {
     private final InputFiles files;
 
-    /** Reads input from the file system of this machine. */
+    /** Reads input from the file system of this computer. */
     public Tasks() {
         this(InputFiles.LOCAL);
     }

@@ -1,5 +1,5 @@
 /**
- * Runs the same jobs on Apache Spark, for input that is too much for one machine. Nothing else of Balsa knows Spark or
+ * Runs the same jobs on Apache Spark, for input that is too much for one computer. Nothing else of Balsa knows Spark or
  * this package: it is found as an {@link io.balsa.mapreduce.Engine}, and needs Spark's jars on the class path when it
  * runs.
  *

@@ -32,7 +32,9 @@ public record MapInput(List<Split> splits) {
         return splits.getFirst().file() + (splits.size() == 1 ? "" : " to " + splits.getLast().file());
     }
 
-    /** Returns bytes that {@link #decode} reads on any machine. Jobs store them, so their format belongs to a level. */
+    /**
+     * Returns bytes that {@link #decode} reads on any computer. Jobs store them, so their format belongs to a level.
+     */
     public byte[] encode() {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {

@@ -52,7 +52,7 @@ public final class RemoteCoordination implements Coordination, AutoCloseable {
      * @param addresses {@code host:port} of all coordinators, or of some: the leader names the others
      * @param timeout  how long to look for one that answers
      * @throws IllegalArgumentException when an address is none
-     * @throws TransportException       when this machine cannot
+     * @throws TransportException       when this computer cannot
      */
     public static RemoteCoordination open(List<String> addresses, Duration timeout) {
         return open(addresses, timeout, Optional.empty());

@@ -18,7 +18,7 @@ public final class CpuPermits {
         this.permits = new Semaphore(permits, true);
     }
 
-    /** One for each processor of this machine. */
+    /** One for each processor of this computer. */
     public static CpuPermits ofThisComputer() {
         return new CpuPermits(Runtime.getRuntime().availableProcessors());
     }
@@ -30,7 +30,7 @@ public final class CpuPermits {
     }
 
     /**
-     * Acquires for a task that has waited, ahead of the line if a permit is free. Keeps the interrupt mark.
+     * Acquires for a task that has waited, ahead of the line if a permit is free. Keeps the interrupt flag.
      *
      * @param cancelled ends the wait; asked before it and after each interruption
      * @return whether a permit was acquired

@@ -30,7 +30,7 @@ import io.balsa.raft.testkit.SimNetwork;
  */
 public final class SimStore implements AutoCloseable {
     private static final int MAX_DEAD_LINK_MS = 99;
-    /** How often a call looks whether its server is still there. */
+    /** How often a call checks whether its server is still there. */
     private static final int LOOK_MS = 100;
     private static final int MAX_LOST_REQUEST_MS = 26;
     private static final long MILLISECOND = 1_000_000;

@@ -10,7 +10,7 @@ import java.util.Optional;
  * {@code hdfs://host/a/b}, without escapes, with {@code /} between its parts. Any thread may call it.
  */
 public interface InputFiles {
-    /** The file system of this machine. */
+    /** The file system of this computer. */
     InputFiles LOCAL = new LocalFiles();
 
     /** Returns what has this name, following links; empty if nothing has. Glob characters stand for themselves. */
@@ -29,7 +29,7 @@ public interface InputFiles {
     enum Kind {
         FILE,
         FOLDER,
-        /** A pipe or a device of this machine, which can be read only once. */
+        /** A pipe or a device of this computer, which can be read only once. */
         STREAM,
         /** An entry of a folder that has no status, such as a link to nothing. */
         UNREADABLE,

@@ -15,7 +15,7 @@ import io.balsa.aeron.internal.Endpoints;
 
 /**
  * Finds out where peers reach a node, and whether they reach the address that it listens on. Debian and Ubuntu give a
- * machine's own name a loopback address in {@code /etc/hosts}, so that a node which binds its name hears nobody.
+ * computer's own name a loopback address in {@code /etc/hosts}, so that a node which binds its name hears nobody.
  */
 public final class OwnAddress {
     private static final String LOOPBACK_6 = "0:0:0:0:0:0:0:1";
@@ -56,7 +56,7 @@ public final class OwnAddress {
 
     /**
      * Returns a line for the operator when a node that listens on all addresses is known by one of them, and answers
-     * this peer from another. Java cannot choose the source of a datagram. An address of another machine is a NAT's,
+     * this peer from another. Java cannot choose the source of a datagram. An address of another computer is a NAT's,
      * which translates the answers too.
      */
     public static Optional<String> secondAddress(InetSocketAddress advertised, InetSocketAddress peer) {

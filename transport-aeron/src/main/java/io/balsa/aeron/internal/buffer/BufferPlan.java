@@ -7,7 +7,7 @@ import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.Profile;
 
 /**
- * The sizes of one node's buffers, worked out from what the machine grants. All in bytes.
+ * The sizes of one node's buffers, worked out from what the computer grants. All in bytes.
  *
  * <pre>
  *  files of one node = driver                       1 x 12 MiB + 4 KiB

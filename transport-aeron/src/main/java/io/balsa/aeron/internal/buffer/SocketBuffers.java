@@ -47,7 +47,7 @@ public record SocketBuffers(int receive, int send) {
     /**
      * A port that nobody has now. Somebody may take it before we do: then whoever binds it is told so.
      *
-     * @throws TransportException when the host is not of this machine
+     * @throws TransportException when the host is not of this computer
      */
     public static Endpoint freePort(String host) {
         try (DatagramChannel channel = DatagramChannel.open()) {

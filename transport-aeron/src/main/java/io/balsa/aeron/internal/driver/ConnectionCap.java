@@ -27,12 +27,15 @@ public final class ConnectionCap {
         flows.growAtMostBy(Math.min(room.leftInBound(0), room.leftInPlace()));
     }
 
-    /** Returns the longest term that a sender is granted now. */
+    /** Returns the maximum term buffer length that a sender is granted now. */
     int maxTermLength() {
         return Math.min(MAX_TERM_LENGTH, flows.maxTermLength());
     }
 
-    /** Returns whether Aeron may see a sender's request to connect, which a refused sender repeats. */
+    /**
+     * Returns whether Aeron may see a sender's request to connect, which a refused sender repeats. A refusal may log a
+     * warning.
+     */
     boolean tryAdmit(int sessionId, int streamId, int termLength) {
         if (flows.receiving(sessionId, streamId) != null) {
             return true;

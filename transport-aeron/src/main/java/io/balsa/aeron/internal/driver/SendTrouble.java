@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Tells the operator that this machine refuses to send to a peer, as it does for a firewall or a missing route: at most
- * once a minute. A datagram that is lost on its way is no error. Loop thread only.
+ * Tells the operator that this computer refuses to send to a peer, as it does for a firewall or a missing route: at
+ * most once a minute. A datagram that is lost on its way is no error. Loop thread only.
  */
 final class SendTrouble {
     private static final long PAUSE_NS = TimeUnit.MINUTES.toNanos(1);

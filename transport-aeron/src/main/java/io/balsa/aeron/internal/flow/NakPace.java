@@ -21,7 +21,10 @@ final class NakPace {
         opensNs = nowNs;
     }
 
-    /** Returns whether a NAK for so many bytes may pass. The receiver repeats one that may not. */
+    /**
+     * Returns whether a NAK for {@code length} bytes may pass, and if so begins the pause after it. The receiver
+     * repeats a refused NAK.
+     */
     boolean tryAcquire(int length, long nowNs) {
         if (nowNs - opensNs < 0) {
             return false;
