@@ -46,7 +46,7 @@ fail() {
 }
 
 # Whether a build got to the end of this product. A jar ends with the directory of its files, 22 bytes that begin so; a
-# folder has no mark of an unfinished build beside it.
+# folder has no marker of an unfinished build beside it.
 is_whole() {
   if [ -d "$1" ]; then
     [ ! -e "$1.unfinished" ]
@@ -95,7 +95,7 @@ consider() {
 }
 
 # Sets "java" and "java_version". $1 is the variable in which users name a java executable, $2 its value. If there is one
-# that does not fit, says so and returns 1; without one, ends the launcher when the machine has no JDK that fits.
+# that does not fit, says so and returns 1; without one, ends the launcher when the computer has no JDK that fits.
 find_java() {
   java=
   java_version=0

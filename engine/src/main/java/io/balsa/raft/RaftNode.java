@@ -153,7 +153,8 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
         runner.refuseToWaitForItself("propose", "proposeAsync");
         final Waiter.ForCommit<R> waiter = new Waiter.ForCommit<>();
         return waiter.outcome(
-            runner.parts().proposals.refuses(timeout) ? OVERLOADED : offer(buffer, offset, length, waiter), timeout);
+            runner.parts().proposals.rejectIfOverloaded(timeout) ? OVERLOADED : offer(buffer, offset, length, waiter),
+            timeout);
     }
 
     /**

@@ -523,7 +523,7 @@ public final class StreamAgent<R extends @Nullable Object> {
     private int send() {
         int sent = 0;
         while (!ended && cycleNs >= resumeNs
-            && firstUnsent < Math.min(nextSequence, firstUnanswered + limits.mostSent())) {
+            && firstUnsent < Math.min(nextSequence, firstUnanswered + limits.maxSent())) {
             final long sequence = firstUnsent++;
             final Command command = at(sequence);
             if (!command.isApplied) {

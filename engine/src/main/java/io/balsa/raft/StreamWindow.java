@@ -30,7 +30,7 @@ final class StreamWindow {
     /** The least room of a stream that has had no late answer for {@link #CALM_NS}. */
     private static final int CALM_PLACES = 8;
     private static final long CALM_NS = 5_000_000_000L;
-    private static final long LEAST_HORIZON_NS = 200_000_000;
+    private static final long MIN_HORIZON_NS = 200_000_000;
     private static final long MAX_HORIZON_NS = 750_000_000;
     /**
      * A delay that stays steady for this many times its length, while {@code room} shrinks, becomes the round-trip
@@ -46,7 +46,7 @@ final class StreamWindow {
     /** The time that a command needs while the group is the bottleneck; otherwise 0. */
     private volatile long reserveNs;
 
-    private int mostSent;
+    private int maxSent;
     private long replyBytes = UNKNOWN;
     /** The places that the next {@link #adjust} gives to the callers who wait for room. */
     private int freed;
@@ -99,7 +99,7 @@ final class StreamWindow {
 
     StreamWindow(int size) {
         this.size = size;
-        mostSent = size;
+        maxSent = size;
         room = Math.min(size, CALM_PLACES);
     }
 
@@ -118,7 +118,7 @@ final class StreamWindow {
      * is held to it only once answers are late: a group that keeps up refuses no burst. Any thread.
      */
     boolean holdsToRoom(long itsTimeoutNs) {
-        return itsTimeoutNs >= LEAST_HORIZON_NS || reserveNs != 0;
+        return itsTimeoutNs >= MIN_HORIZON_NS || reserveNs != 0;
     }
 
     /** Waits for places, while enough of the caller's time is left to complete the command. Any thread. */
@@ -137,14 +137,14 @@ final class StreamWindow {
     }
 
     /** Returns how many commands may be sent, from the first unanswered one on. */
-    int mostSent() {
-        return replyBytes == UNKNOWN ? Math.min(mostSent, SENT_BEFORE_A_REPLY)
-            : Math.clamp(REPLY_BYTES / (replyBytes + 1), 1, mostSent);
+    int maxSent() {
+        return replyBytes == UNKNOWN ? Math.min(maxSent, SENT_BEFORE_A_REPLY)
+            : Math.clamp(REPLY_BYTES / (replyBytes + 1), 1, maxSent);
     }
 
     /** Notes a reply of this length. A lost one never widens the window. */
     void onReply(int bytes, boolean isLost) {
-        mostSent = Math.min(size, mostSent + 1);
+        maxSent = Math.min(size, maxSent + 1);
         if (replyBytes == UNKNOWN) {
             replyBytes = bytes;
         } else if (!isLost || bytes > replyBytes) {
@@ -153,7 +153,7 @@ final class StreamWindow {
     }
 
     void onFailure() {
-        mostSent = 1;
+        maxSent = 1;
     }
 
     /** Resets the estimate of reply sizes, since a port accepts only a few commands of a new session at first. */
@@ -192,7 +192,7 @@ final class StreamWindow {
         final long delayNs = quickestNs + (lastTakenNs - firstTakenNs) / 2;
         roundTripNs = Math.min(roundTripNs, quickestNs);
         // The backlog of other streams looks like a long round trip, so the callers' timeout bounds the horizon.
-        final long horizonNs = Math.max(LEAST_HORIZON_NS,
+        final long horizonNs = Math.max(MIN_HORIZON_NS,
             Math.min(roundTripNs + roundTripNs / 2, Math.min(MAX_HORIZON_NS, timeoutNs / 3)));
         final boolean isLate = delayNs > horizonNs;
         completed = completed * Math.exp((double) (adjustedNs - nowNs) / horizonNs)

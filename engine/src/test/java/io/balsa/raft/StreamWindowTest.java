@@ -189,20 +189,20 @@ class StreamWindowTest {
     @Test
     void theLengthOfRepliesBoundsWhatIsSent() {
         final StreamWindow window = new StreamWindow(StreamAgent.WINDOW);
-        assertEquals(4, window.mostSent());
+        assertEquals(4, window.maxSent());
         window.onReply(8, false);
-        assertEquals(StreamAgent.WINDOW, window.mostSent());
+        assertEquals(StreamAgent.WINDOW, window.maxSent());
         for (int i = 0; i < 30; i++) {
             window.onReply(400_000, false);
         }
-        assertEquals(10, window.mostSent());
+        assertEquals(10, window.maxSent());
         for (int i = 0; i < 100; i++) {
             window.onReply(0, true);
         }
-        assertEquals(10, window.mostSent());
+        assertEquals(10, window.maxSent());
         for (int i = 0; i < 40; i++) {
             window.onReply(8, false);
         }
-        assertEquals(StreamAgent.WINDOW, window.mostSent());
+        assertEquals(StreamAgent.WINDOW, window.maxSent());
     }
 }

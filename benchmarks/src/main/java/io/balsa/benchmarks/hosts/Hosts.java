@@ -96,7 +96,7 @@ public final class Hosts implements AutoCloseable {
         return joined(joined(List.of("nsenter", "--net=" + namespace(id), "env"), environment), command);
     }
 
-    /** Gives later commands the socket buffers of a machine with this {@code rmem_max} and {@code wmem_max}. */
+    /** Gives later commands the socket buffers of a computer with this {@code rmem_max} and {@code wmem_max}. */
     public void limitSocketBuffers(int bytes) throws IOException {
         final Path library = Path.of(compile("buffer-limit", List.of("-shared", "-fPIC", "-DLIMIT=" + bytes, "-ldl")));
         // LD_PRELOAD alone would split a path at its spaces.
@@ -112,7 +112,7 @@ public final class Hosts implements AutoCloseable {
     /**
      * Lets this process reach every host at its address, past the emulated link.
      *
-     * @throws IllegalStateException unless this process is {@link #isolated}, which protects the machine's network
+     * @throws IllegalStateException unless this process is {@link #isolated}, which protects the computer's network
      */
     public void connectCaller() throws IOException {
         if (ProcessHandle.current().pid() != 1 || !Files.readString(Path.of("/proc/net/fib_trie")).isBlank()) {

@@ -1,5 +1,5 @@
 /**
- * Makes several hosts on one Linux machine, joined by an emulated link. The package depends on the JDK alone. It needs
+ * Makes several hosts on one Linux computer, joined by an emulated link. The package depends on the JDK alone. It needs
  * root, {@code /dev/net/tun}, util-linux, iproute2 and a C compiler.
  *
  * <p>Each of the {@link io.balsa.benchmarks.hosts.Hosts} is a network namespace without a name or a route out, so the

@@ -96,7 +96,7 @@
  * which a snapshot cuts; Aeron Cluster deletes nothing.
  * <li>The floor forces whatever is due on each of three files and adds a round trip; the second of the three counts.
  * <li>The rig's own process watches meanwhile. On each core a thread with real-time priority sleeps for 2 ms, and a
- * delay above 0.5 ms is a pause of the machine. Every 20 ms it reads the stolen time, which has steps of 10 ms, and
+ * delay above 0.5 ms is a pause of the computer. Every 20 ms it reads the stolen time, which has steps of 10 ms, and
  * forces a small file; above 3 ms the disk counts as busy, whoever made it so. The measured JVMs log their safepoints.
  * <li>A net latency is the measured one less the time in which any core was paused. The queue that a pause leaves
  * behind, shorter pauses and a slow disk still count against the system.
@@ -185,7 +185,7 @@
  *
  * <h2>Between hosts</h2>
  * {@code rig --layout hosts} puts each node into a network namespace. {@link io.balsa.benchmarks.hosts} describes the
- * link and what the machine needs; where something is missing, the rig names it and exits with status 69.
+ * link and what the computer needs; where something is missing, the rig names it and exits with status 69.
  *
  * <pre>
  * rig --layout hosts --rmem-max machine,212992
@@ -208,7 +208,7 @@
  * changes of leader. A leader that has stepped down counts as one at least.
  * <li>A repeat fails with a refused write, 20 s without an answer, or a follower that stays behind for 30 s. The table
  * gives the reason, and a new group goes on. The second failure ends that measure on that link.
- * <li>Where the cores of nodes, link and caller add up to the machine's, they set the limit. All nodes also share one
+ * <li>Where the cores of nodes, link and caller add up to the computer's, they set the limit. All nodes also share one
  * disk, which {@code --dir /dev/shm/rig} takes out.
  * <li>Balsa has its defaults. etcd gets {@code --pre-vote}; SOFAJRaft gets its segment log, write buffers of 64 MiB and
  * snapshot pieces of 8 MiB.

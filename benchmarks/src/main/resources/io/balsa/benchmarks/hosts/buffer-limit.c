@@ -1,6 +1,6 @@
 /*
  * Caps the socket buffers that a process asks for at LIMIT bytes, as net.core.rmem_max and wmem_max do. It is a
- * preloaded library because all namespaces share those two settings with the machine.
+ * preloaded library because all namespaces share those two settings with the computer.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>

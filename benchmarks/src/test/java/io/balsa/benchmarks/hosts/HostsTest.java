@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks real namespaces, by counts and by bounds that a busy machine cannot break. */
+/** Checks real namespaces, by counts and by bounds that a busy computer cannot break. */
 @OwnThread
 @Tag("system")
 final class HostsTest {

@@ -25,7 +25,7 @@ public final class Admission {
     private final Applicant applicant;
     private final Supplier<GroupMembers> members;
     private final Consumer<String> messages;
-    private final AdmissionMark mark;
+    private final AdmissionMarker marker;
     private String said = "";
     private boolean isOver;
 
@@ -61,11 +61,11 @@ public final class Admission {
         this.applicant = applicant;
         this.members = members;
         this.messages = messages;
-        mark = new AdmissionMark(applicant.dir(), applicant.learns());
-        if (!mark.exists() && applicant.hasLog() && applicant.learns()) {
-            noteListed(0); // a learner that joined under a version without the mark
+        marker = new AdmissionMarker(applicant.dir(), applicant.learns());
+        if (!marker.exists() && applicant.hasLog() && applicant.learns()) {
+            noteListed(0); // a learner that joined under a version without the marker
         }
-        mark.begin().ifPresent(this::say);
+        marker.begin().ifPresent(this::say);
     }
 
     /**
@@ -83,10 +83,10 @@ public final class Admission {
         asking.start();
         Thread.ofVirtual().name("admission-watch").start(() -> {
             while (isOpen() && poll()) {
-                if (mark.isSet()) {
+                if (marker.isSet()) {
                     asking.interrupt(); // a request repeats itself, and would undo a cancellation
                 }
-                LockSupport.parkNanos((mark.isSet() ? PAUSE : POLL_INTERVAL).toNanos());
+                LockSupport.parkNanos((marker.isSet() ? PAUSE : POLL_INTERVAL).toNanos());
             }
             asking.interrupt();
         });
@@ -94,7 +94,7 @@ public final class Admission {
 
     /** Asks unless the group has listed the node. Returns whether another request is worth it. */
     boolean ask(Supplier<GroupMembers> request) {
-        if (mark.isSet()) {
+        if (marker.isSet()) {
             return false;
         }
         try {
@@ -102,7 +102,7 @@ public final class Admission {
             end("is a member of the cluster now");
         } catch (RuntimeException e) {
             if (!(e instanceof Refusal refusal) || refusal.mayPass()) {
-                return !mark.isSet() && say("is no member yet, and asks again: " + e.getMessage());
+                return !marker.isSet() && say("is no member yet, and asks again: " + e.getMessage());
             }
             if (String.valueOf(e.getMessage()).contains("cancelled this change")) {
                 noteListed(0);
@@ -116,7 +116,7 @@ public final class Admission {
 
     /** Polls the members once. Returns whether the outcome is still open. */
     boolean poll() {
-        final boolean wasListed = mark.isSet(); // read first: an answer may be older than the mark
+        final boolean wasListed = marker.isSet(); // read first: an answer may be older than the marker
         final GroupMembers group;
         try {
             group = members.get();
@@ -133,7 +133,7 @@ public final class Admission {
             if (role.get() == Role.LEARNER || (role.get() == Role.VOTER && !group.changing())) {
                 end("is a member of the cluster now");
             }
-        } else if (wasListed && mark.isBefore(group.membersIndex())) { // a deposed leader shows an older one
+        } else if (wasListed && marker.isBefore(group.membersIndex())) { // a deposed leader shows an older one
             if (group.find(applicant.id()).isPresent()) {
                 end("is a learner; 'member add' gives it a vote");
             } else {
@@ -144,7 +144,7 @@ public final class Admission {
     }
 
     private void noteListed(long membersIndex) {
-        mark.set(membersIndex).ifPresent(this::say);
+        marker.set(membersIndex).ifPresent(this::say);
     }
 
     private void endAsOut() {

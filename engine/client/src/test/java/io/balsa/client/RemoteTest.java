@@ -169,7 +169,7 @@ class RemoteTest {
         final SubmitOutcome<Long> interrupted = client.submit(new CommandId(id.session(), 8), add, CODECS, TIMEOUT);
         assertTrue(Thread.interrupted());
         assertEquals(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.INTERRUPTED), interrupted);
-        // On a slow machine the client sends a second copy, and the refusal of the first leaves the outcome unknown.
+        // On a slow computer the client sends a second copy, and the refusal of the first leaves the outcome unknown.
         Poll.await("the node's guard refuses a command", () -> client
             .submitAsync(new CommandId(id.session(), 8), "bad", new MachineCodecs<>(Codec.STRING, REPLIES), TIMEOUT)
             .handle((outcome, thrown) -> String.valueOf(thrown).contains("a command cannot be read")).join());

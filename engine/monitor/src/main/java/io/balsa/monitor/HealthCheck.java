@@ -18,10 +18,11 @@ final class HealthCheck {
     private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long HUNG_NS = TimeUnit.SECONDS.toNanos(30);
 
-    private record Mark(long index, long atNs) {
+    /** An index that the group had reached at {@code atNs}. A node that has applied it is ready. */
+    private record Target(long index, long atNs) {
     }
 
-    private final Deque<Mark> marks = new ArrayDeque<>();
+    private final Deque<Target> targets = new ArrayDeque<>();
     private long nodeClockNs = -1;
     private long answeredNs;
 
@@ -33,20 +34,20 @@ final class HealthCheck {
             answeredNs = nowNs;
             // After a restart of all members the commit index starts low, so the end of the log counts as well.
             metrics.leaderCommitIndex()
-                .ifPresent(commit -> marks.add(new Mark(Math.max(commit, status.lastIndex()), nowNs)));
+                .ifPresent(commit -> targets.add(new Target(Math.max(commit, status.lastIndex()), nowNs)));
         }
-        marks.removeIf(mark -> nowNs - mark.atNs > RECENT_NS);
-        if (!answered && marks.isEmpty()) {
+        targets.removeIf(target -> nowNs - target.atNs > RECENT_NS);
+        if (!answered && targets.isEmpty()) {
             return new Health(nowNs - answeredNs < HUNG_NS, false, "the Raft loop does not answer");
         }
         final Optional<Membership.Member> self = status.members().membership().find(status.nodeId());
         if (status.removed() || self.isEmpty()) {
             return Health.notReady("not a member of the group");
         }
-        if (marks.isEmpty()) {
+        if (targets.isEmpty()) {
             return Health.notReady("no leader");
         }
-        if (marks.stream().allMatch(mark -> status.appliedIndex() < mark.index)) {
+        if (targets.stream().allMatch(target -> status.appliedIndex() < target.index)) {
             final boolean hasAllCommitted = status.appliedIndex() >= metrics.leaderCommitIndex().orElse(Long.MAX_VALUE);
             return Health.notReady(hasAllCommitted ? "the last entries are not committed" : "catching up");
         }

@@ -23,7 +23,7 @@ import io.balsa.raft.testkit.FreePorts;
 
 /** Runs a real node with its monitor and its HTTP port, on loopback. */
 record Watched(RaftNode<Long> node, Monitor monitor, MonitorServer http) implements AutoCloseable {
-    /** Outlasts the pauses of a busy machine. A single member leads at once. */
+    /** Outlasts the pauses of a busy computer. A single member leads at once. */
     private static final Duration ELECTION_TIMEOUT = PATIENCE.dividedBy(20);
 
     static Watched alone(Path dir, StateMachine<Long> machine, boolean bootstrap) {

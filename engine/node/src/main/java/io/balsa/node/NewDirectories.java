@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NewDirectories implements AutoCloseable {
     private static final String UNFINISHED = ".restoring";
-    private static final Pattern MARK = Pattern.compile("\\.[0-9a-f]{16}" + Pattern.quote(UNFINISHED));
+    private static final Pattern UNFINISHED_SUFFIX = Pattern.compile("\\.[0-9a-f]{16}" + Pattern.quote(UNFINISHED));
     private static final String VOTE = "vote";
 
     /** What is filled, by the name it will get. */
@@ -71,7 +71,7 @@ final class NewDirectories implements AutoCloseable {
     /** Lets a test see each state that a crash can leave. */
     static NewDirectories begin(Collection<Path> directories, Runnable afterStep) throws IOException {
         final NewDirectories made = new NewDirectories(afterStep);
-        final String mark = "." + HexFormat.of().toHexDigits(new SecureRandom().nextLong()) + UNFINISHED;
+        final String suffix = "." + HexFormat.of().toHexDigits(new SecureRandom().nextLong()) + UNFINISHED;
         try {
             final List<Path> leftovers = new ArrayList<>();
             for (final Path dir : directories) {
@@ -85,10 +85,10 @@ final class NewDirectories implements AutoCloseable {
                 made.makeParents(place.getParent());
                 // what is there already may be a volume, which cannot be replaced
                 made.unfinished.put(place, OwnerOnly.createDirectory(Files.isDirectory(place)
-                    ? place.resolve(mark) : place.resolveSibling(place.getFileName() + mark)));
+                    ? place.resolve(suffix) : place.resolveSibling(place.getFileName() + suffix)));
                 if (made.unfinished(place).startsWith(place)) {
                     made.beginJournal(made.unfinished(place));
-                    made.linkFolders(place, mark);
+                    made.linkFolders(place, suffix);
                 }
             }
             return made;
@@ -103,7 +103,7 @@ final class NewDirectories implements AutoCloseable {
         DataFolder.requireVolumes(dir);
         final List<Path> files = contentsOf(dir);
         final List<Path> killed = files.stream().filter(file -> Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
-            && MARK.matcher(String.valueOf(file.getFileName())).matches()).toList();
+            && UNFINISHED_SUFFIX.matcher(String.valueOf(file.getFileName())).matches()).toList();
         for (final Path whole : killed) {
             journals.put(whole, RestoreJournal.lock(whole));
         }
@@ -151,8 +151,8 @@ final class NewDirectories implements AutoCloseable {
         return new RaftException("directory " + dir + " is not empty; choose another for the new member");
     }
 
-    private static Path hiddenIn(Path folder, String mark) {
-        return folder.resolve("." + folder.getFileName() + mark);
+    private static Path hiddenIn(Path folder, String suffix) {
+        return folder.resolve("." + folder.getFileName() + suffix);
     }
 
     private void beginJournal(Path whole) throws IOException {
@@ -184,11 +184,11 @@ final class NewDirectories implements AutoCloseable {
         return found;
     }
 
-    private void linkFolders(Path dir, String mark) throws IOException {
+    private void linkFolders(Path dir, String suffix) throws IOException {
         for (final DataFolder folder : DataFolder.values()) {
             if (Files.isDirectory(folder.of(dir))) {
                 final Path link = folder.of(unfinished(dir));
-                final Path hidden = OwnerOnly.createDirectory(hiddenIn(folder.of(dir), mark));
+                final Path hidden = OwnerOnly.createDirectory(hiddenIn(folder.of(dir), suffix));
                 linked.put(link, hidden);
                 Files.createSymbolicLink(link, hidden);
             }

@@ -291,7 +291,7 @@ final class BackupsTest {
         final Map<Integer, String> members = Loopback.members(2);
         final long clusterId = Restore.of(dir.resolve("backup"), members)
             .into(Map.of(0, dir.resolve("0"), 1, dir.resolve("1"))).clusterId();
-        // Member 0 wins the election. Member 1 takes over, and its timeout outlasts every pause of a busy machine.
+        // Member 0 wins the election. Member 1 takes over, and its timeout outlasts every pause of a busy computer.
         final IntFunction<RaftNode<Long>> start = id -> BalsaNode.of(id, members, dir.resolve(Integer.toString(id)))
             .raft(raft -> raft.checkQuorum(false)
                 .electionTimeout(id == 0 ? Duration.ofMillis(300) : Duration.ofMinutes(9)))

@@ -279,7 +279,7 @@ final class BalsaNodeTest {
         final OpenNode open = description.open();
         open.storage().log().reset(5, 1); // as if a snapshot covered the entries before
         assertRefused("the log begins with entry 6", () -> open.start(new Counter()));
-        assertTrue(Thread.interrupted(), "the mark stays to be seen");
+        assertTrue(Thread.interrupted(), "the interrupt flag stays set");
         assertRefused("the log begins with entry 6", () -> description.start(new Counter()));
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A start warns once where a restart of the machine would lose the data. */
+/** A start warns once where a restart of the computer would lose the data. */
 @Tag("system")
 class DataInMemoryTest {
     private static final StateMachine<Long> MACHINE = (index, term, command, offset, length) -> index;
@@ -35,7 +35,7 @@ class DataInMemoryTest {
         assertAStartJudges(dir);
     }
 
-    /** Checks a start on the file system that this machine has there. */
+    /** Checks a start on the file system that this computer has there. */
     private static void assertAStartJudges(Path dir) throws IOException {
         final String type = Mounts.typeOf(dir);
         assertEquals(type.matches("(dev)?tmpfs|ramfs") ? warningOf(dir.resolve("node0"), type) : List.of(),

@@ -122,7 +122,7 @@ class NewDirectoriesTest {
         }
     }
 
-    /** Restores, and returns a copy of the machine from after each step. */
+    /** Restores, and returns a copy of the computer from after each step. */
     private List<Path> crashesOf(Path root, String name) throws IOException {
         final List<Path> copies = new ArrayList<>();
         restore(root, name, () -> assertDoesNotThrow(() -> {

@@ -80,7 +80,7 @@ final class ThreadOptionsTest {
     }
 
     @Test
-    @Tag("slow") // threads that never sleep starve the others on a busy machine
+    @Tag("slow") // threads that never sleep starve the others on a busy computer
     void theManualsExamplePinsAndSpins() {
         assumeTrue(Files.exists(OWN_STATUS), "needs Linux");
         final String[] allowed = allowedCpus().split("[-,]", -1);
@@ -101,7 +101,7 @@ final class ThreadOptionsTest {
     }
 
     @Test
-    @Tag("slow") // threads that never sleep starve the others on a busy machine
+    @Tag("slow") // threads that never sleep starve the others on a busy computer
     void aGroupThatNeverSleepsElectsCommitsAndStops() {
         final Set<Thread> made = ConcurrentHashMap.newKeySet();
         final ThreadOptions options = ThreadOptions.defaults().withIdleStrategy(YieldingIdleStrategy::new)
@@ -115,7 +115,7 @@ final class ThreadOptionsTest {
             assertEquals(9, made.size());
             assertEquals(3, made.stream().filter(thread -> thread.getName().matches("local-.-log")).count());
             group.stop(group.leaderId());
-            // Only timers elect the next leader, and a busy machine may depose it again.
+            // Only timers elect the next leader, and a busy computer may depose it again.
             final Outcome<Thread> outcome = Poll.awaitValue("the next leader commits",
                 () -> Optional.of(group.leader().propose(COMMAND, PATIENCE))
                     .filter(Outcome.Committed.class::isInstance));

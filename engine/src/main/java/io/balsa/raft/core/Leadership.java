@@ -72,7 +72,7 @@ final class Leadership {
      * stuck or full while others work, or it was removed and has failed to hand over. Reports a lost majority to
      * {@link Effects#quorumLost}.
      */
-    boolean isOver(long nowNs) {
+    boolean checkStepDown(long nowNs) {
         if (settings.checkQuorum() && rounds.quorumIsLost(nowNs)) {
             effects.quorumLost(nowNs);
             return true;

@@ -132,7 +132,7 @@ public final class RaftCore {
         if (group.wasRemoved() && !state.is(Role.FOLLOWER) && (electorate.namesSelf() || !group.isCommitted())) {
             roles.stepDown(nowNs); // a leader that has committed its own removal hands over first
         }
-        if (state.is(Role.LEADER) && leadership.isOver(nowNs)) {
+        if (state.is(Role.LEADER) && leadership.checkStepDown(nowNs)) {
             roles.stepDown(nowNs);
         }
         if (state.is(Role.LEADER)) {
@@ -231,7 +231,7 @@ public final class RaftCore {
      * every cycle, since it also samples the state machine's progress.
      */
     public boolean isReadyToLead(long nowNs) {
-        return group.hasPriority() && readiness.isReady(nowNs);
+        return group.hasPriority() && readiness.pollReady(nowNs);
     }
 
     /** Records the measured round-trip time to the peer in {@code row}. A leader's timers allow for it. */

@@ -22,7 +22,7 @@ final class Readiness {
      * is younger than {@code timeoutNs}, and {@code OwnDisk} would not delay its campaign for a full or stuck disk.
      * Call this method in every cycle while this server has a priority.
      */
-    boolean isReady(long nowNs) {
+    boolean pollReady(long nowNs) {
         if (effects.hasApplied(sampledIndex)) {
             sampledIndex = state.commitIndex;
             sampledNs = nowNs;

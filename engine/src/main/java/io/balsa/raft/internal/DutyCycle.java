@@ -165,11 +165,11 @@ public final class DutyCycle {
      */
     private int beginCycle(long nowNs) {
         parts.nowNs = nowNs;
-        parts.events.at(nowNs);
-        parts.inbox.at(nowNs);
+        parts.events.setTime(nowNs);
+        parts.inbox.beginCycle(nowNs);
         parts.calls.backlog.poll(nowNs, core.commitIndex(), applier.appliedIndex());
-        parts.looks.at(nowNs);
-        parts.reads.at(nowNs, applier.appliedIndex());
+        parts.looks.beginCycle(nowNs);
+        parts.reads.beginCycle(nowNs, applier.appliedIndex());
         peers.outbox.setAppliedIndex(applier.appliedIndex());
         peers.outbox.setReadyToLead(core.isReadyToLead(nowNs) && !parts.drain.hasBegun());
         return parts.transport.doWork();
@@ -264,7 +264,7 @@ public final class DutyCycle {
         int work = peers.deferred.replay(parts.inbox, 2 * FRAMES_PER_CYCLE, nowNs);
         do {
             work += parts.transport.poll(parts.inbox, FRAMES_PER_CYCLE);
-        } while (sessions != null && sessions.forwarded.expectsMore(FRAMES_PER_CYCLE));
+        } while (sessions != null && sessions.forwarded.checkForMore(FRAMES_PER_CYCLE));
         markSecondFounding();
         keepNaming();
         return work;

@@ -320,10 +320,10 @@ public final class HostRunner {
                 if (nowNs() >= loggingNs) {
                     // The default heartbeats of a host's first members wake this thread at the same multiples anyway.
                     loggingNs = (nowNs() / LOGGING_NS + 1) * LOGGING_NS;
-                    loop.members().forEach(PooledNodeRunner::logNews);
+                    loop.members().forEach(PooledNodeRunner::logWarnings);
                 }
                 if (!closing) {
-                    silentHosts.logNews(Warnings.NOTICES_HELD_NS);
+                    silentHosts.logOutages(Warnings.NOTICES_HELD_NS);
                 }
                 endMembersAfterFailure();
             } catch (OutOfMemoryError e) {

@@ -149,7 +149,7 @@ public final class Inbox implements Transport.FrameHandler {
     }
 
     /** Sets the time of the cycle that begins, here and in the core. */
-    void at(long cycleNowNs) {
+    void beginCycle(long cycleNowNs) {
         nowNs = cycleNowNs;
         core.onCycle(cycleNowNs);
     }
@@ -202,7 +202,7 @@ public final class Inbox implements Transport.FrameHandler {
         } else if (founding != null && founding.fences(row)) {
             dropped++;
             sendHandshake();
-        } else if (handshakes.fence().fences(row) || !links.fits(row, envelope.fromBoot(), envelope.toBoot())) {
+        } else if (handshakes.fence().fences(row) || !links.admitFrame(row, envelope.fromBoot(), envelope.toBoot())) {
             dropped++;
             sendHandshake(); // one side has restarted, and the other must learn its incarnation
         } else if (!wrapAndCheck(buffer, offset)) {
@@ -229,9 +229,9 @@ public final class Inbox implements Transport.FrameHandler {
      */
     private boolean leadsWithoutRight(StorageFence fence) {
         return switch (header.templateId()) {
-            case AppendEntriesDecoder.TEMPLATE_ID -> fence.mayNotLead(row) && !fence.mayProveAnotherFounding(row);
+            case AppendEntriesDecoder.TEMPLATE_ID -> fence.checkLeaderBan(row) && !fence.mayProveAnotherFounding(row);
             case RequestVoteDecoder.TEMPLATE_ID, AppendPartDecoder.TEMPLATE_ID, InstallSnapshotDecoder.TEMPLATE_ID,
-                TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> fence.mayNotLead(row);
+                TimeoutNowDecoder.TEMPLATE_ID, ReadmissionDecoder.TEMPLATE_ID -> fence.checkLeaderBan(row);
             default -> false;
         };
     }

@@ -210,8 +210,8 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
     }
 
     /** Logs the member's pending warnings. Only the watcher calls it. */
-    void logNews() {
-        warnings.logNews();
+    void logWarnings() {
+        warnings.logPending();
         warnings.logMismatch(transport.mismatch());
         final NodeThread thread = visitor;
         warnings.pollCompletions(thread != null && watchedCall == LoopOwner.FREE && thread.isInUserCode(), thread);

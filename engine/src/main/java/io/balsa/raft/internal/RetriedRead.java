@@ -47,14 +47,14 @@ public final class RetriedRead {
                 throw new RaftException("the read was refused: this member was removed from its group; ask another");
             }
             if (outcome instanceof LookOutcome.TimedOut || !left.isPositive()) {
-                throw new RaftException("the read had no answer in time: " + obstacle(now));
+                throw new RaftException("the read had no answer in time: " + timeoutCause(now));
             }
             LockSupport.parkNanos(RETRY_NS);
         }
     }
 
     /** Returns the likely cause of a read's timeout, as part of a message. */
-    private static String obstacle(RaftStatus status) {
+    private static String timeoutCause(RaftStatus status) {
         final RaftStatus.Snapshots snapshots = status.snapshots();
         final String wait = "; wait, or ask another member";
         if (snapshots.receiving() > 0) {

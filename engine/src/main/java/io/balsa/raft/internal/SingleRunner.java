@@ -168,7 +168,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
                 parts.loopOwner.awaitCall(REST_NS);
             }
             LockSupport.parkNanos(this, takeOverNs / 2);
-            warnings.logNews();
+            warnings.logPending();
             final long inCall = parts.loopOwner.call();
             warnings.pollCompletions(inCall == LoopOwner.FREE && loop.isInUserCode(), loop);
             final long seen = inCall == LoopOwner.FREE ? -cycle.forces().underWay() : inCall;
@@ -230,7 +230,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
                 }
                 answerStatus();
                 if (parts.state.applier.heldUpAt() != 0) {
-                    warnings.logNews(); // the watcher is in that call
+                    warnings.logPending(); // the watcher is in that call
                 }
                 if (cycle.forces().isPlanned()) {
                     if (!cycle.forces().force()) {

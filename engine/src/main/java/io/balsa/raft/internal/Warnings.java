@@ -56,7 +56,7 @@ final class Warnings {
      * Logs the conditions that have arisen since the last call. If memory runs out, the current message may be lost,
      * and the others wait for the next call.
      */
-    void logNews() {
+    void logPending() {
         try {
             poll();
         } catch (OutOfMemoryError e) {

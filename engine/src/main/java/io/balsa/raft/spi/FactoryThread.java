@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class FactoryThread {
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final String name;
     private final Runnable task;
@@ -43,7 +43,7 @@ final class FactoryThread {
         thread.start();
         final long startedNs = System.nanoTime();
         while (!taken.get() && thread.isAlive() && System.nanoTime() - startedNs < timeoutNs) {
-            LockSupport.parkNanos(this, LOOK_NS);
+            LockSupport.parkNanos(this, POLL_INTERVAL_NS);
         }
         if (!taken.compareAndSet(false, true)) {
             return thread;
@@ -78,7 +78,7 @@ final class FactoryThread {
 
     private void run() {
         if (Thread.currentThread() == made && taken.compareAndSet(false, true)) {
-            Thread.interrupted(); // a mark that the wrapper has left would close the first file that is used
+            Thread.interrupted(); // a flag that the wrapper left set would close the first file that is used
             task.run();
         }
     }

@@ -41,7 +41,7 @@ final class GuardedIdleStrategy implements IdleStrategy {
             throw new RaftException("the IdleStrategy of thread " + threadName + " threw "
                 + FactoryThread.firstLine(e) + "; fix the strategy, or leave it out, and start this node again", e);
         }
-        Thread.interrupted(); // a mark that the strategy has left would close the next file that is used
+        Thread.interrupted(); // a flag that the strategy left set would close the next file that is used
     }
 
     @Override

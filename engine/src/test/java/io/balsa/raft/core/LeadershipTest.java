@@ -58,8 +58,8 @@ class LeadershipTest {
     void aLostQuorumIsReported() {
         final LeadershipFixture leader = new LeadershipFixture(THREE);
         final long lostNs = leader.nowNs + TIMEOUT_NS + 1;
-        assertFalse(leader.leadership.isOver(lostNs - 1));
-        assertTrue(leader.leadership.isOver(lostNs));
+        assertFalse(leader.leadership.checkStepDown(lostNs - 1));
+        assertTrue(leader.leadership.checkStepDown(lostNs));
         assertEquals(List.of(lostNs), leader.quorumLostNs);
     }
 
@@ -71,8 +71,8 @@ class LeadershipTest {
         for (int beat = 1; beat < 2 * BEATS_PER_TIMEOUT; beat++) {
             assertTrue(leader.beats(1, 2, 3).leadership.isLeaving());
         }
-        assertFalse(leader.leadership.isOver(overdueNs - 1));
-        assertTrue(leader.leadership.isOver(overdueNs));
+        assertFalse(leader.leadership.checkStepDown(overdueNs - 1));
+        assertTrue(leader.leadership.checkStepDown(overdueNs));
         assertEquals(List.of(), leader.quorumLostNs);
     }
 

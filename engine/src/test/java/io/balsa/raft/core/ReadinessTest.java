@@ -29,12 +29,12 @@ class ReadinessTest {
     @DisplayName("a follower is not ready from a timeout after a commit until it has applied that")
     void aCommitMustBeAppliedWithinATimeout() {
         state.commitTo(5);
-        assertTrue(readiness.isReady(START_NS));
+        assertTrue(readiness.pollReady(START_NS));
         machine.appliedIndex = 4;
-        assertTrue(readiness.isReady(START_NS + TIMEOUT_NS - 1));
-        assertFalse(readiness.isReady(START_NS + TIMEOUT_NS));
+        assertTrue(readiness.pollReady(START_NS + TIMEOUT_NS - 1));
+        assertFalse(readiness.pollReady(START_NS + TIMEOUT_NS));
         machine.appliedIndex = 5;
-        assertTrue(readiness.isReady(START_NS + TIMEOUT_NS + 1));
+        assertTrue(readiness.pollReady(START_NS + TIMEOUT_NS + 1));
     }
 
     @Test
@@ -43,8 +43,8 @@ class ReadinessTest {
         for (long index = 1; index <= 5; index++) {
             machine.appliedIndex = index - 1;
             state.commitTo(index);
-            assertTrue(readiness.isReady(START_NS + index * TIMEOUT_NS));
-            assertTrue(readiness.isReady(START_NS + (index + 1) * TIMEOUT_NS - 1));
+            assertTrue(readiness.pollReady(START_NS + index * TIMEOUT_NS));
+            assertTrue(readiness.pollReady(START_NS + (index + 1) * TIMEOUT_NS - 1));
         }
     }
 
@@ -52,9 +52,9 @@ class ReadinessTest {
     @DisplayName("a follower is not ready while its disk is full")
     void aFullFollowerIsNotReady() {
         disk.fill(true, START_NS);
-        assertFalse(readiness.isReady(START_NS));
+        assertFalse(readiness.pollReady(START_NS));
         disk.fill(false, START_NS + 1);
-        assertTrue(readiness.isReady(START_NS + 1));
+        assertTrue(readiness.pollReady(START_NS + 1));
     }
 
     @Test
@@ -62,8 +62,8 @@ class ReadinessTest {
     void aStuckFollowerIsNotReady() {
         disk.fallBehind(true);
         disk.poll(START_NS + STALL_NS - 1);
-        assertTrue(readiness.isReady(START_NS + STALL_NS - 1));
-        assertFalse(readiness.isReady(START_NS + STALL_NS));
+        assertTrue(readiness.pollReady(START_NS + STALL_NS - 1));
+        assertFalse(readiness.pollReady(START_NS + STALL_NS));
     }
 
     /** A state machine that has applied as much as the test says; nothing else has an effect. */

@@ -118,8 +118,8 @@ class ReconfigurationStepsTest {
         final long lastRoundNs = leader.nowNs;
         leader.nowNs += HEARTBEAT_NS; // the answers are slow
         assertVoters(leader.hears(2, 3, 4).waits(0), 1, 2, 3);
-        assertFalse(leader.leadership.isOver(lastRoundNs + TIMEOUT_NS));
-        assertTrue(leader.leadership.isOver(lastRoundNs + TIMEOUT_NS + 1));
+        assertFalse(leader.leadership.checkStepDown(lastRoundNs + TIMEOUT_NS));
+        assertTrue(leader.leadership.checkStepDown(lastRoundNs + TIMEOUT_NS + 1));
     }
 
     @Test

@@ -56,7 +56,7 @@ class HostedSnapshotsTest {
 
         long bytesUntilDue() {
             long bytes = 0;
-            for (; !snapshots.isDue(); bytes++) {
+            for (; !snapshots.pollDue(); bytes++) {
                 snapshots.applied(1);
             }
             return bytes;

@@ -118,7 +118,7 @@ final class MemoryStorage implements Storage {
         return next;
     }
 
-    /** The same directory after a rebuild that kept only its store id, its votes and its marks. */
+    /** The same directory after a rebuild that kept only its store id, its votes and its flags. */
     MemoryStorage emptied() {
         return new MemoryStorage(identity.with(Standing.REBUILDING), new RingLog(log), votes, new SimSnapshots(),
             (boot >> 32) + 1, founders, newestLevel);

@@ -143,12 +143,12 @@ class OverloadTest {
         start(Levels.newest());
         final AgentGroup.Answers answers = AgentGroup.offer(group.agent(1), 2_000, 1);
         group.runsFor(ELECTION_MS);
-        assertTrue(group.parts(1).proposals.refuses(HASTY));
-        assertFalse(group.parts(1).proposals.refuses(PATIENT));
+        assertTrue(group.parts(1).proposals.rejectIfOverloaded(HASTY));
+        assertFalse(group.parts(1).proposals.rejectIfOverloaded(PATIENT));
 
         group.runsUntil(() -> answers.committed == 2_000, "all are applied");
         group.cycle();
-        assertFalse(group.parts(1).proposals.refuses(Duration.ZERO));
+        assertFalse(group.parts(1).proposals.rejectIfOverloaded(Duration.ZERO));
     }
 
     /** Returns how many entries take one command that waits behind others, and its copy at each member. */

@@ -53,7 +53,7 @@ class SilentHostsTest {
                 group.poll(true, MEMBERS, nowNs);
                 Stream.ofNullable(group.nextNotice(nowNs)).forEach(notice -> lines.add(notice.kind().name()));
             }
-            hosts.logNews(3 * SECOND_NS);
+            hosts.logOutages(3 * SECOND_NS);
         }
         return lines;
     }

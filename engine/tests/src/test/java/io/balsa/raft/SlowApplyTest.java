@@ -275,10 +275,10 @@ class SlowApplyTest {
         final long lastIndex = node.status().lastIndex() + 10;
         group.machine(leader).dwellOn(5);
         group.machine(leader).meanwhile(() -> {
-            Thread.currentThread().interrupt(); // and leaves a mark
+            Thread.currentThread().interrupt(); // and leaves the flag set
             seen.add(node.status().appliedIndex());
             final long before = group.network.port(leader).controlFrames.get(leader % 3);
-            // Another thread polls, since a mark ends a poll; join keeps the mark.
+            // Another thread polls, since the interrupt flag ends a poll; join keeps the flag.
             CompletableFuture.runAsync(() -> group.until(() -> node.status().lastIndex() == lastIndex
                 && group.network.port(leader).controlFrames.get(leader % 3) > before + 3, "the loop goes on elsewhere"))
                 .join();

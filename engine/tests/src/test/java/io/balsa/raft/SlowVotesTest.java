@@ -10,7 +10,7 @@ import io.balsa.raft.testkit.SimLab;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Disks that take longer over a vote than the election timeout of 300 ms, as on a machine that is overloaded. */
+/** Disks that take longer over a vote than the election timeout of 300 ms, as on a computer that is overloaded. */
 class SlowVotesTest {
     private static final int SERVERS = 3;
     /** One seed of a thousand, such as 7, splits the votes twice in a row. */

@@ -250,9 +250,9 @@ class SnapshotsTest {
         snapshots.installed(store.save(100, 1, ledger.stateHash(), new TreeSet<>(List.of(1)),
             ledger.freeze().orElseThrow()));
         snapshots.applied(120); // entry 80, whose call lasted all that time
-        assertTrue(snapshots.isDue());
+        assertTrue(snapshots.pollDue());
         snapshots.frozen(100, 1, ledger.stateHash(), ledger.freeze());
-        assertFalse(snapshots.isDue(), "it would be frozen again and again, and nothing applied");
+        assertFalse(snapshots.pollDue(), "it would be frozen again and again, and nothing applied");
     }
 
     @Test

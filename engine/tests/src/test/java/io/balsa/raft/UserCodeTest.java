@@ -145,7 +145,7 @@ class UserCodeTest {
     // ---- interrupts ------------------------------------------------------------------------------------------------
 
     @Test
-    void anInterruptMarkThatTheStateMachineLeavesDoesNoHarm() {
+    void anInterruptFlagThatTheStateMachineLeavesDoesNoHarm() {
         machine.inApply = () -> Thread.currentThread().interrupt();
         machine.elsewhere = () -> Thread.currentThread().interrupt();
         start();
@@ -161,7 +161,7 @@ class UserCodeTest {
     }
 
     @Test
-    void anInterruptMarkThatACompletionLeavesDoesNoHarm() {
+    void anInterruptFlagThatACompletionLeavesDoesNoHarm() {
         start();
         final Interrupting interrupting = new Interrupting();
         for (int i = 0; i < 10; i++) {

@@ -49,8 +49,8 @@ final class CommandGate<C, R> {
             return send(id, encode(command), timeout);
         } catch (RecordCodec.NeedsExactForm refusal) {
             final long startNs = System.nanoTime();
-            final Optional<Reason> obstacle = await(awaitExactLevelAsync(timeout));
-            return obstacle.isPresent() ? rejectOrThrow(obstacle.get(), refusal)
+            final Optional<Reason> reason = await(awaitExactLevelAsync(timeout));
+            return reason.isPresent() ? rejectOrThrow(reason.get(), refusal)
                 : send(id, codec.encodeExact(command), timeout.minusNanos(System.nanoTime() - startNs));
         }
     }
@@ -66,8 +66,8 @@ final class CommandGate<C, R> {
         } catch (RecordCodec.NeedsExactForm refusal) {
             final long startNs = System.nanoTime();
             final byte[] bytes = codec.encodeExact(command); // the caller may change the command's lists afterwards
-            return awaitExactLevelAsync(timeout).thenCompose(obstacle -> obstacle.isPresent()
-                ? CompletableFuture.completedFuture(rejectOrThrow(obstacle.get(), refusal))
+            return awaitExactLevelAsync(timeout).thenCompose(reason -> reason.isPresent()
+                ? CompletableFuture.completedFuture(rejectOrThrow(reason.get(), refusal))
                 : sendAsync(id, bytes, timeout.minusNanos(System.nanoTime() - startNs)));
         }
     }
@@ -123,16 +123,16 @@ final class CommandGate<C, R> {
     }
 
     /**
-     * Returns a rejection for {@code obstacle}, or throws {@code refusal} if the command itself is at fault. That is
-     * the case when {@code obstacle} is {@code NOT_UPGRADED} and the group's level allows sessions but not the exact
+     * Returns a rejection for {@code reason}, or throws {@code refusal} if the command itself is at fault. That is
+     * the case when {@code reason} is {@code NOT_UPGRADED} and the group's level allows sessions but not the exact
      * form, so that other commands would succeed.
      */
-    private SubmitOutcome<R> rejectOrThrow(Reason obstacle, RuntimeException refusal) {
+    private SubmitOutcome<R> rejectOrThrow(Reason reason, RuntimeException refusal) {
         final int level = node.leadership().level();
-        if (obstacle == Reason.NOT_UPGRADED && level >= Levels.SESSIONS && level < Levels.EXACT_RECORDS) {
+        if (reason == Reason.NOT_UPGRADED && level >= Levels.SESSIONS && level < Levels.EXACT_RECORDS) {
             throw refusal;
         }
-        return new SubmitOutcome.Rejected<>(obstacle);
+        return new SubmitOutcome.Rejected<>(reason);
     }
 
     /**

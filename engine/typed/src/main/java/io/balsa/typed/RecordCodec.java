@@ -374,7 +374,7 @@ public final class RecordCodec<T> implements Codec<T> {
         writeExact(value, nowhere);
     }
 
-    /** Writes the mark of the exact form and the value, and flushes. It never falls back to the former form. */
+    /** Writes the tag of the exact form and the value, and flushes. It never falls back to the former form. */
     private void writeExact(T value, CborOutput out) {
         try {
             out.put(Cbor.MAGIC);
@@ -386,7 +386,7 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
-     * Reads the value behind the mark of the exact form, which the caller has consumed, and requires the input to end
+     * Reads the value behind the tag of the exact form, which the caller has consumed, and requires the input to end
      * there. Failures of the stream pass unchanged, and other exceptions become {@code IllegalArgumentException}.
      */
     private T readExact(CborInput in) {

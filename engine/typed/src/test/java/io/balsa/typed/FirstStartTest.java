@@ -55,7 +55,7 @@ class FirstStartTest {
             LOGGER.setFilter(line -> logged.add(line.getLevel() + " " + line.getMessage()));
             try (Recording recording = new Recording()) {
                 recording.start();
-                // The start calls this hook, and so cannot cancel the warm-up on a slow machine.
+                // The start calls this hook, and so cannot cancel the warm-up on a slow computer.
                 final BalsaNode member = BalsaNode.development(Path.of(args[0])).raft(unused -> awaitWarmUp());
                 TypedNode.start(member, new SampleMachine()).close();
                 recording.dump(Path.of(args[1]));

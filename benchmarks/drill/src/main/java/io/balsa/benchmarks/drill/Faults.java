@@ -20,7 +20,7 @@ final class Faults {
     private static final int PAD_BYTES = 768 << 10;
     private static final int PADS_MISSED = 3;
     private static final Duration MAX_FILL = Duration.ofSeconds(60);
-    private static final Duration LEAST_FLOOD = Duration.ofSeconds(2);
+    private static final Duration MIN_FLOOD = Duration.ofSeconds(2);
     /** A write and a read that take longer together still meet a backlog. */
     private static final Duration QUICK = Duration.ofSeconds(1);
     private static final int QUICK_PROBES = 3;
@@ -77,7 +77,7 @@ final class Faults {
                 group.replace(victim);
             }
             case HAND_OVER -> handOver(follower);
-            case OVERLOAD -> overload(step.length().plus(LEAST_FLOOD));
+            case OVERLOAD -> overload(step.length().plus(MIN_FLOOD));
             case UPGRADE, NARROW, LOSSY -> throw new IllegalArgumentException(step.fault() + " is injected apart");
         }
         group.heal();

@@ -104,7 +104,7 @@ final class Options {
         return options;
     }
 
-    /** Returns the faults that were asked for; the machine may allow fewer. */
+    /** Returns the faults that were asked for; the computer may allow fewer. */
     Set<Fault> wanted() {
         return steady ? EnumSet.noneOf(Fault.class)
             : faults == null ? EnumSet.allOf(Fault.class) : EnumSet.copyOf(faults);

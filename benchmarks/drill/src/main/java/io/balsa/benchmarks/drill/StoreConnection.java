@@ -22,7 +22,7 @@ final class StoreConnection implements AutoCloseable {
     private static final String END = "\r\n";
     private static final Set<String> NOT_EXECUTED =
         Set.of("-UNAVAILABLE", "-OVERLOADED", "-DISKFULL", "-OOM", "-REVISION");
-    /** The leader answers so when a pause or a busy machine has used up the 3 s that a script's commands may take. */
+    /** The leader answers so when a pause or a busy computer has used up the 3 s that a script's commands may take. */
     private static final String TOO_SLOW = "-ERR the script or transaction has run for too long; nothing was changed";
 
     private final Supplier<String> address;

@@ -15,7 +15,7 @@ import io.balsa.benchmarks.rig.watch.Safepoints;
 import io.balsa.benchmarks.rig.watch.Watch;
 
 /**
- * Reads the cells that a measuring process prints, and watches the machine during its open loops.
+ * Reads the cells that a measuring process prints, and watches the computer during its open loops.
  *
  * @param scratch the process's directory on the disk
  * @param memory  its directory in memory

@@ -137,7 +137,7 @@ public enum Contender {
         return this == BALSA || this == REDIS;
     }
 
-    /** The program that must be on this machine, if this is not a library. */
+    /** The program that must be on this computer, if this is not a library. */
     public Optional<String> program() {
         return switch (this) {
             case ETCD -> Optional.of("etcd");

@@ -15,7 +15,7 @@ import io.balsa.benchmarks.rig.peers.Contender;
  * @param links      the links, in the order in which they are measured
  * @param asked      what is measured; empty for the default
  * @param rmemMax    limits of socket buffers, or {@link #MACHINE}: the first for all systems, the others for Balsa
- * @param tcp        TCP's congestion control; empty for that of the machine
+ * @param tcp        TCP's congestion control; empty for that of the computer
  * @param largeBytes the length of a large value; 0 to fit the link
  * @param stateBytes the length of a snapshot; 0 to fit the link
  */
@@ -23,7 +23,7 @@ public record HostsPlan(List<Link> links, List<Trial> asked, List<String> rmemMa
                         int stateBytes) {
     /** Stands for the bypassed link, which gives the loopback figure. */
     public static final Link LOOPBACK = new Link("loopback", Long.MAX_VALUE, 0, 0, 0);
-    /** Stands for the machine's own limit of socket buffers. */
+    /** Stands for the computer's own limit of socket buffers. */
     public static final String MACHINE = "machine";
     /** The length of the values that are pipelined, and that make up a snapshot. */
     public static final int VALUE_BYTES = 64_000;

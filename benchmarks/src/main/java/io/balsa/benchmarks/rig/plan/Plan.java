@@ -34,7 +34,7 @@ import io.balsa.benchmarks.rig.peers.Layout;
  * @param out         where the results go: this with an ending
  * @param jvmOptions  more options for the measured JVMs
  * @param hosts       the options of the layout hosts
- * @param mtu         the MTU of each start's {@code OwnNetwork}; 0: the nodes use the machine's loopback
+ * @param mtu         the MTU of each start's {@code OwnNetwork}; 0: the nodes use the computer's loopback
  * @param retries     how often a distrusted start is repeated at most
  * @param batchNs     the batch interval of {@link Contender#BATCHED}
  */

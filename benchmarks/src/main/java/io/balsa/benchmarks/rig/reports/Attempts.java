@@ -8,7 +8,7 @@ import java.util.stream.DoubleStream;
 
 import io.balsa.benchmarks.rig.plan.Plan;
 
-/** Repeats a start that the machine has disturbed. The choice among attempts looks at no rate, latency or name. */
+/** Repeats a start that the computer has disturbed. The choice among attempts looks at no rate, latency or name. */
 public final class Attempts {
     /** Names the number of attempts that were left out for a start. */
     static final String RETRIES = "retries";

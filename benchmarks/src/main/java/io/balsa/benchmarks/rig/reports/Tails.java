@@ -22,7 +22,7 @@ public record Tails(Timeline timeline, List<Incident> incidents) {
     /** The work for a file begins before its name changes, and goes on afterwards. */
     private static final long AROUND_NS = 30_000_000;
 
-    /** Names the figure of a percentile: as measured, or net of the machine's pauses. */
+    /** Names the figure of a percentile: as measured, or net of the computer's pauses. */
     static String name(double percentile, boolean net) {
         return (net ? "netUsAt" : "usAt") + percentile;
     }

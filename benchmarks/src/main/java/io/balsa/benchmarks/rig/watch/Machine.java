@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import com.sun.management.OperatingSystemMXBean;
 
 /**
- * What the machine had done at one moment, by the kernel's books.
+ * What the computer had done at one moment, by the kernel's books.
  *
  * @param atNs        when, on the monotonic clock
  * @param busyNs      CPU time of all processes and of the kernel, over all cores

@@ -20,7 +20,7 @@ import io.balsa.benchmarks.rig.watch.Incident.Cause;
 import io.balsa.harness.Launch;
 
 /**
- * Watches the machine during an open loop. It runs in the rig's own process, which the pauses of a measured JVM do not
+ * Watches the computer during an open loop. It runs in the rig's own process, which the pauses of a measured JVM do not
  * stop.
  */
 public final class Watch {

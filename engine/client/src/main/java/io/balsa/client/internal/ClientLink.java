@@ -63,7 +63,7 @@ public final class ClientLink {
                 leftNs = Math.min(leftNs, runner.keepTime());
             }
             LockSupport.parkNanos(this, leftNs);
-            Thread.interrupted(); // with the mark no wait would last
+            Thread.interrupted(); // with the interrupt flag set, no wait would last
         }
     }
 

@@ -214,7 +214,7 @@ public final class ClientRunner {
         }
 
         @Override
-        public Optional<String> obstacle(Endpoint port) {
+        public Optional<String> unreachableReason(Endpoint port) {
             return link.obstacle(port);
         }
     }

@@ -113,9 +113,9 @@ public final class Dispatcher implements ClientHandler {
             return;
         }
         final ServedGroup group = groups.get(request.group());
-        if (group != null && request.operation() == RollCall.OPERATION && request.isWatched()
+        if (group != null && request.operation() == KeepAlive.OPERATION && request.isWatched()
             && request.group().startsWith(grant.groupPrefix())) {
-            reply.send(group.answer(PortList.NONE, rollCall(group, grant, request)).encode());
+            reply.send(group.answer(PortList.NONE, keepAlive(group, grant, request)).encode());
             return;
         }
         final RequestCounts counts = group == null ? strays : group.counts();
@@ -211,9 +211,9 @@ public final class Dispatcher implements ClientHandler {
         }
     }
 
-    private Result rollCall(ServedGroup group, ClientGrant grant, PortRequest request) {
+    private Result keepAlive(ServedGroup group, ClientGrant grant, PortRequest request) {
         try {
-            return group.onRollCall(grant, request);
+            return group.onKeepAlive(grant, request);
         } catch (MalformedException e) {
             return refusal(e);
         }

@@ -74,9 +74,9 @@ public final class MessageReader {
     }
 
     /** Returns the next field of variable length as a text. */
-    public String text(int mostBytes) {
+    public String text(int maxBytes) {
         final byte[] text = data();
-        require(text.length <= mostBytes, "length of a text");
+        require(text.length <= maxBytes, "length of a text");
         return new String(text, UTF_8);
     }
 

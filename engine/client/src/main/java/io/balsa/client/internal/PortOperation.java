@@ -4,7 +4,7 @@ import io.balsa.aeron.ClientGrant.Right;
 
 /**
  * Names one thing that a client can ask of a port, and the right that it needs. Numbers are part of the messages: 1 to
- * 15 are those of streams, queries, the feed, the {@link CloseWatch} and the {@link RollCall}, and administration
+ * 15 are those of streams, queries, the feed, the {@link CloseWatch} and the {@link KeepAlive}, and administration
  * begins at 16.
  */
 public record PortOperation(int number, Right right) {

@@ -138,20 +138,23 @@ final class RemoteStream<R extends @Nullable Object> implements StreamAgent.Dire
         while (agent.doWork(nowNs) > 0) {
             // a session that has just been taken lets commands go
         }
-        underWay.removeIf(this::isOver);
+        underWay.removeIf(this::cancelIfDone);
         while (!unsent.isEmpty() && underWay.size() < (unsent.size() < MANY_COMMANDS ? FEW_BATCHES : MAX_BATCHES)) {
             sendBatch();
         }
         return agent.hasLeft();
     }
 
-    /** The agent gives up all attempts under way together, so the last of a batch stands for all. */
-    private boolean isOver(Sent<R> batch) {
-        final boolean isOver = batch.attempts.getLast().isDone;
-        if (isOver) {
+    /**
+     * Cancels the batch's request if its attempts are done, and returns whether they are. The agent gives up all
+     * attempts under way together, so the last of a batch stands for all.
+     */
+    private boolean cancelIfDone(Sent<R> batch) {
+        final boolean isDone = batch.attempts.getLast().isDone;
+        if (isDone) {
             batch.response.cancel(false);
         }
-        return isOver;
+        return isDone;
     }
 
     /**

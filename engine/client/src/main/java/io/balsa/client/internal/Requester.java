@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * thread at a time, and its futures complete within those calls, never exceptionally.
  *
  * <p>A request is repeated after each election timeout of silence, so operations must tolerate duplicates. A port that
- * vouches for the request in a {@link RollCall} is not silent. At ports that answer other requests, the waits double.
+ * vouches for the request in a {@link KeepAlive} is not silent. At ports that answer other requests, the waits double.
  * A port gets no copy while an earlier one or its answer is in transit, or copies would fill a slow path for good.
  * Queries wait in a {@link QueryWindow} first.
  */
@@ -59,7 +59,7 @@ public final class Requester {
     private final Timers timers;
     private final RandomGenerator random;
     private final long clientId;
-    private final RollCaller rollCaller;
+    private final KeepAliveSender keepAlives;
     private final CloseWatch closeWatch;
     private final Set<Call> calls = new LinkedHashSet<>();
     /** One for each kind of reading and the last for commands, since a group may serve only some of them. */
@@ -86,8 +86,8 @@ public final class Requester {
         this.timers = timers;
         this.random = random;
         clientId = random.nextLong() | 1;
-        rollCaller = new RollCaller(ports, timers, wire::isTransferring,
-            (port, body, then) -> sendOnce(port, RollCall.OPERATION, body, then));
+        keepAlives = new KeepAliveSender(ports, timers, wire::isTransferring,
+            (port, body, then) -> sendOnce(port, KeepAlive.OPERATION, body, then));
         closeWatch = new CloseWatch(timers,
             (port, then) -> sendOnce(port, CloseWatch.OPERATION, new byte[0], then)::giveUp, this::onClosing);
         windows = Stream.generate(() -> new QueryWindow(timers, ports::electionTimeoutNs)).limit(5).toList();
@@ -144,7 +144,7 @@ public final class Requester {
             ended = why;
             windows.forEach(QueryWindow::clear);
             List.copyOf(calls).forEach(call -> call.finish(call.asked, Result.elsewhere(why), Kind.CLOSED));
-            rollCaller.end();
+            keepAlives.end();
             closeWatch.end();
         }
     }
@@ -232,7 +232,7 @@ public final class Requester {
         private final long timeoutNs;
         private final Queue<Sent> attempts = new ArrayDeque<>(2);
         /** One for each port that owes an answer. */
-        private final List<RollCaller.Wait> owed = new ArrayList<>(1);
+        private final List<KeepAliveSender.Wait> owed = new ArrayList<>(1);
         private final Set<Endpoint> unable = new HashSet<>();
         private final Timers.Timer timer = timers.newTimer(this::onDue);
         private Failover<Endpoint> failover;
@@ -322,7 +322,7 @@ public final class Requester {
                 onTimeout(nowNs);
                 return;
             }
-            // A batch waits for other traffic only while that holds up its roll calls, see trustedNs.
+            // A batch waits for other traffic only while that holds up its keep-alives, see trustedNs.
             final boolean mayBeLong = body.length > SHORT_BYTES || !operation.equals(PortOperation.SUBMIT);
             if (mayBeLong && wire.isTransferring(asked) && !isHeldWithoutLeader(nowNs) && ++waits <= MAX_WAITS) {
                 failover.prolong(ports.electionTimeoutNs(), nowNs);
@@ -333,7 +333,7 @@ public final class Requester {
         /** Returns whether no transfer explains the silence of {@code asked}, which says that it lacks a leader. */
         private boolean isHeldWithoutLeader(long nowNs) {
             return inTransitTo(asked) == null && owed.stream()
-                .anyMatch(wait -> wait.port().equals(asked) && wait.lacksLeader() && !wait.awaitsRollCall(nowNs));
+                .anyMatch(wait -> wait.port().equals(asked) && wait.lacksLeader() && !wait.awaitsKeepAlive(nowNs));
         }
 
         private void attempt(long nowNs) {
@@ -357,8 +357,8 @@ public final class Requester {
             for (int place = 0; place < owed.size(); place++) {
                 vouchedNs = Math.max(vouchedNs, owed.get(place).vouchedNs(nowNs));
                 vouchedNs = Math.max(vouchedNs, owed.get(place).queuedNs(nowNs));
-                // A roll call queues behind long answers too, and another member may have dropped the replies.
-                if (operation.equals(PortOperation.SUBMIT) && owed.get(place).awaitsRollCall(nowNs)
+                // A keep-alive queues behind long answers too, and another member may have dropped the replies.
+                if (operation.equals(PortOperation.SUBMIT) && owed.get(place).awaitsKeepAlive(nowNs)
                     && mayBeQueued(owed.get(place))) {
                     vouchedNs = Math.max(vouchedNs, ports.electionTimeoutNs() / CHECKS_IN_TIMEOUT);
                 }
@@ -414,7 +414,7 @@ public final class Requester {
                 transmit(attempt, Ticket.NONE, null);
                 return;
             }
-            final RollCaller.Wait wait = rollCaller.add(asked, number, quietNs(), () -> timer.setAfter(0), nowNs);
+            final KeepAliveSender.Wait wait = keepAlives.add(asked, number, quietNs(), () -> timer.setAfter(0), nowNs);
             owed.add(wait);
             transmit(attempt, new Ticket(clientId, number, leftNs(nowNs)), wait);
         }
@@ -439,7 +439,7 @@ public final class Requester {
             }
         }
 
-        private void transmit(Failover.Attempt<Endpoint> turn, Ticket ticket, RollCaller.@Nullable Wait wait) {
+        private void transmit(Failover.Attempt<Endpoint> turn, Ticket ticket, KeepAliveSender.@Nullable Wait wait) {
             final PortRequest request =
                 new PortRequest(operation.number(), group, clusterId, seenIndex, body, ticket, ports.lastList());
             final Sent sent = new Sent(turn);
@@ -570,7 +570,7 @@ public final class Requester {
             return !owed.isEmpty() && owed.stream().anyMatch(this::mayBeQueued);
         }
 
-        private boolean mayBeQueued(RollCaller.Wait wait) {
+        private boolean mayBeQueued(KeepAliveSender.Wait wait) {
             return !wait.lacksLeader() && wire.isTransferring(wait.port());
         }
 
@@ -591,7 +591,7 @@ public final class Requester {
         private void leave(Endpoint port, Optional<Endpoint> next) {
             for (final Sent sent : attempts) {
                 if (only.isEmpty() && sent.turn.member().equals(port)) {
-                    owed.stream().filter(wait -> wait.port().equals(port)).forEach(RollCaller.Wait::onAnswered);
+                    owed.stream().filter(wait -> wait.port().equals(port)).forEach(KeepAliveSender.Wait::onAnswered);
                     owed.removeIf(wait -> wait.port().equals(port));
                     failover.onRefused(sent.turn, next, timers.nowNs());
                     timer.setAfter(0);
@@ -645,31 +645,32 @@ public final class Requester {
         private void giveUp() {
             final Response refusal = lastRefusal;
             final String within = within();
-            final Optional<RollCaller.Wait> atWork =
+            final Optional<KeepAliveSender.Wait> atWork =
                 owed.stream().filter(wait -> wait.vouchedNs(timers.nowNs()) > 0).findFirst();
             if (atWork.isPresent()) {
                 unserved(atWork.get().port(), Kind.TIMEOUT, within,
                     " is still at work on it: it is overloaded, or the request is slow; allow more time");
-            } else if (refusal == null && (wire.isTransferring(asked) || rollCaller.isServing(asked))) {
+            } else if (refusal == null && (wire.isTransferring(asked) || keepAlives.isServing(asked))) {
                 unserved(asked, Kind.TIMEOUT, within,
                     " is busy with this client's requests: it is overloaded, or the path is narrow; allow more time");
             } else if (refusal == null) {
                 finish(asked, Result.elsewhere("no port of " + (only.isPresent() ? List.of(asked) : ports.all())
-                    + " answered" + within + " for group " + group + obstacle().orElse("; check that members serve"
+                    + " answered" + within + " for group " + group
+                    + unreachableReason().orElse("; check that members serve"
                         + " there, that they know this client's key, and that they have room for one more client")));
             } else if (refusal.result().status() != Result.Status.ELSEWHERE) {
                 final boolean isFinal = only.isPresent() || noneIsLeft(refusal.result().status());
                 finish(refusal.member(), refusal.result(), isFinal ? refusal.kind() : Kind.TIMEOUT);
             } else {
                 unserved(refusal.member(), refusal.kind(), within,
-                    " says: " + refusal.result().why() + obstacle().orElse(""));
+                    " says: " + refusal.result().why() + unreachableReason().orElse(""));
             }
         }
 
         /** Returns the end of a message about a port whose answers cannot arrive. */
-        private Optional<String> obstacle() {
+        private Optional<String> unreachableReason() {
             return (only.isPresent() ? List.of(asked) : ports.all()).stream()
-                .flatMap(port -> wire.obstacle(port).stream()).findFirst().map("; "::concat);
+                .flatMap(port -> wire.unreachableReason(port).stream()).findFirst().map("; "::concat);
         }
 
         private void unserved(Endpoint member, Kind kind, String within, String why) {
@@ -696,7 +697,7 @@ public final class Requester {
                 attempts.forEach(sent -> sent.attempt.giveUp());
             }
             attempts.clear();
-            owed.forEach(RollCaller.Wait::leave);
+            owed.forEach(KeepAliveSender.Wait::leave);
             owed.clear();
             if (seat != null) {
                 seat.leave();

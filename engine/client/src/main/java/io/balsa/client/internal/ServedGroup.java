@@ -76,7 +76,7 @@ public final class ServedGroup {
 
     /** Adds an operation whose number is new. */
     public ServedGroup on(PortOperation operation, Handler handler) {
-        if (operation.number() == RollCall.OPERATION || operation.number() == CloseWatch.OPERATION
+        if (operation.number() == KeepAlive.OPERATION || operation.number() == CloseWatch.OPERATION
             || offers.putIfAbsent(operation.number(), new Offer(operation, handler)) != null) {
             throw new IllegalArgumentException("operation " + operation.number() + " has a handler already");
         }
@@ -154,11 +154,11 @@ public final class ServedGroup {
         return watched;
     }
 
-    /** Answers a roll call. The client relies on the member until an election timeout after its last contact. */
-    Result onRollCall(ClientGrant grant, PortRequest call) {
+    /** Answers a keep-alive. The client relies on the member until an election timeout after its last contact. */
+    Result onKeepAlive(ClientGrant grant, PortRequest call) {
         final long vouchNs =
             leadership.get().hasLeader() ? Math.max(0, electionTimeout.toNanos() - leaderSilenceNs.getAsLong()) : 0;
-        return Result.done(0, RollCall.of(vouchNs, watched.onRollCall(grant, call)).encode());
+        return Result.done(0, KeepAlive.of(vouchNs, watched.onKeepAlive(grant, call)).encode());
     }
 
     @Nullable

@@ -58,8 +58,8 @@ final class Turns {
         }
     }
 
-    private void serve(long mostSteps) {
-        for (steps = 0; steps < mostSteps; steps++) {
+    private void serve(long maxSteps) {
+        for (steps = 0; steps < maxSteps; steps++) {
             final int seen = wakes.get();
             turn.run();
             if (wakes.addAndGet(tasks.isEmpty() ? -seen : 1 - seen) == 0) {

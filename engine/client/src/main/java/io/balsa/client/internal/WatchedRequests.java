@@ -45,7 +45,7 @@ final class WatchedRequests {
     private static final class Client {
         final Map<Long, Request> requests = new ConcurrentHashMap<>();
         long heardNs;
-        long mostSilenceNs;
+        long maxSilenceNs;
     }
 
     private static final class Request {
@@ -109,9 +109,9 @@ final class WatchedRequests {
         });
     }
 
-    /** Cancels the earlier requests that a roll call leaves out, and returns the numbers of those under way. */
-    Set<Long> onRollCall(ClientGrant grant, PortRequest call) {
-        final RollCall wanted = RollCall.decode(call.body());
+    /** Cancels the earlier requests that a keep-alive leaves out, and returns the numbers of those under way. */
+    Set<Long> onKeepAlive(ClientGrant grant, PortRequest call) {
+        final KeepAlive wanted = KeepAlive.decode(call.body());
         final Map<Long, Request> requests = heard(grant, call).requests;
         requests.forEach((number, request) -> {
             if (number < call.ticket().number() && !wanted.has(number)) {
@@ -129,7 +129,7 @@ final class WatchedRequests {
         }
         sweptNs = nowNs;
         for (final Client client : List.copyOf(clients.values())) {
-            final boolean hasLeft = nowNs - client.heardNs >= client.mostSilenceNs;
+            final boolean hasLeft = nowNs - client.heardNs >= client.maxSilenceNs;
             for (final Request request : client.requests.values()) {
                 if (nowNs - request.begunNs >= request.leftNs) {
                     request.drop();
@@ -154,8 +154,8 @@ final class WatchedRequests {
         final Client client =
             clients.computeIfAbsent(new ClientName(grant.name(), request.ticket().client()), name -> new Client());
         client.heardNs = clock.getAsLong();
-        // A client learns the election timeout with the cluster id, and calls the roll by the default until then.
-        client.mostSilenceNs = SILENT_TIMEOUTS
+        // A client learns the election timeout with the cluster id, and times keep-alives by the default until then.
+        client.maxSilenceNs = SILENT_TIMEOUTS
             * (request.clusterId().isPresent() ? timeoutNs : Math.max(timeoutNs, KnownPorts.DEFAULT_TIMEOUT_NS));
         return client;
     }

@@ -39,7 +39,7 @@ public interface Wire {
     boolean isTransferring(Endpoint port);
 
     /** Says why the answers of this port cannot arrive and what to do, where that is known. */
-    default Optional<String> obstacle(Endpoint port) {
+    default Optional<String> unreachableReason(Endpoint port) {
         return Optional.empty();
     }
 }

@@ -7,12 +7,12 @@
  *
  * <h2>Repetitions</h2>
  * A request has a {@link io.balsa.client.internal.Ticket}. {@code WatchedRequests} joins its copies at the port, and
- * cancels the handler's future when the caller has left; {@code RollCaller} is the client's side. The jobs of
+ * cancels the handler's future when the caller has left; {@code KeepAliveSender} is the client's side. The jobs of
  * administration go without tickets, since a job outlives its caller and keeps its outcome for later requests.
  *
- * <p>A roll call tells the port which requests are still wanted, and the client which are under way. The client repeats
- * none of those while the member is in touch with a leader. Each request carries the highest index that the client has
- * seen, and a member that is behind it refuses.
+ * <p>A keep-alive tells the port which requests are still wanted, and the client which are under way. The client
+ * repeats none of those while the member is in touch with a leader. Each request carries the highest index that the
+ * client has seen, and a member that is behind it refuses.
  *
  * <p>The link may lose a message and keep its connection: at its bounds, when a peer takes nothing for too long, and
  * when it renews a publication. So each request has its own timer, and a live connection proves nothing of one.

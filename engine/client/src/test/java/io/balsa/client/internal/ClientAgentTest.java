@@ -78,7 +78,7 @@ class ClientAgentTest {
             ScriptedMember.GROUP, new Wire() {
                 @Override
                 public Attempt send(Endpoint port, byte[] request, Consumer<byte[]> onAnswer) {
-                    if (PortRequest.decode(request).operation() != RollCall.OPERATION) {
+                    if (PortRequest.decode(request).operation() != KeepAlive.OPERATION) {
                         asked.add(port.host());
                     }
                     if (queuedNs > 0 && isTransferring(port)) {
@@ -99,7 +99,7 @@ class ClientAgentTest {
                 }
 
                 @Override
-                public Optional<String> obstacle(Endpoint port) {
+                public Optional<String> unreachableReason(Endpoint port) {
                     return Optional.of(port + " is blocked").filter(why -> port.host().equals(blocked));
                 }
             }, schedule::now, new SplittableRandom(1));
@@ -468,7 +468,7 @@ class ClientAgentTest {
     @CsvSource({"5, a", "25, ab"})
     void aReplyIsAwaitedFromThePortThatIsSendingEvenIfItIsGoneElsewhere(int timeouts, String askedPorts) {
         final CompletableFuture<SubmitOutcome<String>> outcome = submitBehindATransfer(stream());
-        schedule.after(2 * HOP_NS, () -> ports.remove("a")); // its roll calls are queued too
+        schedule.after(2 * HOP_NS, () -> ports.remove("a")); // its keep-alives are queued too
         schedule.after(timeouts * TIMEOUT_NS,
             () -> a.futures.getFirst().complete(new SubmitOutcome.Applied<>(1, "late")));
         assertEquals("late", await(outcome).join().orElseThrow());

@@ -114,7 +114,7 @@ class FlowTest {
     }
 
     @Test
-    void theClosingOfASessionAndTheLastRollCallOutliveTheirClient() {
+    void theClosingOfASessionAndTheLastKeepAliveOutliveTheirClient() {
         final StreamAgent<String> stream = stream();
         world.looks.takeNs = SECOND / 2;
         burst(2, 60 * SECOND);

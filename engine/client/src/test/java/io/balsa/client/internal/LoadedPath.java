@@ -79,7 +79,7 @@ final class LoadedPath {
         final ClientAgent agent =
             new ClientAgent(IntStream.range(0, 3).mapToObj(id -> new Endpoint("n", 1 + id)).toList(),
                 ScriptedMember.GROUP, new SimWire(schedule, path, this), schedule::now, random.split());
-        /** Loses the roll calls. */
+        /** Loses the keep-alives. */
         boolean isMute;
         private long timerNs = Long.MAX_VALUE;
 
@@ -108,7 +108,7 @@ final class LoadedPath {
 
         @Override
         public void toPort(Endpoint port, byte[] request, RequestHandler.Reply reply) {
-            if (!isMute || PortRequest.decode(request).operation() != RollCall.OPERATION) {
+            if (!isMute || PortRequest.decode(request).operation() != KeepAlive.OPERATION) {
                 schedule.after(hopNs, () -> members.get(port.port() - 1).ask(request, reply));
             }
         }

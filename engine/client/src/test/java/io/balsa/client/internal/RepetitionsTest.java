@@ -51,7 +51,7 @@ class RepetitionsTest {
     private final List<SlowLooks> looks = members.stream().map(member -> new SlowLooks(member, schedule)).toList();
     private final Set<Integer> unreachable = new HashSet<>();
     private final List<Sent> requests = new ArrayList<>();
-    private final List<Sent> rollCalls = new ArrayList<>();
+    private final List<Sent> keepAlives = new ArrayList<>();
     private final ClientAgent agent = new ClientAgent(
         IntStream.range(0, 3).mapToObj(id -> new Endpoint("n", 1 + id)).toList(), ScriptedMember.GROUP, new Network(),
         schedule::now, new SplittableRandom(1));
@@ -105,17 +105,17 @@ class RepetitionsTest {
 
         private Attempt carry(int id, byte[] bytes, Consumer<byte[]> onAnswer) {
             final PortRequest request = PortRequest.decode(bytes);
-            final boolean isRollCall = request.operation() == RollCall.OPERATION;
-            (isRollCall ? rollCalls : requests).add(new Sent(id, schedule.now(), bytes.length));
+            final boolean isKeepAlive = request.operation() == KeepAlive.OPERATION;
+            (isKeepAlive ? keepAlives : requests).add(new Sent(id, schedule.now(), bytes.length));
             if (request.ticket().number() == unreadNumber) {
                 unreadCopies++;
                 return () -> {};
             }
             final byte[] arriving = !dropsTickets ? bytes : new PortRequest(request.operation(), request.group(),
                 request.clusterId(), request.seenIndex(), request.body()).encode();
-            if (!unreachable.contains(id) && (isRollCall || requestsToLose-- <= 0)) {
+            if (!unreachable.contains(id) && (isKeepAlive || requestsToLose-- <= 0)) {
                 schedule.after(MS, () -> members.get(id).ask(ClientGrant.WITHOUT_KEYS, arriving).thenAccept(answer -> {
-                    if (!unreachable.contains(id) && (isRollCall || answersToLose-- <= 0)) {
+                    if (!unreachable.contains(id) && (isKeepAlive || answersToLose-- <= 0)) {
                         schedule.after(MS, () -> onAnswer.accept(answer));
                     }
                 }));
@@ -256,7 +256,7 @@ class RepetitionsTest {
     }
 
     @Test
-    void promptAnswersAndAnIdleFeedCauseNoRollCall() {
+    void promptAnswersAndAnIdleFeedCauseNoKeepAlive() {
         leader.feeds = position -> {
             final CompletableFuture<Feed<byte[]>> batch = new CompletableFuture<>();
             schedule.after(TIMEOUT_NS / 2, () -> batch.complete(new Feed.Batch<>(List.of(), position)));
@@ -268,17 +268,17 @@ class RepetitionsTest {
             run(5 * MS);
         }
         assertEquals(500, answered);
-        assertEquals(List.of(), rollCalls);
+        assertEquals(List.of(), keepAlives);
     }
 
     @Test
-    void thousandsOfWaitingRequestsShareFewAndShortRollCalls() {
+    void thousandsOfWaitingRequestsShareFewAndShortKeepAlives() {
         leader.readsHang = true;
         IntStream.range(0, 4000).forEach(i -> askWithoutWindow(Reading.LEADER, 10 * SECOND));
         run(10 * TIMEOUT_NS);
         assertEquals(4000, requests.size());
-        assertEquals(40, rollCalls.size());
-        assertTrue(rollCalls.getLast().bytes < 4200);
+        assertEquals(40, keepAlives.size());
+        assertTrue(keepAlives.getLast().bytes < 4200);
     }
 
     @ParameterizedTest
@@ -458,11 +458,11 @@ class RepetitionsTest {
 
     @Test
     @Tag("fuzz")
-    void malformedRollCallsAreRefused() {
-        final byte[] sample = RollCall.of(3, List.of(1L, 2L, 300L, Long.MAX_VALUE)).encode();
-        assertTrue(RollCall.decode(sample).has(300) && RollCall.decode(sample).has(Long.MAX_VALUE));
-        assertFalse(RollCall.decode(sample).has(3));
-        Fuzzer.of("roll-calls", input -> RollCall.decode(input) != null).refusal(MalformedException.class)
+    void malformedKeepAlivesAreRefused() {
+        final byte[] sample = KeepAlive.of(3, List.of(1L, 2L, 300L, Long.MAX_VALUE)).encode();
+        assertTrue(KeepAlive.decode(sample).has(300) && KeepAlive.decode(sample).has(Long.MAX_VALUE));
+        assertFalse(KeepAlive.decode(sample).has(3));
+        Fuzzer.of("roll-calls", input -> KeepAlive.decode(input) != null).refusal(MalformedException.class)
             .run(List.of(sample), 5_000);
     }
 }

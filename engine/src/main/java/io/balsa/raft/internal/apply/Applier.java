@@ -283,7 +283,7 @@ public final class Applier<R> implements Shrinkable {
 
     /** Returns whether a freeze, a look or a checkpoint is due. */
     private boolean isOtherCallDue() {
-        return snapshots.isDue() || looks.areDue(appliedIndex < commitIndex)
+        return snapshots.pollDue() || looks.areDue(appliedIndex < commitIndex)
             || (checkpoints != null && checkpoints.isDue());
     }
 
@@ -298,7 +298,7 @@ public final class Applier<R> implements Shrinkable {
             call.level = levelAt.applyAsInt(toRestore.index());
             return runAlone();
         }
-        final boolean freezes = snapshots.isDue();
+        final boolean freezes = snapshots.pollDue();
         if (checkpoints != null && (checkpoints.isDue() || (freezes && checkpoints.hasChanges()))) {
             call.prepareCheckpoint(appliedIndex, appliedTerm, snapshots.namedMembersAt(appliedIndex));
             return runAlone();
@@ -377,7 +377,7 @@ public final class Applier<R> implements Shrinkable {
         call.startedNs = stopwatch.beforeCall();
         loopOwner.enter();
         call.run(entries);
-        if (!loopOwner.keeps()) {
+        if (!loopOwner.tryExit()) {
             call.endedNs = clock.getAsLong();
             loopOwner.leave();
             return false;

@@ -165,7 +165,7 @@ public final class ClusterTime {
      */
     boolean precedeCommands() {
         if (lacksLevel()) {
-            return hasWaitedEnough() || !upgrades.isJustFounded();
+            return checkWaitElapsed() || !upgrades.isJustFounded();
         }
         if (!tryAdoptLastTime()) {
             return core.lastTerm() != core.currentTerm(); // without no-ops, a command has to open the term
@@ -173,7 +173,7 @@ public final class ClusterTime {
         final long agreedMs = clocks.agreedMs();
         if (!clocks.mayLag(agreedMs)) {
             waitTerm = 0;
-        } else if (!hasWaitedEnough()) {
+        } else if (!checkWaitElapsed()) {
             return false;
         }
         if (!countsElapsed()) {
@@ -234,7 +234,7 @@ public final class ClusterTime {
      * Starts the wait for other members if necessary, and returns whether it has lasted an election timeout. The bound
      * is needed because a member whose state machine is not {@link Timed} never reports its clock.
      */
-    private boolean hasWaitedEnough() {
+    private boolean checkWaitElapsed() {
         if (waitTerm != core.currentTerm()) {
             waitTerm = core.currentTerm();
             waitStartNs = clocks.nowNs();

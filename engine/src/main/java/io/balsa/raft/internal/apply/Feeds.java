@@ -146,7 +146,7 @@ public final class Feeds {
         } else if (awaitsId) {
             dueNs = Math.min(dueNs, nowNs + RECHECK_NS);
         } else if (mayRead) {
-            request.gone = obstacle(request);
+            request.gone = goneReason(request);
             if (request.gone == null && request.index < lastIndex) {
                 log.read(request.index + 1, lastIndex, copy);
             }
@@ -166,7 +166,7 @@ public final class Feeds {
      * Returns why this log cannot continue from the request's position, or null. Either the next entry precedes the
      * start of the log, or the position's term contradicts the applied entries. A term of 0 is not compared.
      */
-    private String obstacle(FeedRequest request) {
+    private String goneReason(FeedRequest request) {
         if (request.index < log.firstIndex() - 1) {
             final long backupIndex = origin.backupIndexOf(log.firstIndex() - 1);
             return "the position is at entry " + request.index + (backupIndex >= 0

@@ -62,9 +62,9 @@ public final class Looks {
     }
 
     /** Begins a cycle: records its time, and drops the cancelled looks. */
-    public void at(long cycleNowNs) {
+    public void beginCycle(long cycleNowNs) {
         nowNs = cycleNowNs;
-        turns.at(nowNs);
+        turns.beginCycle(nowNs);
         dropAbandoned();
     }
 

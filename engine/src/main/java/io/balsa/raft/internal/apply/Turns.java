@@ -28,7 +28,7 @@ final class Turns {
     private boolean haveCommandsFollowed;
 
     /** Begins a cycle, which starts or ends the pause after a slow look. */
-    void at(long nowNs) {
+    void beginCycle(long nowNs) {
         if (nextPauseNs > 0) {
             pauseEndNs = nowNs + nextPauseNs;
             nextPauseNs = 0;

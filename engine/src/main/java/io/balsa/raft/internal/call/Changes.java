@@ -298,7 +298,7 @@ public final class Changes {
             }
             return;
         }
-        if (newest.level() == Levels.FIRST && awaitsRise(one, newest.voters(), nowNs)) {
+        if (newest.level() == Levels.FIRST && checkUpgradeDelay(one, newest.voters(), nowNs)) {
             return;
         }
         final Optional<String> wait = upgrades.foundingTrouble();
@@ -329,7 +329,7 @@ public final class Changes {
     /**
      * Returns whether the change should wait, because a new group leaves level 1 by itself once all founders answer.
      */
-    private boolean awaitsRise(Asked one, int[] founders, long nowNs) {
+    private boolean checkUpgradeDelay(Asked one, int[] founders, long nowNs) {
         one.foundedNs = Math.min(one.foundedNs, nowNs + upgrades.riseNs());
         return upgrades.levelOfNewGroup(founders, nowNs) > Levels.FIRST
             || (nowNs < one.foundedNs && upgrades.awaitsFounders(founders, nowNs));

@@ -92,13 +92,13 @@ public final class LevelWaits {
 
     /**
      * Asks for a level, as {@link io.balsa.raft.RaftNode#awaitLevelAsync} does; the loop answers. Any thread may call
-     * it. The future's value is empty once {@code level} is committed, and otherwise the obstacle. With
+     * it. The future's value is empty once {@code level} is committed, and otherwise the reason. With
      * {@code awaitsFounders}, a group that stays at level 1 is given all of {@code timeoutNs}.
      */
     public CompletableFuture<Optional<Reason>> ask(int level, long timeoutNs, boolean awaitsFounders) {
         final Request request = new Request(new Wait(level), timeoutNs, awaitsFounders);
         asked.post(request);
-        return request.obstacle;
+        return request.rejection;
     }
 
     /**
@@ -237,7 +237,7 @@ public final class LevelWaits {
     }
 
     private final class Request implements Question {
-        private final CompletableFuture<Optional<Reason>> obstacle = new CompletableFuture<>();
+        private final CompletableFuture<Optional<Reason>> rejection = new CompletableFuture<>();
         private final Wait wait;
         private final long timeoutNs;
         private final boolean awaitsFounders;
@@ -262,18 +262,18 @@ public final class LevelWaits {
             final boolean isShared = shared != null && wait.needed > Levels.FIRST;
             final Verdict verdict = isShared ? shared : wait.poll(nowNs);
             if (verdict == Verdict.REACHED) {
-                obstacle.complete(Optional.empty());
+                rejection.complete(Optional.empty());
             } else if (verdict == Verdict.STAYS && !(isShared && awaitsFounders)) {
                 refuse(Reason.NOT_UPGRADED);
             } else if (nowNs - takenNs >= timeoutNs || core.belonging().isOut()) {
                 refuse(verdict == Verdict.OPEN ? Reason.NO_LEADER : Reason.NOT_UPGRADED);
             }
-            return obstacle.isDone();
+            return rejection.isDone();
         }
 
         @Override
         public void refuse(Reason reason) {
-            obstacle.complete(Optional.of(reason));
+            rejection.complete(Optional.of(reason));
         }
     }
 }

@@ -133,7 +133,7 @@ public class Proposals<R> {
      * Returns whether a command with this timeout would wait too long, and counts it as refused if so. Too long means
      * that {@code waitNs} exceeds half of {@code timeout}. After {@code stop} the result is false.
      */
-    public boolean refuses(Duration timeout) {
+    public boolean rejectIfOverloaded(Duration timeout) {
         final long expectedNs = waitNs;
         if (expectedNs == 0 || stopped || !Backlog.isTooLong(expectedNs, TimeUnit.NANOSECONDS.convert(timeout))) {
             return false;
@@ -275,8 +275,8 @@ public class Proposals<R> {
     }
 
     /**
-     * Publishes the expected wait for {@link #refuses}: {@code entryNs} for each proposed command that is not applied
-     * yet.
+     * Publishes the expected wait for {@link #rejectIfOverloaded}: {@code entryNs} for each proposed command that is
+     * not applied yet.
      */
     public void publishWait(long entryNs) {
         final long expectedNs = (tail - head) * entryNs;

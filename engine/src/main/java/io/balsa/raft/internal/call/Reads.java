@@ -80,7 +80,7 @@ public final class Reads {
     }
 
     /** Sets the time and the applied index of the cycle that begins, and checks the waiting bounded and lease reads. */
-    public void at(long cycleNowNs, long anAppliedIndex) {
+    public void beginCycle(long cycleNowNs, long anAppliedIndex) {
         nowNs = cycleNowNs;
         appliedIndex = anAppliedIndex;
         aged.poll(nowNs, appliedIndex, requests);

@@ -59,7 +59,7 @@ public final class HostMemory {
     }
 
     /** Sets the budgets' clock to the start of the loop's current turn. */
-    void at(long nowNs) {
+    void setTime(long nowNs) {
         turnNs.setRelease(nowNs);
     }
 

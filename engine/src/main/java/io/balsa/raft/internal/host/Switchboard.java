@@ -80,7 +80,7 @@ final class Switchboard {
      * clock of {@code memory} and drives the transport. One call polls with a limit of {@code FRAMES_PER_TURN}.
      */
     int doWork(long nowNs) {
-        memory.at(nowNs);
+        memory.setTime(nowNs);
         int work = 0;
         final List<PeerHost> hosts = shared.hosts().all();
         for (int i = 0; i < hosts.size(); i++) {

@@ -28,7 +28,7 @@ public final class Credentials implements Rows.Table {
     /** The most unwritten bytes. They gather only when the disk stalls while a long, fast path is full. */
     public static final int MAX_BUFFERED = 16 << 20;
     /** Receivers of all versions buffer this much. */
-    static final int LEAST_BUFFERED = 2 << 20;
+    static final int MIN_BUFFERED = 2 << 20;
 
     private final Links links;
     private final Configurations configurations;
@@ -123,7 +123,7 @@ public final class Credentials implements Rows.Table {
 
     /** Returns how many unwritten bytes of a snapshot this peer buffers; it drops what exceeds them. */
     public int snapshotRoom(int row) {
-        return hasSnapshotRoom[row] ? MAX_BUFFERED : LEAST_BUFFERED;
+        return hasSnapshotRoom[row] ? MAX_BUFFERED : MIN_BUFFERED;
     }
 
     /** Returns whether the last handshake of some member showed a state machine without sessions. */

@@ -136,7 +136,7 @@ public final class FoundingFence implements Rows.Table {
     }
 
     /** Returns whether to refuse a handshake with this claim, and reports a disagreement to the operator. */
-    boolean refuses(int row, @Nullable Claim claim, long nowNs) {
+    boolean checkRefusal(int row, @Nullable Claim claim, long nowNs) {
         if (claim != null && isForeign(claim)) {
             trouble.onOtherFounders(links.id(row), claim.founders, founders, nowNs);
             return true;

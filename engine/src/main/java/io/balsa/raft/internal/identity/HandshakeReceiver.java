@@ -163,7 +163,7 @@ public final class HandshakeReceiver {
             return false;
         }
         final FoundingFence.Claim founders = founding.isEmpty() ? null : FoundingFence.claimOf(hello, offset + length);
-        if (founding.isPresent() && founding.get().refuses(row, founders, nowNs)) {
+        if (founding.isPresent() && founding.get().checkRefusal(row, founders, nowNs)) {
             handshakeAnyRun(row, nowNs);
             return false;
         }

@@ -102,7 +102,7 @@ public final class Registrar {
         if (row >= 0 && fence.isElsewhere(row)) {
             return member;
         }
-        if (row >= 0 && fence.awaitsHolder(row, polledNs)) {
+        if (row >= 0 && fence.checkNamingDelay(row, polledNs)) {
             isPutOff = true;
             return member;
         }

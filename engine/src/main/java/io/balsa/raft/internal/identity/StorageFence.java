@@ -165,7 +165,7 @@ public final class StorageFence implements Rows.Table {
      * seen here before, may be a replaced one whose handshake came late. The delay lets the listed directory send its
      * own.
      */
-    boolean awaitsHolder(int row, long nowNs) {
+    boolean checkNamingDelay(int row, long nowNs) {
         final Claim claim = claims[row];
         if (claim == null || !credentials.namesAnother(row, claim.store())) {
             return false;
@@ -253,7 +253,7 @@ public final class StorageFence implements Rows.Table {
      * the newest membership must be listed in the committed one, or show a newer one. The present leader is exempt,
      * since it may be handing over after its own removal.
      */
-    public boolean mayNotLead(int row) {
+    public boolean checkLeaderBan(int row) {
         if (isRivalFounder(row)) {
             return true;
         }
@@ -278,8 +278,8 @@ public final class StorageFence implements Rows.Table {
     }
 
     /**
-     * Returns whether the core gets this peer's entries despite {@link #mayNotLead}. A sole voter appends none of them,
-     * but learns from them of another founding that is above level 1.
+     * Returns whether the core gets this peer's entries despite {@link #checkLeaderBan}. A sole voter appends none of
+     * them, but learns from them of another founding that is above level 1.
      */
     public boolean mayProveAnotherFounding(int row) {
         return core.role() == Role.LEADER && core.voterRows() == 0 && claims[row] != null && claims[row].wasNamed();

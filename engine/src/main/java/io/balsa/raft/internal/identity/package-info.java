@@ -22,7 +22,7 @@
  * <ul>
  * <li>A removed directory is ignored as candidate and as leader.
  * <li>A replaced directory is ignored altogether. It is sent no entries, so its log proves the case at every start.
- * <li>A rebuilt directory stores a mark once its naming is committed. The mark survives a crash in either durability
+ * <li>A rebuilt directory stores a flag once its naming is committed. The flag survives a crash in either durability
  * mode, and goes when the directory's own log lists another storage id.
  * </ul>
  *
@@ -40,7 +40,7 @@
  * A member learns that it is out from its own log, or from a directory that its log lists. A founding whose log lists
  * no other directory has not <i>grown</i>. It accepts that notice from any member, and then follows no leader: two
  * foundings reuse terms and indexes, so Log Matching fails between them. For the same reason such a sole voter stops
- * when another leader sends it entries. Its log cannot show any of this, so the storage keeps a mark.
+ * when another leader sends it entries. Its log cannot show any of this, so the storage keeps a flag.
  *
  * <p>A compacted log counts as grown, unless its directory founded the group alone or it still begins with the
  * membership of a restore, which lists no storage id. Two grown foundings cannot tell which was first, and ignore each

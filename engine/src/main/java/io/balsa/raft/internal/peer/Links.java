@@ -166,7 +166,7 @@ public final class Links implements Rows.Table {
      * Returns whether a frame names the present incarnations of both sides, and its sender is no older copy. Before the
      * peer's first handshake, the call first adopts a newer {@code fromBoot} if {@code toBoot} is {@code ownBoot}.
      */
-    public boolean fits(int row, long fromBoot, long toBoot) {
+    public boolean admitFrame(int row, long fromBoot, long toBoot) {
         if (toBoot != ownBoot) {
             return false;
         }

@@ -32,7 +32,7 @@ public final class SilentHosts {
         /** When a group last found the host silent. */
         long askedNs;
         boolean isLogged;
-        /** Whether {@code logNews} has logged the host's return, which it did at {@code overNs}. */
+        /** Whether {@code logOutages} has logged the host's return, which it did at {@code overNs}. */
         boolean isOver;
         long overNs;
 
@@ -55,7 +55,7 @@ public final class SilentHosts {
 
     /**
      * Returns whether the host of a missing member is silent. If so, it records or renews an outage for
-     * {@code logNews}.
+     * {@code logOutages}.
      */
     synchronized boolean reportIfSilent(int id, String address) {
         if (isHeard.test(id)) {
@@ -72,7 +72,7 @@ public final class SilentHosts {
 
     /**
      * Returns whether an outage of host {@code id} explains a missing member. That is so if the host is silent, or if
-     * {@code logNews} has yet to forget its last outage. A silent host is recorded as by {@code reportIfSilent}.
+     * {@code logOutages} has yet to forget its last outage. A silent host is recorded as by {@code reportIfSilent}.
      */
     synchronized boolean explains(int id, String address) {
         return reportIfSilent(id, address) || outages.containsKey(id);
@@ -83,7 +83,7 @@ public final class SilentHosts {
      * the end once the host is heard again. Call it at intervals. It also forgets an outage {@code GRACE_NS} after its
      * end, or an ongoing one {@code FORGET_NS} after a group last asked about it.
      */
-    public synchronized void logNews(long heldNs) {
+    public synchronized void logOutages(long heldNs) {
         if (outages.isEmpty()) {
             return;
         }

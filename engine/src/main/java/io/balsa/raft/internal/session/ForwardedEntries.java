@@ -59,7 +59,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
     private MemoryBudget.Share share = MemoryBudget.UNBOUNDED;
     private long queuedBytes;
     private int queuedEntries;
-    /** Counts the peers' frames that were queued since the last {@link #expectsMore}. */
+    /** Counts the peers' frames that were queued since the last {@link #checkForMore}. */
     private int arrived;
     /**
      * Bit {@code i} is set if the last frame of the peer in row {@code i} had the flag {@link Outbox#TAKES_REFUSAL}.
@@ -276,7 +276,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
      * within {@code MAX_PER_CYCLE}. An older peer sends a frame for each entry, and a burst should be replicated and
      * forced as one batch.
      */
-    public boolean expectsMore(int frames) {
+    public boolean checkForMore(int frames) {
         final boolean wasFull = arrived >= frames;
         arrived = 0;
         return wasFull && queuedEntries + frames <= MAX_PER_CYCLE;
@@ -349,7 +349,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
      * outcome. Either way it has the core announce the commit to a remote {@code member}, whose callers wait for it.
      */
     private void append(int member, DirectBuffer buffer, int offset, int length, long offeredNs) {
-        if (isOriginal(reader.wrap(buffer, offset, length)) || !joinsCopies(member)) {
+        if (recordIfNew(reader.wrap(buffer, offset, length)) || !joinsCopies(member)) {
             final long index = core.propose();
             AppendCheck.requireAt(index, log.append(core.currentTerm(), RaftLog.SESSION, buffer, offset, length));
             stages.appended(index, offeredNs);
@@ -364,7 +364,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
      * session needs no record: only that member sends its commands, and it repeats none that waits in the log. Such a
      * command gives true, as does an entry without a command.
      */
-    private boolean isOriginal(SessionEntry entry) {
+    private boolean recordIfNew(SessionEntry entry) {
         return !entry.isCommand() || entry.origin() == entry.session()
             || unapplied.add(entry.session(), entry.sequence(), core.lastIndex() + 1, core.currentTerm(),
                 backlog.appliedIndex());

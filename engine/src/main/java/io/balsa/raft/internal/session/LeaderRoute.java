@@ -37,7 +37,7 @@ public final class LeaderRoute {
      * rejected.
      */
     private boolean isHeldUp;
-    private volatile SubmitOutcome.Reason obstacle = SubmitOutcome.Reason.NO_LEADER;
+    private volatile SubmitOutcome.Reason rejectionReason = SubmitOutcome.Reason.NO_LEADER;
     private volatile boolean hasCaughtUp;
 
     public LeaderRoute(RaftCore core, Links links, Credentials credentials, Outbox outbox, ForwardedEntries own,
@@ -70,11 +70,11 @@ public final class LeaderRoute {
     }
 
     /**
-     * Refreshes {@code leader} and {@code obstacle} from the core. Returns whether the leader or the term has changed,
-     * in which case all sent entries may be lost. The gathered entries are then dropped. {@code leader} is {@code NONE}
-     * while this member is out of its group, the group allows no sessions, or the leader is unknown or unreachable. The
-     * same holds while this member leads with a full disk, or hands over its leadership. So the route's opening or
-     * closing counts as a change too.
+     * Refreshes {@code leader} and {@code rejectionReason} from the core. Returns whether the leader or the term has
+     * changed, in which case all sent entries may be lost. The gathered entries are then dropped. {@code leader} is
+     * {@code NONE} while this member is out of its group, the group allows no sessions, or the leader is unknown or
+     * unreachable. The same holds while this member leads with a full disk, or hands over its leadership. So the
+     * route's opening or closing counts as a change too.
      */
     boolean update() {
         final int before = leader;
@@ -82,13 +82,13 @@ public final class LeaderRoute {
         term = core.currentTerm();
         leader = NONE;
         if (isOut()) {
-            obstacle = SubmitOutcome.Reason.NO_LEADER;
+            rejectionReason = SubmitOutcome.Reason.NO_LEADER;
         } else if (core.leaderId() != NONE && !own.groupAllowsSessions()) {
-            obstacle = lackOfLevel();
+            rejectionReason = lackOfLevel();
         } else if (core.takesCommands() && own.diskIsFull()) {
-            obstacle = SubmitOutcome.Reason.DISK_FULL;
+            rejectionReason = SubmitOutcome.Reason.DISK_FULL;
         } else {
-            obstacle = SubmitOutcome.Reason.NO_LEADER;
+            rejectionReason = SubmitOutcome.Reason.NO_LEADER;
             leader = core.takesCommands() || isReachable(core.leaderId()) ? core.leaderId() : NONE;
         }
         final boolean hasChanged = leader != before || term != termBefore;
@@ -121,8 +121,8 @@ public final class LeaderRoute {
     }
 
     /** Returns the reason to report for an entry that times out unsent. Any thread may call it. */
-    SubmitOutcome.Reason obstacle() {
-        return obstacle;
+    SubmitOutcome.Reason rejectionReason() {
+        return rejectionReason;
     }
 
     /**

@@ -24,7 +24,7 @@ final class ReplyBudget {
     private static final int MAX_UNCOUNTED_BYTES = 16;
 
     /** The configured bound on the held bytes. The host's {@code share} may allow less. */
-    private final long mostBytes;
+    private final long maxBytes;
     /** Holds the sentinel of each ring, a circular list. A sentinel's {@code newer} is the ring's oldest reply. */
     private final Reply[] rings = new Reply[Integer.SIZE];
     private final AtomicLong bytes = new AtomicLong();
@@ -56,8 +56,8 @@ final class ReplyBudget {
         }
     }
 
-    ReplyBudget(long mostBytes) {
-        this.mostBytes = mostBytes;
+    ReplyBudget(long maxBytes) {
+        this.maxBytes = maxBytes;
         for (int ring = 0; ring < rings.length; ring++) {
             final Reply ends = new Reply(0, 0, null);
             ends.older = ends;
@@ -92,8 +92,8 @@ final class ReplyBudget {
         if (length <= MAX_UNCOUNTED_BYTES) {
             return;
         }
-        final long maxBytes = Math.min(mostBytes, share.allowance());
-        if (length > maxBytes) {
+        final long allowedBytes = Math.min(maxBytes, share.allowance());
+        if (length > allowedBytes) {
             drop(reply);
             return;
         }
@@ -104,19 +104,19 @@ final class ReplyBudget {
         ends.older.newer = reply;
         ends.older = reply;
         bytes.setRelease(bytes.getPlain() + length);
-        makeRoom(maxBytes);
+        makeRoom(allowedBytes);
     }
 
     /**
-     * Drops the bytes of replies until at most {@code maxBytes} are held, beginning with the leftovers of views. It
+     * Drops the bytes of replies until at most {@code allowedBytes} are held, beginning with the leftovers of views. It
      * then reports the held bytes to the host.
      */
-    private void makeRoom(long maxBytes) {
+    private void makeRoom(long allowedBytes) {
         final Leftovers ofViews = leftovers;
-        while (ofViews != null && !ofViews.replies.isEmpty() && ofViews.bytes.get() + bytes.getPlain() > maxBytes) {
+        while (ofViews != null && !ofViews.replies.isEmpty() && ofViews.bytes.get() + bytes.getPlain() > allowedBytes) {
             ofViews.dropOne();
         }
-        while (bytes.getPlain() > maxBytes) {
+        while (bytes.getPlain() > allowedBytes) {
             final Reply reply = nextToDrop();
             unlink(reply);
             drop(reply);
@@ -198,10 +198,10 @@ final class ReplyBudget {
 
     /**
      * Returns the held bytes, their bound and the number of dropped replies. Any thread may call it. The bound is
-     * {@code mostBytes}, even where the host allows less.
+     * {@code maxBytes}, even where the host allows less.
      */
     RaftMetrics.Replies read() {
-        return new RaftMetrics.Replies(heldBytes(), mostBytes, dropped.get());
+        return new RaftMetrics.Replies(heldBytes(), maxBytes, dropped.get());
     }
 
     /** Returns the counted bytes of the table plus those of the {@code leftovers}. */

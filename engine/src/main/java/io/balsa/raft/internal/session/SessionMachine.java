@@ -27,7 +27,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * Applies the command of a session to the program's state machine, unless it was applied before. A snapshot consists of
- * the magic bytes {@link #MARK}, the {@link SessionTable} and the state machine's state. While the table is in its
+ * the magic bytes {@link #MAGIC}, the {@link SessionTable} and the state machine's state. While the table is in its
  * initial state, the first two are left out, unless the state itself begins with those bytes.
  *
  * <p>An entry's {@code origin} and {@code ticket} identify the submission that waits for it. The <i>feed</i> gives
@@ -36,7 +36,7 @@ import org.agrona.DirectBuffer;
  */
 public class SessionMachine<R> implements StateMachine<R> {
     private static final System.Logger LOGGER = GuardedLogger.of(SessionMachine.class);
-    private static final byte[] MARK = HexFormat.of().parseHex("8942616c736153657373696f6e730d0a");
+    private static final byte[] MAGIC = HexFormat.of().parseHex("8942616c736153657373696f6e730d0a");
 
     private final StateMachine<R> machine;
     private final Codec<R> codec;
@@ -353,7 +353,7 @@ public class SessionMachine<R> implements StateMachine<R> {
         final boolean hasSessions = !table.isAsNew();
         final View sessions = table.freeze();
         final View header = out -> {
-            out.write(MARK);
+            out.write(MAGIC);
             sessions.writeTo(out);
         };
         final Optional<View> frozen = machine.freeze();
@@ -366,7 +366,7 @@ public class SessionMachine<R> implements StateMachine<R> {
     /** Writes the prefix of a snapshot that holds the sessions, or nothing if the table is in its initial state. */
     public void writeSessions(OutputStream out) throws IOException {
         if (!table.isAsNew()) {
-            out.write(MARK);
+            out.write(MAGIC);
             table.freeze().writeTo(out);
         }
     }
@@ -378,7 +378,7 @@ public class SessionMachine<R> implements StateMachine<R> {
 
     /**
      * Writes {@code header} and then {@code state}. Without sessions, it omits the header unless the state begins with
-     * {@code MARK}.
+     * {@code MAGIC}.
      */
     private record WithSessions(View header, boolean hasSessions, View state, ReplyBudget budget) implements View {
         @Override
@@ -387,7 +387,7 @@ public class SessionMachine<R> implements StateMachine<R> {
                 header.writeTo(out);
                 state.writeTo(out);
             } else {
-                final MarkGuard guard = new MarkGuard(out, header);
+                final MagicGuard guard = new MagicGuard(out, header);
                 state.writeTo(guard);
                 guard.release();
             }
@@ -423,14 +423,14 @@ public class SessionMachine<R> implements StateMachine<R> {
 
     /**
      * Replaces the session table with the snapshot's, and returns the rest of the stream for the state machine. A
-     * snapshot that does not begin with {@code MARK} gives an empty table.
+     * snapshot that does not begin with {@code MAGIC} gives an empty table.
      */
     public InputStream restoreSessions(InputStream state) throws IOException {
-        final PushbackInputStream in = new PushbackInputStream(state, MARK.length);
-        final byte[] first = in.readNBytes(MARK.length);
+        final PushbackInputStream in = new PushbackInputStream(state, MAGIC.length);
+        final byte[] first = in.readNBytes(MAGIC.length);
         budget.clear(); // first, so that the old replies and the new ones share the bound
         table = new SessionTable(budget);
-        if (Arrays.equals(first, MARK)) {
+        if (Arrays.equals(first, MAGIC)) {
             table = SessionTable.read(new DataInputStream(in), budget);
         } else {
             in.unread(first);
@@ -440,28 +440,28 @@ public class SessionMachine<R> implements StateMachine<R> {
     }
 
     /**
-     * Escapes a state that happens to begin with {@code MARK}, by writing the header of an empty table before it. It
+     * Escapes a state that happens to begin with {@code MAGIC}, by writing the header of an empty table before it. It
      * holds back the first bytes until that is decided.
      */
-    private static final class MarkGuard extends OutputStream {
+    private static final class MagicGuard extends OutputStream {
         private final OutputStream out;
         private final View header;
-        /** How many leading bytes of the state have matched {@code MARK}. */
+        /** How many leading bytes of the state have matched {@code MAGIC}. */
         private int matched;
         private boolean released;
 
-        MarkGuard(OutputStream out, View header) {
+        MagicGuard(OutputStream out, View header) {
             this.out = out;
             this.header = header;
         }
 
         /**
-         * Holds back a byte while the state so far is a prefix of {@code MARK}. Otherwise it calls {@code release}, and
-         * writes the byte.
+         * Holds back a byte while the state so far is a prefix of {@code MAGIC}. Otherwise it calls {@code release},
+         * and writes the byte.
          */
         @Override
         public void write(int value) throws IOException {
-            if (!released && matched < MARK.length && MARK[matched] == (byte) value) {
+            if (!released && matched < MAGIC.length && MAGIC[matched] == (byte) value) {
                 matched++;
             } else {
                 release();
@@ -479,15 +479,15 @@ public class SessionMachine<R> implements StateMachine<R> {
         }
 
         /**
-         * Writes the bytes that were held back, after the header if they equal {@code MARK}. Later calls do nothing.
+         * Writes the bytes that were held back, after the header if they equal {@code MAGIC}. Later calls do nothing.
          */
         void release() throws IOException {
             if (!released) {
                 released = true;
-                if (matched == MARK.length) {
+                if (matched == MAGIC.length) {
                     header.writeTo(out);
                 }
-                out.write(MARK, 0, matched);
+                out.write(MAGIC, 0, matched);
             }
         }
     }

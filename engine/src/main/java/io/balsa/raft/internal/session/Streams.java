@@ -178,7 +178,7 @@ public final class Streams {
          */
         @Override
         public StreamAgent.Attempt send(CommandId id, byte[] bytes, StreamAgent.Receiver<R> receiver) {
-            final Submission<R> attempt = submissions.blankAttempt();
+            final Submission<R> attempt = submissions.acquireAttempt();
             attempt.carry(id, bytes, id.sequence() > lastSequence, receiver);
             lastSequence = Math.max(lastSequence, id.sequence());
             return submissions.attempt(attempt);

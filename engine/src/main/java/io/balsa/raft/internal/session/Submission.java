@@ -155,14 +155,14 @@ public final class Submission<T> implements StreamAgent.Attempt {
     }
 
     /**
-     * Returns a blank attempt for this member's streams, which {@link #carry} fills in. Only the loop thread calls it.
+     * Returns an empty attempt for this member's streams, which {@link #carry} fills in. Only the loop thread calls it.
      */
     static <R> Submission<R> ofStream() {
         return new Submission<>(SessionEntry.ORDERED, null, null, Long.MAX_VALUE, null);
     }
 
     /**
-     * Loads a command into this blank attempt, which reports its outcome to {@code itsReceiver}. The array
+     * Loads a command into this empty attempt, which reports its outcome to {@code itsReceiver}. The array
      * {@code unnamed} holds the command after room for its header. Each attempt writes a header of its own, so all but
      * the first copy the array.
      */
@@ -178,7 +178,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
      * submissions and for an attempt that is still queued to be sent again. It does not check that the attempt is
      * answered; the caller must.
      */
-    boolean blank() {
+    boolean tryReset() {
         if (outcome != null || sentBytes < entryLength()) {
             return false;
         }
@@ -316,10 +316,10 @@ public final class Submission<T> implements StreamAgent.Attempt {
 
     /**
      * Blocks until there is an outcome, and returns it. A timeout or an interrupt abandons the submission, and the
-     * interrupt flag stays set. If it times out unsent, {@code obstacle} supplies the reason. The timeout counts from
-     * this call. Only one thread may wait, and only for a submission with a future.
+     * interrupt flag stays set. If it times out unsent, {@code rejectionReason} supplies the reason. The timeout counts
+     * from this call. Only one thread may wait, and only for a submission with a future.
      */
-    public SubmitOutcome<T> await(Alarm alarm, Supplier<SubmitOutcome.Reason> obstacle) {
+    public SubmitOutcome<T> await(Alarm alarm, Supplier<SubmitOutcome.Reason> rejectionReason) {
         waiter = Thread.currentThread(); // before the first check: the loop either sees it, or has answered
         final long startNs = System.nanoTime();
         final Alarm.Sleeper sleeper = alarm.enter(timeoutNs);
@@ -328,7 +328,7 @@ public final class Submission<T> implements StreamAgent.Attempt {
             if (Thread.currentThread().isInterrupted()) {
                 abandon(SubmitOutcome.Reason.INTERRUPTED, SubmitOutcome.Cause.INTERRUPTED);
             } else if (waitedNs >= timeoutNs) {
-                abandon(obstacle.get(), SubmitOutcome.Cause.TIMEOUT);
+                abandon(rejectionReason.get(), SubmitOutcome.Cause.TIMEOUT);
             } else if (Thread.currentThread() instanceof ForkJoinWorkerThread) {
                 parkInPool(timeoutNs - waitedNs);
             } else {

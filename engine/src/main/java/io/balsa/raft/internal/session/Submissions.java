@@ -34,7 +34,7 @@ import org.agrona.collections.LongArrayQueue;
  *   sent     pending           its entry to be applied here         done (deliver, refused)
  *                                                                   unsent, if overdue or the route changes (schedule)
  *                                                                   held, if ownSession has expired (onExpired)
- *   done     nowhere           nothing; a stream's attempt may go to blanks, to be used again
+ *   done     nowhere           nothing; a stream's attempt may go to attemptPool, to be used again
  * </pre>
  *
  * <p>An unsent submission is delivered like a sent one if an earlier copy of its entry is applied. A rejection, a
@@ -96,7 +96,7 @@ public final class Submissions {
      * Pools the attempts that streams can use again, at most as many as were in flight. {@link #checkTimers} empties
      * the pool, so an idle member holds none, and few reach the old generation, where storing a reference costs more.
      */
-    private final Queue<Submission<?>> blanks = new ArrayDeque<>();
+    private final Queue<Submission<?>> attemptPool = new ArrayDeque<>();
     private long lastTicket;
     /** The session for commands that come without a {@code CommandId}, or {@code NO_SESSION}. */
     private long ownSession = NO_SESSION;
@@ -150,7 +150,7 @@ public final class Submissions {
      * abandons the submission. It is for callers' threads, not for the loop.
      */
     public <T> SubmitOutcome<T> await(Submission<T> submission) {
-        return submission.await(alarm, () -> obstacle(submission));
+        return submission.await(alarm, () -> rejectionReason(submission));
     }
 
     /**
@@ -163,10 +163,10 @@ public final class Submissions {
         return submission;
     }
 
-    /** Returns an unused attempt for a stream's command, from {@code blanks} if that pool has one. */
-    @SuppressWarnings("unchecked") // a blank attempt holds nothing of its type
-    <T> Submission<T> blankAttempt() {
-        return blanks.isEmpty() ? Submission.ofStream() : (Submission<T>) blanks.remove();
+    /** Returns an unused attempt for a stream's command, from {@code attemptPool} if that pool has one. */
+    @SuppressWarnings("unchecked") // an empty attempt holds nothing of its type
+    <T> Submission<T> acquireAttempt() {
+        return attemptPool.isEmpty() ? Submission.ofStream() : (Submission<T>) attemptPool.remove();
     }
 
     /** Returns how many replies one session of this member may make the group keep. Any thread may call it. */
@@ -207,15 +207,15 @@ public final class Submissions {
     /**
      * Returns the reason with which {@code submission} is rejected if it times out unsent. If its level is not
      * committed, that is {@code NOT_UPGRADED}, or {@code NO_LEADER} while this member knows no leader or has never
-     * caught up. Otherwise it is {@code OVERLOADED} while {@code isHoldingBack}, and else the route's obstacle. Any
+     * caught up. Otherwise it is {@code OVERLOADED} while {@code isHoldingBack}, and else the route's reason. Any
      * thread may call it.
      */
-    private SubmitOutcome.Reason obstacle(Submission<?> submission) {
+    private SubmitOutcome.Reason rejectionReason(Submission<?> submission) {
         final Leadership known = leadership.get();
         if (known.level() < submission.level()) {
             return known.hasLeader() ? route.lackOfLevel() : SubmitOutcome.Reason.NO_LEADER;
         }
-        return isHoldingBack ? SubmitOutcome.Reason.OVERLOADED : route.obstacle();
+        return isHoldingBack ? SubmitOutcome.Reason.OVERLOADED : route.rejectionReason();
     }
 
     /**
@@ -251,12 +251,12 @@ public final class Submissions {
             });
         }
         int sent = 0;
-        while (sent < MAX_PER_CYCLE && route.isOpen() && !unsent.isEmpty() && hasRoomFor(unsent.peek())
+        while (sent < MAX_PER_CYCLE && route.isOpen() && !unsent.isEmpty() && requestRoomFor(unsent.peek())
             && send(unsent.peek(), nowNs)) {
             unsent.remove();
             sent++;
         }
-        setHoldingBack(route.isOpen() && !unsent.isEmpty() && !hasRoomFor(unsent.peek()));
+        setHoldingBack(route.isOpen() && !unsent.isEmpty() && !requestRoomFor(unsent.peek()));
         return taken + sent + (route.hasGathered() && route.flush() ? 1 : 0);
     }
 
@@ -264,8 +264,8 @@ public final class Submissions {
      * Returns whether the backlog's window lets {@code next} be sent. A partly sent entry may always continue, so that
      * the leader can reassemble it.
      */
-    private boolean hasRoomFor(Submission<?> next) {
-        return next.sentBytes > 0 || backlog.hasRoom(sentCount());
+    private boolean requestRoomFor(Submission<?> next) {
+        return next.sentBytes > 0 || backlog.requestRoom(sentCount());
     }
 
     /** Returns the number of entries in flight, including abandoned ones. */
@@ -413,7 +413,7 @@ public final class Submissions {
      */
     private boolean send(Submission<?> submission, long nowNs) {
         if (nowNs - submission.takenNs > submission.timeoutNs) { // checkTimers removes it later
-            submission.abandon(obstacle(submission), SubmitOutcome.Cause.TIMEOUT);
+            submission.abandon(rejectionReason(submission), SubmitOutcome.Cause.TIMEOUT);
         }
         if (!submission.isSent() && submission.operation != SessionEntry.CLOSE
             && backlog.waitNs(sentCount(), 0) > submission.timeoutNs - (nowNs - submission.takenNs)) {
@@ -491,10 +491,10 @@ public final class Submissions {
      * Removes the submissions that are done or have timed out, and schedules overdue entries again, with exponential
      * backoff. It is called once in a heartbeat interval. An overdue entry is repeated only once {@code appliedIndex}
      * reaches its {@code backlogIndex}, the leader's last index when it became overdue. The call also empties
-     * {@code blanks}, and drops {@code opening} if no held command needs it.
+     * {@code attemptPool}, and drops {@code opening} if no held command needs it.
      */
     public void checkTimers(long nowNs, long appliedIndex) {
-        blanks.clear();
+        attemptPool.clear();
         if (pending.isEmpty() && held.isEmpty() && early.isEmpty()) {
             return;
         }
@@ -539,7 +539,7 @@ public final class Submissions {
             abandonedIndex = route.leaderIndex();
         }
         queue.release(submission);
-        submission.abandon(obstacle(submission), SubmitOutcome.Cause.TIMEOUT);
+        submission.abandon(rejectionReason(submission), SubmitOutcome.Cause.TIMEOUT);
         queue.count(submission);
         return true;
     }
@@ -577,7 +577,8 @@ public final class Submissions {
 
     /**
      * Removes {@code submission} from {@code pending} and completes it, unless {@link #onExpired} moves it to a new
-     * session. The answer to {@code opening} sets {@code ownSession}, and a stream's attempt may go to {@code blanks}.
+     * session. The answer to {@code opening} sets {@code ownSession}, and a stream's attempt may go to
+     * {@code attemptPool}.
      */
     private void deliver(Submission<?> submission, SessionMachine.Answer answer) {
         pending.remove(submission);
@@ -590,8 +591,8 @@ public final class Submissions {
         } else {
             submission.replyBytes = answer.replyBytes();
             finish(submission, answer.outcome());
-            if (submission.blank()) {
-                blanks.add(submission);
+            if (submission.tryReset()) {
+                attemptPool.add(submission);
             }
         }
     }

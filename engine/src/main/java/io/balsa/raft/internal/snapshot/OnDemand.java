@@ -29,7 +29,7 @@ final class OnDemand {
         this.electionTimeoutNs = electionTimeoutNs;
     }
 
-    void at(long cycleNs) {
+    void setTime(long cycleNs) {
         nowNs = cycleNs;
     }
 

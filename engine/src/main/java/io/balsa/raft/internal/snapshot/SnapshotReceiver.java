@@ -25,7 +25,7 @@ import org.agrona.DirectBuffer;
  */
 public final class SnapshotReceiver {
     /** Senders of all versions go on while fewer bytes are unwritten. */
-    private static final int LEAST_WINDOW = 1 << 20;
+    private static final int MIN_WINDOW = 1 << 20;
 
     private final RaftCore core;
     private final Outbox outbox;
@@ -169,7 +169,7 @@ public final class SnapshotReceiver {
 
     private void proceed() {
         snapshots.onItsWay(written, wanted.length());
-        if (received != toldReceived || received - toldWritten >= LEAST_WINDOW || received == wanted.length()) {
+        if (received != toldReceived || received - toldWritten >= MIN_WINDOW || received == wanted.length()) {
             tell();
         }
         if (written == wanted.length()) {

@@ -194,8 +194,11 @@ public final class Snapshots {
         held.onApplied(bytes);
     }
 
-    /** Whether the state is to be frozen now, between two commands: a command itself may have asked for it. */
-    public boolean isDue() {
+    /**
+     * Takes the pending requests for a snapshot, and returns whether the state is to be frozen now. The applier calls
+     * it between two commands, since a command itself may have asked for a snapshot.
+     */
+    public boolean pollDue() {
         pollRequests();
         if (waiting != null) {
             return false;
@@ -210,9 +213,9 @@ public final class Snapshots {
 
     /** Begins a cycle: takes the requests, and has a frozen state written when its turn has come. */
     public void poll(long nowNs) {
-        turn.at(nowNs);
+        turn.setTime(nowNs);
         if (onDemand != null) {
-            onDemand.at(nowNs);
+            onDemand.setTime(nowNs);
         }
         pollRequests();
         if (waiting != null && (turn.hasCome(bytesSinceNewest - bytesWhenFrozen) || !waiting.view.canWait())) {

@@ -12,7 +12,7 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StorageException;
 
 /**
- * Stands between a snapshot's file and the state machine that reads or writes it. An interrupt mark that the state
+ * Stands between a snapshot's file and the state machine that reads or writes it. An interrupt flag that the state
  * machine has set would close the file at the next byte, so it is cleared before.
  */
 public final class StateStreams {

@@ -22,7 +22,7 @@ final class WritingTurn {
     private long waitNs;
     private long waitBytes;
 
-    void at(long cycleNs) {
+    void setTime(long cycleNs) {
         nowNs = cycleNs;
         if (!hasTime) {
             hasTime = true;

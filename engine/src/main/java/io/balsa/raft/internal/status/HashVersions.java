@@ -5,13 +5,13 @@ import io.balsa.raft.spi.StateMachine;
 
 /**
  * Puts the version of a state hash into its 64 bits, so that it travels in every message and snapshot that has the
- * hash. A hash of version 0 stays as it is. The others are {@code | mark 16 | version 16 | digest 32 |}.
+ * hash. A hash of version 0 stays as it is. The others are {@code | magic 16 | version 16 | digest 32 |}.
  *
- * <p>One hash of version 0 in 65,536 begins with the mark by chance. Equal states still agree then, and unequal ones
- * are found at the next check.
+ * <p>One hash of version 0 in 65,536 begins with {@code MAGIC} by chance. Equal states still agree then, and unequal
+ * ones are found at the next check.
  */
 public final class HashVersions {
-    private static final int MARK = 0xBA15;
+    private static final int MAGIC = 0xBA15;
     private static final int HIGHEST = 0xFFFF;
 
     private HashVersions() {
@@ -32,7 +32,7 @@ public final class HashVersions {
 
     /** Returns the hash as members exchange and store it. */
     public static long mark(long hash, int version) {
-        return version == 0 ? hash : (long) (MARK << 16 | version) << 32 | StateHash.of(hash, version) >>> 32;
+        return version == 0 ? hash : (long) (MAGIC << 16 | version) << 32 | StateHash.of(hash, version) >>> 32;
     }
 
     /** Returns whether both are hashes, and of one version. */
@@ -41,6 +41,6 @@ public final class HashVersions {
     }
 
     private static int versionIn(long hash) {
-        return hash >>> 48 == MARK ? (int) (hash >>> 32) & HIGHEST : 0;
+        return hash >>> 48 == MAGIC ? (int) (hash >>> 32) & HIGHEST : 0;
     }
 }

@@ -50,7 +50,7 @@ public final class NodeEvents {
         }
     }
 
-    public void at(long cycleNowNs) {
+    public void setTime(long cycleNowNs) {
         nowNs = cycleNowNs;
     }
 

@@ -65,7 +65,7 @@ public final class LoopOwner {
      * Marks the end of the call, and returns whether the calling thread still owns the loop. If not, that thread must
      * store the call's result and call {@link #leave}.
      */
-    public boolean keeps() {
+    public boolean tryExit() {
         return state.compareAndSet(calls, FREE);
     }
 

@@ -36,25 +36,25 @@ class BacklogTest {
     @Test
     void aLaggingMemberKeepsItsShareOfAnElectionTimeoutInTheLog() {
         lags(150, MS);
-        assertTrue(backlog.hasRoom(99));
-        assertFalse(backlog.hasRoom(100));
+        assertTrue(backlog.requestRoom(99));
+        assertFalse(backlog.requestRoom(100));
     }
 
     @Test
     void aFirstBurstEntersTheLogInSteps() {
-        assertTrue(backlog.hasRoom(127));
-        assertFalse(backlog.hasRoom(128));
+        assertTrue(backlog.requestRoom(127));
+        assertFalse(backlog.requestRoom(128));
         catchesUp(128);
-        assertTrue(backlog.hasRoom(255));
+        assertTrue(backlog.requestRoom(255));
     }
 
     @Test
     void aFullWindowGrowsToItsShareBeforeTheMachineCatchesUp() {
         lags(10, MS / 10);
-        assertFalse(backlog.hasRoom(128), "it has held nothing back so far");
+        assertFalse(backlog.requestRoom(128), "it has held nothing back so far");
         for (int window = 128; window < 1_200; window += 4) {
-            assertTrue(backlog.hasRoom(Math.min(window, 1_000) - 1));
-            assertFalse(backlog.hasRoom(Math.min(window, 1_000)));
+            assertTrue(backlog.requestRoom(Math.min(window, 1_000) - 1));
+            assertFalse(backlog.requestRoom(Math.min(window, 1_000)));
             lags(1, MS / 10);
         }
     }
@@ -64,8 +64,8 @@ class BacklogTest {
         lags(150, MS);
         voters = 5;
         lags(75, MS);
-        assertTrue(backlog.hasRoom(59));
-        assertFalse(backlog.hasRoom(60));
+        assertTrue(backlog.requestRoom(59));
+        assertFalse(backlog.requestRoom(60));
     }
 
     @Test
@@ -102,8 +102,8 @@ class BacklogTest {
     void aWindowThatTheMachineWorksOffDoubles() {
         lags(2, 200 * MS);
         for (int window = 2; window < 10_000; window *= 2) {
-            assertTrue(backlog.hasRoom(window - 1));
-            assertFalse(backlog.hasRoom(window));
+            assertTrue(backlog.requestRoom(window - 1));
+            assertFalse(backlog.requestRoom(window));
             catchesUp(window);
             assertEquals(0, waitNs(FAR, window, 1_000));
         }

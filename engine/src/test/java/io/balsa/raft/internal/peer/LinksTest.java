@@ -50,15 +50,15 @@ class LinksTest {
         assertTrue(links.claimDueHandshake(0, 5_000), "it has not compared this run with what it remembers of us");
         assertTrue(hello(run(7), OURS, STORE));
         assertFalse(links.claimDueHandshake(0, 10_000));
-        assertTrue(links.fits(0, run(7), OURS));
+        assertTrue(links.admitFrame(0, run(7), OURS));
     }
 
     @Test
     @DisplayName("a frame for our former run is refused")
     void aFrameForOurFormerRunIsRefused() {
         hello(run(7), OURS, STORE);
-        assertFalse(links.fits(0, run(7), OUR_FORMER));
-        assertFalse(links.fits(0, run(7), Links.UNKNOWN));
+        assertFalse(links.admitFrame(0, run(7), OUR_FORMER));
+        assertFalse(links.admitFrame(0, run(7), Links.UNKNOWN));
         assertFalse(hello(run(8), OUR_FORMER, STORE));
         assertEquals(run(7), links.boot(0));
     }
@@ -67,7 +67,7 @@ class LinksTest {
     @DisplayName("a frame from the peer's former run is refused")
     void aFrameFromThePeersFormerRunIsRefused() {
         hello(run(8), OURS, STORE);
-        assertFalse(links.fits(0, run(7), OURS));
+        assertFalse(links.admitFrame(0, run(7), OURS));
         assertFalse(hello(run(7), OURS, STORE));
         assertEquals(run(8), links.boot(0));
     }
@@ -75,7 +75,7 @@ class LinksTest {
     @Test
     @DisplayName("before its handshake a run is learnt from a frame that names ours")
     void beforeItsHandshakeARunIsLearntFromAFrame() {
-        assertTrue(links.fits(0, run(7), OURS));
+        assertTrue(links.admitFrame(0, run(7), OURS));
         assertTrue(links.isKnown(0));
         assertTrue(links.claimDueHandshake(0, 0), "only its handshake names its storage id");
     }
@@ -84,10 +84,10 @@ class LinksTest {
     @DisplayName("a restarted peer is believed after its handshake, not before")
     void aRestartedPeerIsBelievedAfterItsHandshake() {
         hello(run(7), OURS, STORE);
-        assertFalse(links.fits(0, run(8), OURS));
+        assertFalse(links.admitFrame(0, run(8), OURS));
         assertTrue(hello(run(8), Links.UNKNOWN, STORE));
-        assertTrue(links.fits(0, run(8), OURS));
-        assertFalse(links.fits(0, run(7), OURS));
+        assertTrue(links.admitFrame(0, run(8), OURS));
+        assertFalse(links.admitFrame(0, run(7), OURS));
     }
 
     @Test
@@ -95,8 +95,8 @@ class LinksTest {
     void aWipedPeerIsBelieved() {
         hello(run(8), OURS, STORE);
         assertTrue(hello(run(1), Links.UNKNOWN, OTHER_STORE));
-        assertTrue(links.fits(0, run(1), OURS));
-        assertFalse(links.fits(0, run(8), OURS));
+        assertTrue(links.admitFrame(0, run(1), OURS));
+        assertFalse(links.admitFrame(0, run(8), OURS));
     }
 
     @Test
@@ -104,8 +104,8 @@ class LinksTest {
     void aLateFrameFromBeforeAPeerWasWipedDoesNotLockItOut() {
         hello(run(8), OURS, STORE);
         hello(run(1), Links.UNKNOWN, OTHER_STORE);
-        assertFalse(links.fits(0, run(8), OURS), "a former run, though of a greater number");
-        assertTrue(links.fits(0, run(1), OURS));
+        assertFalse(links.admitFrame(0, run(8), OURS), "a former run, though of a greater number");
+        assertTrue(links.admitFrame(0, run(1), OURS));
         assertTrue(hello(run(1), OURS, OTHER_STORE));
     }
 
@@ -114,9 +114,9 @@ class LinksTest {
     void aLateHandshakeFromBeforeAPeerWasWipedIsUndone() {
         hello(run(1), Links.UNKNOWN, OTHER_STORE);
         hello(run(8), Links.UNKNOWN, STORE);
-        assertFalse(links.fits(0, run(1), OURS));
+        assertFalse(links.admitFrame(0, run(1), OURS));
         assertTrue(hello(run(1), OURS, OTHER_STORE));
-        assertTrue(links.fits(0, run(1), OURS));
+        assertTrue(links.admitFrame(0, run(1), OURS));
     }
 
     @Test
@@ -152,9 +152,9 @@ class LinksTest {
         runSevenPromises();
         assertTrue(hello(run(8), OURS, STORE, keptTerm, keptIndex));
         assertEquals(older, links.isOlderCopy(0));
-        assertEquals(older, !links.fits(0, run(8), OURS));
+        assertEquals(older, !links.admitFrame(0, run(8), OURS));
         assertEquals(older, !links.isKnown(0));
-        assertFalse(links.fits(0, run(7), OURS), "nor to the former run");
+        assertFalse(links.admitFrame(0, run(7), OURS), "nor to the former run");
         assertTrue(hello(run(8), OURS, STORE, keptTerm, keptIndex), "it repeats itself");
         assertEquals(older, links.isOlderCopy(0));
     }
@@ -173,7 +173,7 @@ class LinksTest {
         runSevenPromises();
         hello(run(8), OURS, STORE, 4, 100);
         assertTrue(hello(run(9), Links.UNKNOWN, STORE, Links.NO_CLAIM, Links.NO_CLAIM));
-        assertTrue(links.fits(0, run(9), OURS));
+        assertTrue(links.admitFrame(0, run(9), OURS));
         links.recordPromise(0, 3, 50);
         hello(run(10), Links.UNKNOWN, STORE, 3, 50);
         assertFalse(links.isOlderCopy(0));

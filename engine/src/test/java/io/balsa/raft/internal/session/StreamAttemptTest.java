@@ -54,9 +54,9 @@ class StreamAttemptTest {
         attempt.answer(APPLIED);
         attempt.answer(APPLIED);
         assertEquals(List.of(APPLIED), received);
-        assertFalse(attempt.blank());
+        assertFalse(attempt.tryReset());
         attempt.sentBytes = attempt.entryLength();
-        assertTrue(attempt.blank());
+        assertTrue(attempt.tryReset());
         carry(attempt, true);
         assertFalse(attempt.isSent() || attempt.isDone());
         assertNull(attempt.result());

@@ -30,7 +30,7 @@ import org.agrona.DirectBuffer;
  * <pre>{@code new LinkTrial(42, 3, SimLink.of(10, 64, 80), 0, config -> config).writeAtLeader(20, 200_000, 4);}</pre>
  */
 public final class LinkTrial {
-    private static final double LEAST_RATE = 0.9;
+    private static final double MIN_RATE = 0.9;
     private static final double MAX_BYTES = 1.05;
     /** What heartbeats, empty messages and the answers to them take for each follower. */
     private static final long CHATTER_BYTES_PER_SECOND = 16_000;
@@ -236,7 +236,7 @@ public final class LinkTrial {
     }
 
     private long carryNs(long payload) {
-        return (long) (link.nanosFor(payload) / LEAST_RATE);
+        return (long) (link.nanosFor(payload) / MIN_RATE);
     }
 
     /** A round trip through a full queue, with the time of disks and loops. */

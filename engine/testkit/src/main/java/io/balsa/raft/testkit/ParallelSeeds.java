@@ -14,8 +14,8 @@ import io.balsa.raft.testkit.checks.Violation;
 /** Plays something under many seeds, on all processors: every run is a world of its own. */
 public final class ParallelSeeds<T> {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
-    /** A run that lasts for this many looks hangs. Looks are counted, since the process may have been suspended. */
-    private static final int MAX_LOOKS = 24;
+    /** A run that lasts for this many polls hangs. Polls are counted, since the process may have been suspended. */
+    private static final int MAX_POLLS = 24;
 
     private final LongFunction<T> run;
     private final LongFunction<String> replay;
@@ -82,7 +82,7 @@ public final class ParallelSeeds<T> {
     /** Takes one seed after another. */
     private final class Worker extends Thread {
         private volatile long seed;
-        private final AtomicInteger looks = new AtomicInteger();
+        private final AtomicInteger polls = new AtomicInteger();
 
         private Worker() {
             super("seeds");
@@ -92,7 +92,7 @@ public final class ParallelSeeds<T> {
         @Override
         public void run() {
             while (failure.get() == null) {
-                looks.set(0);
+                polls.set(0);
                 seed = next.getAndIncrement();
                 if (seed >= end) {
                     return;
@@ -106,7 +106,7 @@ public final class ParallelSeeds<T> {
         }
 
         private void requireMoving() {
-            if (isAlive() && looks.incrementAndGet() > MAX_LOOKS) {
+            if (isAlive() && polls.incrementAndGet() > MAX_POLLS) {
                 final Violation stuck = new Violation("seed " + seed + " hangs; replay: " + replay.apply(seed));
                 stuck.setStackTrace(getStackTrace());
                 throw stuck;

@@ -12,7 +12,7 @@ final class LightProbe {
     /** So many quick calls in a row, since one may slip through a queue that still lasts. */
     private static final int QUICK_CALLS = 6;
     /** One force of a shared disk varies by about this much. */
-    private static final long LEAST_MARGIN_NS = 5_000_000;
+    private static final long MIN_MARGIN_NS = 5_000_000;
 
     private final BooleanSupplier call;
     private final Runnable pause;
@@ -33,7 +33,7 @@ final class LightProbe {
         if (Double.isInfinite(medianNs)) {
             throw new IllegalStateException("the idle group answers few calls in time; raise --timeout");
         }
-        quickNs = medianNs + Math.max(medianNs, LEAST_MARGIN_NS);
+        quickNs = medianNs + Math.max(medianNs, MIN_MARGIN_NS);
         return medianNs;
     }
 

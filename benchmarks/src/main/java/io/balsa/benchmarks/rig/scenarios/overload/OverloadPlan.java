@@ -15,7 +15,7 @@ public abstract sealed class OverloadPlan {
     /** The calls under way in a closed loop, unless an option says otherwise. */
     static final int OUTSTANDING = 64;
 
-    private static final int MOST = 1_000_000;
+    private static final int MAX_COUNT = 1_000_000;
     private static final int MAX_CLIENTS = 250;
     private static final int MAX_CALL_BYTES = 64 << 10;
 
@@ -65,7 +65,7 @@ public abstract sealed class OverloadPlan {
             ways = distinct("--ways", ways);
             times = times.stream().distinct().toList();
             times.forEach(load -> requireWithin("--times", load, 0.01, 1000));
-            requireWithin("--outstanding", outstanding, 1, MOST);
+            requireWithin("--outstanding", outstanding, 1, MAX_COUNT);
             requireTime("--seconds", windowSeconds);
             requireTime("--recovery-cap", recoveryCapSeconds);
             requireWithin("--size", callBytes, Long.BYTES, MAX_CALL_BYTES);
@@ -107,8 +107,8 @@ public abstract sealed class OverloadPlan {
         public void check() {
             super.check();
             streams = distinct("--streams", streams);
-            streams.forEach(count -> requireWithin("--streams", count, 1, MOST));
-            requireWithin("--commands", commands, 1, MOST);
+            streams.forEach(count -> requireWithin("--streams", count, 1, MAX_COUNT));
+            requireWithin("--commands", commands, 1, MAX_COUNT);
         }
     }
 
@@ -122,9 +122,9 @@ public abstract sealed class OverloadPlan {
     void check() {
         keyWords = distinct("--keys", keyWords);
         keyWords.forEach(word -> require(word.matches("no|yes"), "--keys takes no and yes, not '" + word + "'"));
-        requireWithin("--rounds", rounds, 1, MOST);
+        requireWithin("--rounds", rounds, 1, MAX_COUNT);
         requireWithin("--clients", clients, 1, MAX_CLIENTS);
-        requireWithin("--call-us", callUs, 0, MOST);
+        requireWithin("--call-us", callUs, 0, MAX_COUNT);
         requireTime("--timeout", timeoutSeconds);
         requireTime("--warmup", warmUpSeconds);
     }

@@ -21,7 +21,7 @@ final class RemoteState extends InputStream {
     private final AdminLine line;
     private final Endpoint member;
     private final long job;
-    private final long mostBytes;
+    private final long maxBytes;
     private final Duration timeout;
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private long place;
@@ -29,23 +29,23 @@ final class RemoteState extends InputStream {
     private boolean closed;
 
     /** Waits as long as {@code timeout} for each chunk. */
-    RemoteState(AdminLine line, Endpoint member, long job, long mostBytes, Duration timeout) {
+    RemoteState(AdminLine line, Endpoint member, long job, long maxBytes, Duration timeout) {
         this.line = line;
         this.member = member;
         this.job = job;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
         this.timeout = timeout;
     }
 
     @Override
     public int read() {
-        return hasBytes() ? chunk.get() & 0xFF : -1;
+        return fillChunk() ? chunk.get() & 0xFF : -1;
     }
 
     @Override
     public int read(byte[] target, int offset, int length) {
         Objects.checkFromIndexSize(offset, length, target.length);
-        if (length > 0 && !hasBytes()) {
+        if (length > 0 && !fillChunk()) {
             return -1;
         }
         final int taken = Math.min(length, chunk.remaining());
@@ -53,13 +53,13 @@ final class RemoteState extends InputStream {
         return taken;
     }
 
-    private boolean hasBytes() {
+    private boolean fillChunk() {
         if (!chunk.hasRemaining() && !ended) {
             chunk = ByteBuffer.wrap(new TimedCall(line, timeout)
                 .complete(member, AdminOperations.BACKUP_CHUNK, JobRequest.of(job, place), timeout).data());
             place += chunk.remaining();
             ended = !chunk.hasRemaining();
-            MessageReader.require(place <= mostBytes, "length of a backup");
+            MessageReader.require(place <= maxBytes, "length of a backup");
         }
         return chunk.hasRemaining();
     }

@@ -37,7 +37,7 @@ public abstract class TransportContract {
     /** Nobody's id. */
     private static final int STRANGER = 40_000;
     private static final int POLL_LIMIT = 16;
-    /** The longest that a call which does not block may take on a busy machine. */
+    /** The longest that a call which does not block may take on a busy computer. */
     private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(1);
     /** More than any flow control lets out to a peer that takes nothing. */
     private static final long ENDLESS_BYTES = 256L << 20;

@@ -7,7 +7,7 @@ import java.util.function.IntFunction;
 import com.sun.management.ThreadMXBean;
 import org.jspecify.annotations.NullMarked;
 
-/** Counts the heap that the calling thread allocates, which is the same on a busy machine and on a quiet one. */
+/** Counts the heap that the calling thread allocates, which is the same on a busy computer and on a quiet one. */
 @NullMarked
 public final class Allocation {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();

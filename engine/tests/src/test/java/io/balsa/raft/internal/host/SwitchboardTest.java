@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /** Checks the rules by which two groups share the transport of host 0. A frame is known by its length. */
 class SwitchboardTest {
     private static final int PEER = 1;
-    private static final int LONGEST = 4096;
+    private static final int MAX_FRAME_LENGTH = 4096;
 
     private final Wire wire = new Wire();
     private final PeerHosts hosts = new PeerHosts(wire, List.of(PEER), UnaryOperator.identity(), () -> {});
@@ -54,7 +54,7 @@ class SwitchboardTest {
 
         @Override
         public int maxFrameLength(int stream) {
-            return LONGEST;
+            return MAX_FRAME_LENGTH;
         }
 
         @Override
@@ -116,8 +116,8 @@ class SwitchboardTest {
 
     @Test
     void aFullQueueRefusesOnlyItsGroupAndWakesItLater() {
-        for (int bytes = 0; bytes < Lane.QUEUE_BYTES; bytes += LONGEST) {
-            assertEquals(ACCEPTED, offer(first, LONGEST));
+        for (int bytes = 0; bytes < Lane.QUEUE_BYTES; bytes += MAX_FRAME_LENGTH) {
+            assertEquals(ACCEPTED, offer(first, MAX_FRAME_LENGTH));
         }
         wire.answer = BACK_PRESSURED;
         switchboard.doWork(0);
@@ -132,7 +132,7 @@ class SwitchboardTest {
 
     @Test
     void aFrameThatIsTooLongFailsInItsGroup() {
-        assertThrows(IllegalArgumentException.class, () -> offer(first, LONGEST + 1));
+        assertThrows(IllegalArgumentException.class, () -> offer(first, MAX_FRAME_LENGTH + 1));
         assertEquals(0, switchboard.doWork(0));
     }
 
@@ -187,7 +187,7 @@ class SwitchboardTest {
 
     @Test
     void aMemberThatStandsStillLosesFrames() {
-        final int fitting = FrameQueue.MAX_BYTES / LONGEST;
+        final int fitting = FrameQueue.MAX_BYTES / MAX_FRAME_LENGTH;
         for (int i = 0; i < 2 * fitting; i++) {
             receive(handshake(1));
         }
@@ -380,7 +380,7 @@ class SwitchboardTest {
     }
 
     private static byte[] handshake(int clusterId) {
-        final byte[] frame = new byte[LONGEST];
+        final byte[] frame = new byte[MAX_FRAME_LENGTH];
         new HelloEncoder().wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderEncoder()).envelope()
             .clusterId(clusterId).from(PEER);
         return frame;

@@ -19,7 +19,7 @@ import io.balsa.raft.spi.Causes;
  * file is hidden, so no version takes it for data. It names the directory by a hash of its id, since {@code rm DIR/*}
  * leaves it behind.
  */
-final class AdmissionMark {
+final class AdmissionMarker {
     /** In place of an index: the newcomer asks, and no committed membership is known to list it. */
     private static final long UNLISTED = -1;
 
@@ -28,8 +28,8 @@ final class AdmissionMark {
     private boolean exists;
     private volatile long index = UNLISTED;
 
-    /** A learner that is restarted as a voter makes a new request, so {@code learns} is part of the mark. */
-    AdmissionMark(Path dir, boolean learns) {
+    /** A learner that is restarted as a voter makes a new request, so {@code learns} is part of the marker. */
+    AdmissionMarker(Path dir, boolean learns) {
         file = dir.resolve(".admitted");
         owner = MmapStorage.identityOf(dir).map(identity -> Integer.toHexString(Long.hashCode(identity.storeId())))
             .orElse("none").concat(learns ? " learner " : " voter ");
@@ -44,7 +44,7 @@ final class AdmissionMark {
         }
     }
 
-    /** Returns whether this directory has asked under a version that keeps the mark. */
+    /** Returns whether this directory has asked under a version that keeps the marker. */
     synchronized boolean exists() {
         return exists;
     }
@@ -63,7 +63,7 @@ final class AdmissionMark {
         return exists ? Optional.empty() : write();
     }
 
-    /** Sets the mark, with 0 for an unknown entry. Returns a warning where it holds for this run only. */
+    /** Sets the marker, with 0 for an unknown entry. Returns a warning where it holds for this run only. */
     synchronized Optional<String> set(long membersIndex) {
         if (isSet()) {
             return Optional.empty();

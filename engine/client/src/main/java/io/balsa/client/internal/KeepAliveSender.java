@@ -11,39 +11,39 @@ import java.util.function.Predicate;
 import io.balsa.aeron.Endpoint;
 
 /**
- * Calls the roll at each port where requests of a client wait: one exchange tells the port which of them are still
+ * Sends keep-alives to each port where requests of a client wait: one exchange tells the port which of them are still
  * wanted, and the client which of them are under way. Requests that are answered promptly cause none. For one thread at
  * a time.
  */
-final class RollCaller {
-    /** While requests wait, a port gets so many roll calls in an election timeout. */
-    private static final int CALLS_IN_TIMEOUT = 4;
+final class KeepAliveSender {
+    /** While requests wait, a port gets so many keep-alives in an election timeout. */
+    private static final int SENDS_PER_TIMEOUT = 4;
     /** While callers leave, it gets so many at most. */
-    private static final int MAX_CALLS_IN_TIMEOUT = 32;
-    /** So many roll calls at one port may still be answered. */
-    private static final int OPEN_CALLS = 8;
+    private static final int MAX_SENDS_PER_TIMEOUT = 32;
+    /** So many keep-alives at one port may still be answered. */
+    private static final int MAX_OPEN = 8;
     /** The same bound during a transfer, when their answers may be queued for many election timeouts. */
-    private static final int OPEN_CALLS_IN_TRANSFER = 20 * CALLS_IN_TIMEOUT;
+    private static final int MAX_OPEN_IN_TRANSFER = 20 * SENDS_PER_TIMEOUT;
     /** One sending is relied on for so many election timeouts at most: a member's state machine may hang. */
     private static final int MAX_TIMEOUTS = 100;
     /** The same bound for long timeouts; the link waits longer for an answer. */
     private static final long MAX_NS = 30_000_000_000L;
-    /** A live port without roll calls gets a request again after so many election timeouts; the last one repeats. */
+    /** A live port without keep-alives gets a request again after so many election timeouts; the last one repeats. */
     private static final int[] REPEAT_AFTER = {4, 8, 16};
 
     private final KnownPorts ports;
     private final Timers timers;
     private final Predicate<Endpoint> isTransferring;
     private final Sender sender;
-    private final Map<Endpoint, Roll> rolls = new LinkedHashMap<>();
+    private final Map<Endpoint, PortWaits> byPort = new LinkedHashMap<>();
 
-    /** Sends a roll call as {@link Wire#send} does. */
+    /** Sends a keep-alive as {@link Wire#send} does. */
     @FunctionalInterface
     interface Sender {
         Wire.Attempt send(Endpoint port, byte[] body, Consumer<Result> onResult);
     }
 
-    RollCaller(KnownPorts ports, Timers timers, Predicate<Endpoint> isTransferring, Sender sender) {
+    KeepAliveSender(KnownPorts ports, Timers timers, Predicate<Endpoint> isTransferring, Sender sender) {
         this.ports = ports;
         this.timers = timers;
         this.isTransferring = isTransferring;
@@ -53,37 +53,37 @@ final class RollCaller {
     /**
      * Notes that a request is sent to a port.
      *
-     * @param quietNs how long an answer may take before it is worth a roll call
+     * @param quietNs how long an answer may take before it is worth a keep-alive
      * @param onDoubt called when the port withdraws {@link Wait#vouchedNs}
      */
     Wait add(Endpoint port, long number, long quietNs, Runnable onDoubt, long nowNs) {
-        final Roll roll = rolls.computeIfAbsent(port, Roll::new);
-        final Wait wait = new Wait(roll, number, quietNs, onDoubt, nowNs);
-        final Wait earlier = roll.waits.put(number, wait);
+        final PortWaits atPort = byPort.computeIfAbsent(port, PortWaits::new);
+        final Wait wait = new Wait(atPort, number, quietNs, onDoubt, nowNs);
+        final Wait earlier = atPort.waits.put(number, wait);
         wait.repeats = earlier == null ? 0 : Math.min(earlier.repeats + 1, REPEAT_AFTER.length - 1);
         return wait;
     }
 
     /** Returns whether this port has served or vouched for a request within the last election timeout. */
     boolean isServing(Endpoint port) {
-        final Roll roll = rolls.get(port);
-        return roll != null && timers.nowNs() < Math.max(roll.servingUntilNs, roll.vouchingUntilNs);
+        final PortWaits atPort = byPort.get(port);
+        return atPort != null && timers.nowNs() < Math.max(atPort.servingUntilNs, atPort.vouchingUntilNs);
     }
 
-    /** Tells the ports at once of the callers that have left, and calls no more. */
+    /** Tells the ports at once of the callers that have left, and sends no more keep-alives. */
     void end() {
-        for (final Roll roll : List.copyOf(rolls.values())) {
-            if (roll.hasNews) {
-                roll.call(timers.nowNs());
+        for (final PortWaits atPort : List.copyOf(byPort.values())) {
+            if (atPort.hasCallerLeft) {
+                atPort.send(timers.nowNs());
             }
-            roll.open.pollLast(); // it stays in the link's queue
-            roll.close();
+            atPort.open.pollLast(); // it stays in the link's queue
+            atPort.close();
         }
     }
 
     /** One request's wait for one port. */
     final class Wait {
-        private final Roll roll;
+        private final PortWaits atPort;
         private final Long number;
         private final long quietNs;
         private final Runnable onDoubt;
@@ -91,21 +91,21 @@ final class RollCaller {
         private final long order;
         private int repeats;
         private long vouchedUntilNs;
-        /** Up to here a port without roll calls has answered without a gap, so it has lost nothing. */
+        /** Up to here a port without keep-alives has answered without a gap, so it has lost nothing. */
         private long aliveNs;
 
-        private Wait(Roll roll, long number, long quietNs, Runnable onDoubt, long nowNs) {
-            this.roll = roll;
+        private Wait(PortWaits atPort, long number, long quietNs, Runnable onDoubt, long nowNs) {
+            this.atPort = atPort;
             this.number = number;
             this.quietNs = quietNs;
             this.onDoubt = onDoubt;
-            order = ++roll.lastOrder;
+            order = ++atPort.lastOrder;
             sentNs = nowNs;
             aliveNs = nowNs;
         }
 
         Endpoint port() {
-            return roll.port;
+            return atPort.port;
         }
 
         /** Returns how much longer the request needs no repetition anywhere; zero or less once it does. */
@@ -115,27 +115,27 @@ final class RollCaller {
 
         /** Returns how much longer the request counts as queued behind earlier ones, which the port is serving. */
         long queuedNs(long nowNs) {
-            return roll.servedOrder < order ? roll.servingUntilNs - nowNs : 0;
+            return atPort.servedOrder < order ? atPort.servingUntilNs - nowNs : 0;
         }
 
-        /** Returns whether the port's member was out of touch with a leader at its last roll call. */
+        /** Returns whether the port's member was out of touch with a leader at its last keep-alive. */
         boolean lacksLeader() {
-            return roll.lacksLeader;
+            return atPort.lacksLeader;
         }
 
         /**
-         * Returns whether the port's word on this request is outstanding: it has answered no roll call from after the
+         * Returns whether the port's word on this request is outstanding: it has answered no keep-alive from after the
          * sending, or none for half an election timeout. It is false after {@code MAX_TIMEOUTS}.
          */
-        boolean awaitsRollCall(long nowNs) {
-            return (roll.answeredOrder < order || nowNs - roll.answeredNs >= ports.electionTimeoutNs() / 2)
+        boolean awaitsKeepAlive(long nowNs) {
+            return (atPort.answeredOrder < order || nowNs - atPort.answeredNs >= ports.electionTimeoutNs() / 2)
                 && nowNs - sentNs < timeouts(MAX_TIMEOUTS);
         }
 
         /** Notes that the port has served this request. */
         void onServed(long nowNs) {
-            roll.servedOrder = order;
-            roll.servingUntilNs = nowNs + ports.electionTimeoutNs();
+            atPort.servedOrder = order;
+            atPort.servingUntilNs = nowNs + ports.electionTimeoutNs();
         }
 
         /** Returns whether this port likely has the request, and would run a copy as well. */
@@ -146,24 +146,25 @@ final class RollCaller {
 
         /** Ends the wait, since the port has answered. */
         void onAnswered() {
-            roll.waits.remove(number, this);
+            atPort.waits.remove(number, this);
         }
 
         /** Ends the wait, and has the port told so. */
         void leave() {
-            if (roll.waits.remove(number, this) && !roll.hasNews) {
-                roll.hasNews = true;
-                roll.timer.setAfter(roll.calledNs + ports.electionTimeoutNs() / MAX_CALLS_IN_TIMEOUT - timers.nowNs());
+            if (atPort.waits.remove(number, this) && !atPort.hasCallerLeft) {
+                atPort.hasCallerLeft = true;
+                atPort.timer.setAfter(
+                    atPort.lastSendNs + ports.electionTimeoutNs() / MAX_SENDS_PER_TIMEOUT - timers.nowNs());
             }
         }
 
-        private void onRollCall(RollCall underWay, long nowNs) {
+        private void onKeepAlive(KeepAlive underWay, long nowNs) {
             if (!underWay.has(number)) { // its answer may be on the way, so the last word runs out by itself
                 return;
             }
             if (underWay.vouchNs() > 0) {
                 vouchedUntilNs = nowNs + Math.min(underWay.vouchNs(), ports.electionTimeoutNs());
-                roll.vouchingUntilNs = vouchedUntilNs;
+                atPort.vouchingUntilNs = vouchedUntilNs;
             } else if (vouchedUntilNs > nowNs) {
                 vouchedUntilNs = 0;
                 onDoubt.run();
@@ -182,55 +183,55 @@ final class RollCaller {
     }
 
     /** The waits for one port. It exists while its timer runs. */
-    private final class Roll {
+    private final class PortWaits {
         private final Endpoint port;
         private final Map<Long, Wait> waits = new LinkedHashMap<>();
         private final Deque<Wire.Attempt> open = new ArrayDeque<>();
         private final Timers.Timer timer = timers.newTimer(this::onDue);
-        /** Whether a caller has left since the last roll call. */
-        private boolean hasNews;
+        /** Whether a caller has left since the last keep-alive. */
+        private boolean hasCallerLeft;
         private boolean lacksLeader;
-        private long calledNs;
+        private long lastSendNs;
         private long lastOrder;
-        /** The {@code lastOrder} at the sending of the roll call that was answered last, at {@code answeredNs}. */
+        /** The {@code lastOrder} at the sending of the keep-alive that was answered last, at {@code answeredNs}. */
         private long answeredOrder;
         private long answeredNs;
         private long servedOrder;
         private long servingUntilNs;
         private long vouchingUntilNs;
 
-        Roll(Endpoint port) {
+        PortWaits(Endpoint port) {
             this.port = port;
-            timer.setAfter(ports.electionTimeoutNs() / CALLS_IN_TIMEOUT);
+            timer.setAfter(ports.electionTimeoutNs() / SENDS_PER_TIMEOUT);
         }
 
         private void onDue() {
             final boolean isQueued = !open.isEmpty() && open.getLast().isInTransit();
-            if (waits.isEmpty() && !hasNews && !isQueued) {
+            if (waits.isEmpty() && !hasCallerLeft && !isQueued) {
                 close();
                 return;
             }
             final long nowNs = timers.nowNs();
             if (!isQueued
-                && (hasNews || waits.values().stream().anyMatch(wait -> nowNs - wait.sentNs >= wait.quietNs))) {
-                call(nowNs);
+                && (hasCallerLeft || waits.values().stream().anyMatch(wait -> nowNs - wait.sentNs >= wait.quietNs))) {
+                send(nowNs);
             }
-            timer.setAfter(ports.electionTimeoutNs() / CALLS_IN_TIMEOUT);
+            timer.setAfter(ports.electionTimeoutNs() / SENDS_PER_TIMEOUT);
         }
 
-        /** Sends a roll call, and gives up the oldest ones beyond their bound. */
-        private void call(long nowNs) {
-            hasNews = false;
-            calledNs = nowNs;
-            final int maxOpen = isTransferring.test(port) ? OPEN_CALLS_IN_TRANSFER : OPEN_CALLS;
+        /** Sends a keep-alive, and gives up the oldest ones beyond their bound. */
+        private void send(long nowNs) {
+            hasCallerLeft = false;
+            lastSendNs = nowNs;
+            final int maxOpen = isTransferring.test(port) ? MAX_OPEN_IN_TRANSFER : MAX_OPEN;
             while (open.size() >= maxOpen) {
                 open.remove().giveUp();
             }
             final long order = lastOrder;
-            open.add(sender.send(port, RollCall.of(0, waits.keySet()).encode(), result -> onResult(result, order)));
+            open.add(sender.send(port, KeepAlive.of(0, waits.keySet()).encode(), result -> onResult(result, order)));
         }
 
-        /** Passes the port's answer to all waits. The roll call listed those up to {@code order}. */
+        /** Passes the port's answer to all waits. The keep-alive listed those up to {@code order}. */
         private void onResult(Result result, long order) {
             final long nowNs = timers.nowNs();
             answeredOrder = order;
@@ -239,20 +240,20 @@ final class RollCaller {
                 waits.values().forEach(wait -> wait.onAlive(nowNs));
                 return;
             }
-            final RollCall underWay;
+            final KeepAlive underWay;
             try {
-                underWay = RollCall.decode(result.body());
+                underWay = KeepAlive.decode(result.body());
             } catch (MalformedException unreadable) { // counts as silence, so the requests go on to other members
                 return;
             }
             lacksLeader = underWay.vouchNs() <= 0;
-            List.copyOf(waits.values()).forEach(wait -> wait.onRollCall(underWay, nowNs));
+            List.copyOf(waits.values()).forEach(wait -> wait.onKeepAlive(underWay, nowNs));
         }
 
         private void close() {
             timer.cancel();
             open.forEach(Wire.Attempt::giveUp);
-            rolls.remove(port);
+            byPort.remove(port);
         }
     }
 }

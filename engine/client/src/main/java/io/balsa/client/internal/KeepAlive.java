@@ -16,9 +16,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Encodes a keep-alive for pending requests. A client lists the requests that it waits for at a port, and the port
- * answers with those that it is working on. Each listed request takes about one byte.
+ * answers with those that it is working on. Each listed request takes about one byte. The wire schema
+ * names the message {@code RollCall}.
  */
-final class RollCall {
+final class KeepAlive {
     /** The operation. It needs no right, since it tells a client only of its own requests. */
     static final int OPERATION = 15;
 
@@ -28,14 +29,14 @@ final class RollCall {
     private final long vouchNs;
     private final long[] numbers;
 
-    private RollCall(long vouchNs, long[] numbers) {
+    private KeepAlive(long vouchNs, long[] numbers) {
         this.vouchNs = vouchNs;
         this.numbers = numbers;
     }
 
     /** Takes the {@link Ticket#number}s in any order. */
-    static RollCall of(long vouchNs, Collection<Long> numbers) {
-        return new RollCall(vouchNs,
+    static KeepAlive of(long vouchNs, Collection<Long> numbers) {
+        return new KeepAlive(vouchNs,
             numbers.stream().mapToLong(Long::longValue).sorted().limit(MAX_NUMBERS).toArray());
     }
 
@@ -66,7 +67,7 @@ final class RollCall {
     }
 
     /** Reads a message, or throws {@link MalformedException}. */
-    static RollCall decode(byte[] bytes) {
+    static KeepAlive decode(byte[] bytes) {
         final MessageReader in = new MessageReader(bytes, RollCallDecoder.TEMPLATE_ID, RollCallDecoder.BLOCK_LENGTH);
         final ByteBuffer steps = ByteBuffer.wrap(in.data());
         final long[] numbers = new long[Math.min(steps.remaining(), MAX_NUMBERS)];
@@ -76,7 +77,7 @@ final class RollCall {
             MessageReader.require(number > last && count < numbers.length, "number of a request");
             last = number;
         }
-        return new RollCall(
+        return new KeepAlive(
             new RollCallDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder()).vouchNs(),
             Arrays.copyOf(numbers, count));
     }
