@@ -364,7 +364,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    @DisplayName("A04: a snapshot that comes when its entries have been applied takes nothing back")
+    @DisplayName("a snapshot that comes when its entries have been applied takes nothing back")
     void whatIsAppliedIsNotTakenBack() {
         nodeThreeHasAllBytes(50);
         leader = group.elect(2);

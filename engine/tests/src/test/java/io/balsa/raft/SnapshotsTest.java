@@ -90,7 +90,7 @@ class SnapshotsTest {
     }
 
     @Test
-    @DisplayName("N01: every member takes its own, when its log has grown by so many bytes, and lets its log go")
+    @DisplayName("every member takes its own, when its log has grown by so many bytes, and lets its log go")
     void everyMemberTakesItsOwn() {
         final AgentGroup group = group(3, 20 * (64 + Applier.ENTRY_BYTES));
         final RaftAgent<Long> leader = group.elect(1);
