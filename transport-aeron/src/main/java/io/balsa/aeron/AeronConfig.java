@@ -17,7 +17,8 @@ import org.jspecify.annotations.NullMarked;
  * Holds the addresses of a node and its peers, and the location of its buffers. The constructor checks every bound.
  * {@link AeronTransport#open} checks what depends on the host: free ports, memory and socket buffers.
  *
- * @param clusterId     tells the buffers of different clusters on one host apart
+ * @param clusterId     tells the buffers of different clusters on one host apart. With a cluster key, a node also
+ *                      refuses to send to a port of another cluster
  * @param nodeId        this node, 0 to 65535
  * @param bind          where this node receives, on this port and, for snapshots, the next; may differ from what peers
  *                      are told, {@code 0.0.0.0} for instance
@@ -175,6 +176,7 @@ public record AeronConfig(long clusterId, int nodeId, Endpoint bind, SortedMap<I
             + ", give an address of this host");
     }
 
+    /** Rejects the port 65535, which leaves no next port for snapshots. The message begins with {@code what}. */
     private static void requireTwoPorts(String what, Endpoint first) {
         require(first.port() < LAST_PORT,
             what + ": " + first + " leaves no next port for snapshots, choose a lower one");

@@ -58,7 +58,10 @@ public final class AeronTransport implements Transport {
     private final EmbeddedAeron.Tuning tuning;
     private final InetSocketAddress bound;
     private final String ownAddress;
-    /** The address that peers use for this node. It is present only if the node binds a wildcard address. */
+    /**
+     * The address that peers use for this node. It is present only if the node binds a wildcard address, and
+     * {@code config.advertised()} is set and resolves.
+     */
     private final Optional<InetSocketAddress> advertised;
     private final Gates gates;
     private final EmbeddedAeron aeron;

@@ -41,6 +41,7 @@ public final class ClientKey {
         return parse(text, "client key");
     }
 
+    /** Parses one key from {@code text}. An error message names {@code source}, and never quotes the text. */
     static ClientKey parse(String text, String source) {
         final List<String> words = ClusterKey.SEPARATOR.splitAsStream(text).filter(word -> !word.isEmpty()).toList();
         if (words.size() != 1 || !ClusterKey.KEY.matcher(words.getFirst()).matches()) {

@@ -106,6 +106,11 @@ public final class ClientKeys {
         return grants;
     }
 
+    /**
+     * Parses the name, the rights and the optional group prefix from the {@code words} of one line, but not the key. It
+     * rejects a prefix that is the name of a right, or has a comma or an asterisk. Error messages begin with
+     * {@code where}.
+     */
     private static ClientGrant grant(List<String> words, String where) {
         if (words.size() < 3 || words.size() > 4 || words.get(2).endsWith(",")) {
             throw new IllegalArgumentException(
@@ -130,6 +135,7 @@ public final class ClientKeys {
         return new ClientGrant(words.getFirst(), rights, prefix);
     }
 
+    /** Rejects {@code what} as a duplicate of the line numbered {@code formerLine}, unless that is null. */
     private static void requireNew(@Nullable Integer formerLine, String what) {
         if (formerLine != null) {
             throw new IllegalArgumentException(what + " is also in line " + formerLine + "; give each line its own");

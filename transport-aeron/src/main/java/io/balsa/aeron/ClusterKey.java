@@ -62,6 +62,10 @@ public final class ClusterKey {
         return parse(text, "cluster key");
     }
 
+    /**
+     * Parses one or two entries, of which at least one must be a key, and merges equal ones. An error message names
+     * {@code source}, and never quotes the text.
+     */
     private static ClusterKey parse(String text, String source) {
         if (text.indexOf('\0') >= 0) {
             throw new IllegalArgumentException(source + " is binary or in UTF-16; save the key as text in UTF-8");
@@ -168,6 +172,7 @@ public final class ClusterKey {
         return String.join(",", names);
     }
 
+    /** Derives 32 bytes for {@code context} from {@code entry}, a key in Base64. */
     private static byte[] derive(String entry, String context) {
         return new Hmac(Base64.getDecoder().decode(entry)).derive(context.getBytes(UTF_8));
     }

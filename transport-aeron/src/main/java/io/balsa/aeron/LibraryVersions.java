@@ -33,6 +33,10 @@ public final class LibraryVersions {
             versionOf("io.aeron.driver.MediaDriver", "Aeron"));
     }
 
+    /**
+     * Checks the versions of Agrona, Aeron's client and Aeron's driver, and skips an empty one. It throws if one is too
+     * old, if client and driver differ, or if Aeron is {@code TOO_NEW_AERON} or later.
+     */
     static void require(Optional<String> agrona, Optional<String> client, Optional<String> driver) {
         agrona.ifPresent(found -> requireAtLeast("org.agrona:agrona", found, OLDEST_AGRONA, " or newer"));
         client.ifPresent(found -> requireAtLeast("io.aeron:aeron-client", found, OLDEST_AERON, ""));
@@ -47,6 +51,10 @@ public final class LibraryVersions {
         });
     }
 
+    /**
+     * Throws if the version {@code found} is below {@code oldest}; one that does not begin with a number passes. The
+     * text {@code wanted} only follows {@code oldest} in the message.
+     */
     private static void requireAtLeast(String library, String found, String oldest, String wanted) {
         if (compare(found, oldest).orElse(0) < 0) {
             throw new TransportException(
@@ -60,6 +68,10 @@ public final class LibraryVersions {
             .map(numbers -> Version.parse(numbers).compareTo(Version.parse(other)));
     }
 
+    /**
+     * Returns the version in the manifest of the jar that holds {@code className}, or empty if the manifest has no
+     * version or another title than {@code title}. It throws a {@code TransportException} if the class is missing.
+     */
     static Optional<String> versionOf(String className, String title) {
         try {
             return Optional.of(Class.forName(className, false, LibraryVersions.class.getClassLoader()).getPackage())

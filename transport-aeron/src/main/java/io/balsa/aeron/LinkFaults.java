@@ -42,6 +42,7 @@ public final class LinkFaults {
         lossByPeer.put(peer, share);
     }
 
+    /** Makes the loss rate of {@code peer} apply to {@code addresses}, besides its former addresses. */
     void locate(int peer, List<InetSocketAddress> addresses) {
         addresses.forEach(address -> peerByAddress.put(address, peer));
     }

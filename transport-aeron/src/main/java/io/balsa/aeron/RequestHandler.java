@@ -35,7 +35,7 @@ public interface RequestHandler {
          * Sends the answer, and lets the handler cancel it through {@code departure}.
          *
          * @param departure the link completes it once the answer is sent or lost. If the handler completes it first,
-         *                  the link drops what it still holds of the answer
+         *                  the link drops what it still holds of the answer. A link that stops may leave it incomplete
          * @hidden
          */
         default void send(byte[] answer, CompletableFuture<?> departure) {
@@ -53,8 +53,8 @@ public interface RequestHandler {
         }
 
         /**
-         * Returns this reply for an answer that cannot be made again. A client port queues it beyond its usual limits,
-         * up to a quarter of the heap within 64 to 256 MiB, and half of that for one client.
+         * Returns a reply to the same request with higher limits, for an answer that cannot be made again. A client
+         * port then queues up to a quarter of the heap, within 64 to 256 MiB, and half of that for one client.
          *
          * @hidden
          */

@@ -79,7 +79,7 @@ public final class RequestLink implements AutoCloseable {
     private static final long TIMEOUT_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(5);
     /** How long a closing port waits for its clients to take its last answers. */
     private static final long LAST_ANSWERS_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    /** The longest pause between two parts of a transfer that goes on. */
+    /** The time without progress after which a long message, one of several parts, no longer counts as on its way. */
     private static final long TRANSFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final LinkDirectory directory;
@@ -87,7 +87,9 @@ public final class RequestLink implements AutoCloseable {
     private final BufferPlan plan;
     private final EmbeddedAeron aeron;
     private final AddressLookup.NameService names;
+    /** How long a message may make no progress before the link gives it up. */
     private final long giveUpNs;
+    /** The interval at which idle peers are closed. */
     private final long restPeriodNs;
     private final LinkStreams streams;
     private final Optional<KeyWatch> keys;
@@ -96,9 +98,11 @@ public final class RequestLink implements AutoCloseable {
     private final Map<Route, LinkPeer> peers = new HashMap<>();
     /** The routes whose askers have disconnected or lost their key since the last {@link #releaseGone}. */
     private final Set<Route> gone = new HashSet<>();
+    /** The questions that await an answer, by request id. */
     private final Map<Long, Question> questions = new TreeMap<>();
     private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
     private final Thread thread;
+    /** The client keys that {@code followKeys} last put in force. */
     private Map<ClientSecret, ClientGrant> admitted = Map.of();
     private long nextId = new SecureRandom().nextLong() >>> 1;
     /**
@@ -118,6 +122,10 @@ public final class RequestLink implements AutoCloseable {
     private volatile long queuedBytes;
     private volatile Optional<String> failure = Optional.empty();
 
+    /**
+     * Binds the socket at {@code own}, blocking until it is open, and creates the link's thread without starting it. It
+     * warns if other hosts can reach a link of a cluster without a key.
+     */
     private RequestLink(LinkDirectory directory, LinkRole role, BufferPlan plan, EmbeddedAeron aeron,
                         InetSocketAddress own, AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
         this.directory = directory;
@@ -211,6 +219,7 @@ public final class RequestLink implements AutoCloseable {
         return openAsClient(host, base, key, EmbeddedAeron.Tuning.NONE);
     }
 
+    /** Opens a client's link, whose term buffers grow no larger than a client port accepts. */
     static RequestLink openAsClient(String host, Path base, Optional<ClientKey> key, EmbeddedAeron.Tuning tuning) {
         final LinkRole role = LinkRole.client(key.map(ClientKey::secret));
         final RequestLink link = open(host, ANY_PORT, base, role, InetAddress::getByName, tuning);
@@ -218,6 +227,10 @@ public final class RequestLink implements AutoCloseable {
         return link;
     }
 
+    /**
+     * Resolves {@code host}, claims a folder in {@code base}, and opens a link with {@code role} there. It refuses a
+     * client port without keys unless {@code host} is a loopback address.
+     */
     static RequestLink open(String host, int port, Path base, LinkRole role, AddressLookup.NameService names,
                             EmbeddedAeron.Tuning tuning) {
         final Endpoint bind = port == ANY_PORT ? SocketBuffers.freePort(host) : new Endpoint(host, port);
@@ -243,6 +256,10 @@ public final class RequestLink implements AutoCloseable {
         }
     }
 
+    /**
+     * Launches the driver in {@code directory}, binds {@code own}, and starts the link's thread. After a failure the
+     * driver is closed, and the caller must close {@code directory}.
+     */
     private static RequestLink open(LinkDirectory directory, LinkRole role, BufferPlan plan, InetSocketAddress own,
                                     AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
         final EmbeddedAeron aeron = directory.launch(plan, role, tuning);
@@ -267,7 +284,7 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Returns how many links this one has lately sent to. Any thread.
+     * Returns how many links this one has lately sent to, or 0 once it has stopped. Any thread may call this.
      *
      * @hidden
      */
@@ -316,7 +333,9 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Says why another link's answers cannot arrive and what to do, where that is known. Any thread.
+     * Returns why the answers of {@code whom} cannot arrive and what to do, or empty if no cause is known. The one
+     * known cause is a link of an older version that hears this one but has not connected back. Any thread may call
+     * this.
      *
      * @hidden
      */
@@ -328,8 +347,9 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Returns whether a long message is on its way from or to this link. An answer may then be late because the path is
-     * narrow, and asking again would delay it further. Any thread.
+     * Returns whether a long message, one that travels in several parts, has made progress from or to this link within
+     * the last 500 ms. An answer may then be late because the path is narrow, and asking again would delay it further.
+     * Any thread may call this.
      */
     public boolean isTransferring() {
         return System.nanoTime() - transferredNs < TRANSFER_PAUSE_NS;
@@ -342,10 +362,11 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Returns whether a question is queued or, if long, on its way, or its answer is arriving. A copy would then only
-     * follow it on the same path. Any thread.
+     * Returns whether a question is queued or, if long, on its way, or its answer is arriving. Asking again would then
+     * only send a copy behind it on the same path. It returns false once {@code answer} is done. Any thread may call
+     * this.
      *
-     * @param answer as {@link #ask} returned it
+     * @param answer the future that {@link #ask} returned
      * @hidden
      */
     public boolean isInTransit(CompletableFuture<byte[]> answer) {
@@ -365,6 +386,7 @@ public final class RequestLink implements AutoCloseable {
         }
     }
 
+    /** Queues {@code message} for the link's thread, and wakes that thread. Any thread may call this. */
     private void send(Outgoing message) {
         outgoing.add(message);
         if (Thread.currentThread() != thread) { // the loop checks the queue before it sleeps
@@ -372,6 +394,10 @@ public final class RequestLink implements AutoCloseable {
         }
     }
 
+    /**
+     * Runs the link until it is closed or fails; a failure is logged and kept in {@code failure}. It then closes the
+     * driver and the directory, and fails all open questions.
+     */
     private void run() {
         TimerSlack.lower();
         try {
@@ -400,6 +426,11 @@ public final class RequestLink implements AutoCloseable {
         }
     }
 
+    /**
+     * Sends, runs the driver and receives until {@code running} is false, and sleeps when there is no work. At most
+     * once in {@code TIMEOUT_CHECK_NS} it also expires questions, applies key changes, closes disconnected peers, and
+     * calls the handler's {@code onTime}. Once in {@code restPeriodNs} it closes the idle peers that owe no answer.
+     */
     private void loop() {
         long timeoutsNs = System.nanoTime();
         long restNs = timeoutsNs + restPeriodNs;
@@ -432,6 +463,10 @@ public final class RequestLink implements AutoCloseable {
         }
     }
 
+    /**
+     * Calls the handler's {@code onClose}, and keeps the port working until the connected clients have received their
+     * answers, for at most {@code LAST_ANSWERS_NS}.
+     */
     private void sendLastAnswers() {
         role.handler().onClose();
         final long startNs = System.nanoTime();
@@ -476,6 +511,11 @@ public final class RequestLink implements AutoCloseable {
         gone.clear();
     }
 
+    /**
+     * Returns how long the loop may sleep: {@code RETRY_NS} if a peer has pending work, and otherwise
+     * {@code MAX_SLEEP_NS}. Open questions shorten that to the time until {@code sweepNs}, though not below
+     * {@code TIMEOUT_CHECK_NS}.
+     */
     private long sleepNs(long nowNs) {
         long sleepNs = MAX_SLEEP_NS;
         for (final LinkPeer peer : peers.values()) {
@@ -484,6 +524,11 @@ public final class RequestLink implements AutoCloseable {
         return questions.isEmpty() ? sleepNs : Math.min(sleepNs, Math.max(sweepNs - nowNs, TIMEOUT_CHECK_NS));
     }
 
+    /**
+     * Moves the messages in {@code outgoing} to their peers' queues, flushes every peer, and returns the work count.
+     * Each question gets its id and enters {@code questions}. It also notes the progress of long messages. A
+     * publication that the driver refuses is recorded as an error, and not thrown.
+     */
     private int sendAll(long nowNs) {
         int work = 0;
         for (Outgoing message = outgoing.poll(); message != null; message = outgoing.poll()) {
@@ -512,7 +557,10 @@ public final class RequestLink implements AutoCloseable {
         return work;
     }
 
-    /** Queues an answer for its peer, or drops it if it is unwanted or exceeds its limits. */
+    /**
+     * Queues an answer for its peer, or drops it and completes its {@code departure}. An answer is dropped if it is
+     * cancelled or exceeds its limits, if its key was removed, or if the link is closing and has no peer for it.
+     */
     private void enqueue(Answer answer, long nowNs) {
         // A closing port makes no buffers for clients that have left.
         if (answer.route.stream.isClosed() || answer.departure.isDone()
@@ -535,6 +583,7 @@ public final class RequestLink implements AutoCloseable {
         return peers.values().stream().mapToLong(peer -> Math.min(peer.heldBytes(), maxBytesOfOne)).sum();
     }
 
+    /** Returns the peer for {@code route}, and creates it if there is none. */
     private LinkPeer peer(Route route) {
         return peers.computeIfAbsent(route, added -> new LinkPeer(
             new AddressLookup(added.whom, names, Optional.empty(), System.nanoTime()),
@@ -552,12 +601,17 @@ public final class RequestLink implements AutoCloseable {
             fitting.leavingRoomFor(role.gates().overhead()).controlChannel(to));
     }
 
+    /** Moves {@code sweepNs} to the deadline of {@code question}, if that is earlier. */
     private void sweepAtDeadlineOf(Question question) {
         if (question.deadlineNs - sweepNs < 0) {
             sweepNs = question.deadlineNs;
         }
     }
 
+    /**
+     * Fails the overdue questions with a {@code TimeoutException}, removes cancelled ones, and refreshes
+     * {@code oneWay}. It does nothing before {@code sweepNs}.
+     */
     private void expireQuestions(long nowNs) {
         if (nowNs - sweepNs < 0) {
             return;
@@ -582,6 +636,7 @@ public final class RequestLink implements AutoCloseable {
         }
     }
 
+    /** Returns the exception for questions to a stopped link, with the text of {@code failure} if there is one. */
     private TransportException closed() {
         return new TransportException(failure.orElse("the link " + address + " is closed"));
     }
@@ -595,6 +650,7 @@ public final class RequestLink implements AutoCloseable {
 
     /** Passes questions to the handler, and answers to their futures. */
     private final class Arrivals implements LinkStream.Listener {
+        /** Notes the progress of a long message, and returns whether the link's limits allow the part. */
         @Override
         public boolean onPart(long id, int held, int length) {
             transferredNs = System.nanoTime();
@@ -606,6 +662,10 @@ public final class RequestLink implements AutoCloseable {
             return role.limits().allows(held, length, streams::heldBytes);
         }
 
+        /**
+         * Passes a question to the handler, or completes the future of an answer. An answer without an open question is
+         * ignored.
+         */
         @Override
         public void onMessage(LinkStream stream, Origin sender, long id, int flags, byte[] message) {
             if ((flags & LinkFrame.ANSWER) == 0) {
@@ -620,12 +680,14 @@ public final class RequestLink implements AutoCloseable {
             }
         }
 
+        /** Marks the sender's route, so that {@code releaseGone} closes its peer. */
         @Override
         public void onGone(LinkStream stream, Origin sender) {
             gone.add(new Route(stream, sender)); // otherwise short-lived askers would leave a log each for a minute
         }
     }
 
+    /** Queues the answer to the question {@code id} for {@code route}, subject to {@code limits}. */
     private final class RouteReply implements RequestHandler.Reply {
         private final Route route;
         private final long id;
@@ -659,7 +721,12 @@ public final class RequestLink implements AutoCloseable {
         }
     }
 
-    /** Names a peer. Answers go back on the stream of their question, and so under its key. */
+    /**
+     * Identifies a peer. Answers go back on the stream of their question, and so under its key.
+     *
+     * @param pathId the return path to the socket that sent the question, or {@code Origin.NO_PATH} to connect to
+     *               {@code whom}
+     */
     private record Route(LinkStream stream, Endpoint whom, long pathId) {
         Route(LinkStream stream, Origin sender) {
             this(stream, sender.address(), sender.pathId());

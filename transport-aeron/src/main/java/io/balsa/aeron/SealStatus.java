@@ -22,7 +22,10 @@ public record SealStatus(String key, long unsealed, long wrongKey, long damaged,
         return unsealed + wrongKey + damaged + stale + misdirected;
     }
 
-    /** Returns the sums of these counts and those of {@code other}, another port of the same process. */
+    /**
+     * Returns this {@code key} with the sums of these counts and those of {@code other}, another port of the same
+     * process.
+     */
     public SealStatus plus(SealStatus other) {
         return new SealStatus(key, unsealed + other.unsealed, wrongKey + other.wrongKey, damaged + other.damaged,
             stale + other.stale, misdirected + other.misdirected);

@@ -7,7 +7,7 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** Holds the bytes of a client key, and derives from them what links and seals use. */
+/** Holds the bytes of a client key, and derives its fingerprint, stream id and encryption secret from them. */
 public final class ClientSecret {
     private static final int FINGERPRINT_BYTES = 4;
 
@@ -32,7 +32,10 @@ public final class ClientSecret {
         return Streams.FIRST_OF_KEYS | ByteBuffer.wrap(derive("balsa client stream 1")).getInt() >>> 2;
     }
 
-    /** Returns the secret of the seal. Its label differs from all of a cluster key. */
+    /**
+     * Derives the secret from which the keys of handshakes and sessions derive. Its label differs from all labels of a
+     * cluster key, so the same bytes give unrelated secrets as a client key and as a cluster key.
+     */
     public byte[] sealSecret() {
         return derive("balsa client seal 1");
     }

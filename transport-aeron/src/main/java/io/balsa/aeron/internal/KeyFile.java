@@ -98,6 +98,7 @@ public enum KeyFile {
         return mode.endsWith("------") || (mode.endsWith("r-----") && owner.equals("root"));
     }
 
+    /** Throws an {@code IllegalArgumentException} if {@code file} is a directory, or fails {@link #isPrivate}. */
     private void requirePrivate(Path file) throws IOException {
         final PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
         if (attributes.isDirectory()) {
@@ -110,6 +111,7 @@ public enum KeyFile {
         }
     }
 
+    /** Returns the cause of {@code failure} for an error message, with advice for the common causes. */
     private static String explain(IOException failure) {
         return switch (failure) {
             case NoSuchFileException missing -> "no such file or directory; check the path";

@@ -8,7 +8,10 @@ public final class Timeouts {
     public static final long CONNECTION_NS = TimeUnit.SECONDS.toNanos(1);
     /** A receiver drops a connection after this long without a datagram. */
     public static final long IMAGE_NS = TimeUnit.SECONDS.toNanos(2);
-    /** Longer than a living peer takes to answer a new publication, on a busy computer too. */
+    /**
+     * A publication that stays unconnected for this long may be replaced. A live peer answers sooner, even on a busy
+     * computer.
+     */
     public static final long UNANSWERED_NS = TimeUnit.SECONDS.toNanos(5);
     /** How long a link waits for a message that makes no progress. The asker then asks again. */
     public static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(3);

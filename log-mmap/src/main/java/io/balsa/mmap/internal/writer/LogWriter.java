@@ -168,7 +168,7 @@ public final class LogWriter implements Runnable {
         return level.isReached() && !documentPerEntry;
     }
 
-    /** Returns how long the forces have taken. Any thread. */
+    /** Returns how long the forces have taken. Any thread may call this. */
     public Durations forces() {
         return meter.read();
     }
@@ -273,7 +273,7 @@ public final class LogWriter implements Runnable {
         return false;
     }
 
-    /** Returns by how much a pooled log's buffer for writes has grown. Any thread. */
+    /** Returns the bytes by which a pooled log's write buffer has grown. Any thread may call this. */
     public int grownBytes() {
         return batch.grownBytes();
     }

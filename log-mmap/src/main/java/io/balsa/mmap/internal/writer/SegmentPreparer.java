@@ -76,7 +76,7 @@ public final class SegmentPreparer implements Runnable {
     private volatile int wanted;
     /** The number of the last segment whose file is ready. Reused files can take it beyond {@code wanted}. */
     private volatile int prepared;
-    /** The last segment whose file the log thread may have renamed. Guarded by this. */
+    /** The last segment that {@code claim} has reserved for the writer. Guarded by this. */
     private int claimed;
     /** Whether the writer has found the next file lost. It is a flag since only the preparer sets {@link #prepared}. */
     private volatile boolean isNextLost;
@@ -125,6 +125,7 @@ public final class SegmentPreparer implements Runnable {
         }
     }
 
+    /** Ends the preparer's pause: unparks its thread, or schedules its task in a pooled log. */
     private void wake() {
         if (task == null) {
             LockSupport.unpark(thread);

@@ -15,17 +15,18 @@ import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentSpace;
 
 /**
- * Decides which freed segments become segments to come, and makes them ready. Their blocks have been written before, so
- * a force there changes no metadata and needs no {@link ZeroedAhead zeros ahead}.
+ * Decides which freed segment files are reused as later segments, and prepares them. Their blocks have been written
+ * before, so a force there changes no metadata and needs no {@link ZeroedAhead zeros ahead}.
  *
  * <p>The log keeps such files only within its budget, which is the size that its settings allow between two
- * compactions, and only while the disk has as much free again. Belongs to the preparer, unless a method says
- * otherwise.
+ * compactions, and only while the disk's free space is at least that budget. Only the {@link SegmentPreparer} uses this
+ * class, unless a method says otherwise.
  */
 public final class SegmentReuse {
     private final Path runDirectory;
     private final int firstSegment;
     private final long segmentBytes;
+    /** Whether the file system overwrites in place, and is known to reserve the space of an allocated file. */
     private final boolean isSafeHere;
     private final LogLevel level;
     private final Disk disk;
@@ -33,7 +34,12 @@ public final class SegmentReuse {
     private final Set<Integer> ready = ConcurrentHashMap.newKeySet();
     private volatile long budget;
 
-    /** @param firstSegment of this run; the files of former runs may have other sizes, or holes */
+    /**
+     * Creates the policy for one run, which lasts from opening the log to closing it. Nothing is reused until
+     * {@code expectBytes} sets a budget.
+     *
+     * @param firstSegment the first segment of this run; the files of former runs may have other sizes, or holes
+     */
     public SegmentReuse(Path runDirectory, int firstSegment, int segmentBytes, LogLevel level, Disk disk)
         throws IOException {
         this.runDirectory = runDirectory;
@@ -44,30 +50,44 @@ public final class SegmentReuse {
         this.disk = disk;
     }
 
-    /** Sets the budget: so many bytes of entries, the rest of the segment in use, and the next one. Any thread. */
+    /**
+     * Sets the budget to {@code bytes} of entries plus two segments, for the rest of the segment in use and the next
+     * one. Any thread may call this.
+     */
     void expectBytes(long bytes) {
         budget = bytes + Math.min(2 * segmentBytes, Long.MAX_VALUE - bytes);
     }
 
-    /** Returns whether a segment of this number could be reused at all. */
+    /**
+     * Returns whether {@code segment} is eligible for reuse, regardless of space. It must belong to this run,
+     * {@code isSafeHere} must hold, a budget must be set, and the log's level must allow the newer formats.
+     */
     boolean appliesTo(int segment) {
         return isSafeHere && budget > 0 && segment >= firstSegment && level.isReached();
     }
 
-    /** Returns whether a segment is worth keeping whole while all of the log's files take so many bytes. */
+    /**
+     * Returns whether {@code segment} should be kept for reuse. That holds if it is eligible, {@code logBytes}, the
+     * total size of the log's files, is within the budget, and {@code isSpaceShort} is false.
+     */
     boolean keeps(int segment, long logBytes) throws IOException {
         return appliesTo(segment) && logBytes <= budget && !isSpaceShort();
     }
 
-    /** Returns whether snapshots and others may need the space of the files that are kept. */
+    /**
+     * Returns whether the disk's free space is below the budget, so that snapshots or other files may need the space
+     * that is kept for reuse.
+     */
     boolean isSpaceShort() throws IOException {
         return disk.usableBytes(SegmentFiles.segmentFile(runDirectory, firstSegment)) < budget;
     }
 
     /**
-     * Makes a freed file ready to be a segment. It has its new name durably, since its header goes.
+     * Prepares the freed {@code file} as {@code segment}: restores its full size, zeroes its first
+     * {@code StaleBytes.BLANK_HEAD} bytes, forces it, and marks it as reused. The caller must have renamed the file
+     * durably, because the zeros destroy its header.
      *
-     * @return false if it was given another link meanwhile
+     * @return false, without a change, if the file has another hard link or this process maps it
      */
     boolean prepare(Path file, int segment) throws IOException {
         if (!disk.isUnshared(file)) {
@@ -84,7 +104,10 @@ public final class SegmentReuse {
         return true;
     }
 
-    /** Returns whether a segment that is begun or deleted holds stale bytes. Called once for each. Any thread. */
+    /**
+     * Returns whether {@code segment} is marked as reused, and so holds stale bytes, and clears that mark. It is called
+     * when the segment is begun or deleted. Any thread may call this.
+     */
     boolean take(int segment) {
         return ready.remove(segment);
     }

@@ -3,7 +3,8 @@ package io.balsa.aeron.internal.flow;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the repair by NAKs between hosts, which remains with a peer that knows no {@link Report}s.
+ * Limits the rate of NAKs between hosts. NAKs repair the losses when the peer has an older version, without
+ * {@link Report}s.
  *
  * <p>Aeron repeats a NAK until the gap closes, and answers each one with the whole gap at once. After a narrow link has
  * dropped most of a window, NAKs then come faster than the sender's loop can answer them, and heartbeats wait for as

@@ -20,7 +20,9 @@ public final class KeyWatch {
     private final Consumer<String> operator;
     private volatile Map<ClientSecret, ClientGrant> current;
     private volatile boolean isStopped;
+    /** The result of the previous {@code read}. */
     private Reading last;
+    /** The last result that {@code reread} has applied or warned of. */
     private Reading handled;
 
     private sealed interface Reading {}
@@ -31,7 +33,10 @@ public final class KeyWatch {
     private record Failed(String why) implements Reading {
     }
 
-    /** Begins with {@code grants}. The reader refuses a wrong file with an {@link IllegalArgumentException}. */
+    /**
+     * Creates a watch with {@code grants} in force. The {@code reader} parses {@code file}, and must refuse an invalid
+     * one with an {@link IllegalArgumentException}. Warnings go to {@code operator}.
+     */
     public KeyWatch(Map<ClientSecret, ClientGrant> grants, Optional<Path> file,
                     Function<Path, Map<ClientSecret, ClientGrant>> reader, Consumer<String> operator) {
         this.file = file;
@@ -42,11 +47,12 @@ public final class KeyWatch {
         handled = last;
     }
 
-    /** Returns the keys in force; the same object until they change. Any thread. */
+    /** Returns the keys in force, as the same object until a reading is applied. Any thread may call this. */
     public Map<ClientSecret, ClientGrant> current() {
         return current;
     }
 
+    /** Starts the thread that rereads the file. Without a file it does nothing. */
     public void start(TransportThreads threads) {
         if (file.isPresent()) {
             threads.start("client-keys", this::run);
@@ -58,6 +64,7 @@ public final class KeyWatch {
         isStopped = true;
     }
 
+    /** Calls {@code reread} every {@code INTERVAL} until {@code stop}. An interrupt ends it with a warning. */
     private void run() {
         try {
             while (!isStopped) {
@@ -70,7 +77,11 @@ public final class KeyWatch {
         }
     }
 
-    /** Acts on what two readings in a row have found, since a single one may meet a half-written file. */
+    /**
+     * Reads the file once, and acts if the result equals the previous one and is not yet handled, since a single
+     * reading may meet a half-written file. Valid keys become {@code current}. A failure gives one warning, and leaves
+     * the former keys in force.
+     */
     public void reread() {
         final Reading reading = read();
         if (reading.equals(last) && !reading.equals(handled)) {
@@ -83,6 +94,7 @@ public final class KeyWatch {
         last = reading;
     }
 
+    /** Returns the keys in the file, or the reason why {@code reader} refused it. */
     private Reading read() {
         try {
             return new Found(reader.apply(file.orElseThrow()));

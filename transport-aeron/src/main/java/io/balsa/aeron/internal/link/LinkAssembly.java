@@ -7,7 +7,7 @@ import org.agrona.ExpandableArrayBuffer;
 
 /** Puts the parts of messages of one sender together again. */
 public final class LinkAssembly {
-    /** A longer buffer is given up after its message. */
+    /** The largest buffer that is kept for the next message. */
     private static final int KEPT_BYTES = 16 << 10;
 
     private ExpandableArrayBuffer whole = new ExpandableArrayBuffer();
@@ -28,7 +28,11 @@ public final class LinkAssembly {
         begun = false;
     }
 
-    /** Takes the next part; returns the message when this was its last one. */
+    /**
+     * Appends a part, and returns the whole message if {@code flags} has {@code LinkFrame.END}, and otherwise empty. A
+     * part with {@code LinkFrame.BEGIN} discards any incomplete message. A message is dropped if its first part is
+     * missing, or if it exceeds {@code LinkLimits.MAX_MESSAGE}. The {@code offset} points behind the frame's header.
+     */
     public Optional<byte[]> onPart(int flags, DirectBuffer buffer, int offset, int partLength) {
         if ((flags & LinkFrame.BEGIN) != 0) {
             begun = true;

@@ -31,12 +31,12 @@ import io.balsa.raft.spi.Trees;
 import org.agrona.CloseHelper;
 
 /**
- * The folder of one link's driver. Links come and go with their processes, so what a killed one leaves would stay for
- * ever: whoever opens a link removes what belongs to nobody.
+ * Owns the folder of one link's media driver. A killed process leaves its folder behind, so each new link removes the
+ * folders that have no owner.
  *
- * <p>Beside each folder is a file that its owner keeps locked. The lock says whether there is an owner, and nothing
- * else does: a stopped process gives no sign of life, one in another container has no process id here, and of one that
- * was killed while it started the driver's own files tell nothing, however long one waits for them.
+ * <p>Beside each folder is a file that its owner keeps locked. Only that lock tells reliably whether there is an owner:
+ * a stopped process gives no sign of life, a process in another container has no process id here, and the driver's own
+ * files tell nothing of a process that was killed during its start.
  */
 public final class LinkDirectory implements AutoCloseable {
     private static final String PREFIX = "balsa-link-";
@@ -46,7 +46,7 @@ public final class LinkDirectory implements AutoCloseable {
 
     private final Path folder;
     private final FileChannel lock;
-    /** Claimed when the first buffer goes to disk. */
+    /** The fallback folder on disk, which is claimed when the first buffer goes there. */
     private Optional<LinkDirectory> onDisk = Optional.empty();
 
     private LinkDirectory(Path folder, FileChannel lock) {
@@ -55,7 +55,8 @@ public final class LinkDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes a name for a folder this process's own, after it has removed what is nobody's.
+     * Reserves a new folder name in {@code base} by creating and locking its lock file; the folder itself is made
+     * later. It first creates {@code base} if needed, and removes the folders there that have no owner.
      *
      * @throws TransportException when {@code base} cannot be written to
      */
@@ -80,8 +81,9 @@ public final class LinkDirectory implements AutoCloseable {
     }
 
     /**
-     * Starts a driver in the folder, or on disk if the folder lacks room. Only a port warns of the disk: the other
-     * links often belong to a command, whose output is the user's.
+     * Starts a driver in the folder, or in a fallback folder on disk if the folder lacks room and its base has a
+     * fallback. It also removes ownerless folders from that fallback. Only a client port warns about where its buffers
+     * are, because other links often belong to a command-line tool, whose output is the user's.
      */
     public EmbeddedAeron launch(BufferPlan plan, LinkRole role, EmbeddedAeron.Tuning tuning) {
         final Path base = folder.toAbsolutePath().getParent();
@@ -99,12 +101,16 @@ public final class LinkDirectory implements AutoCloseable {
         return aeron;
     }
 
+    /** Claims a folder in the directory {@code place}, keeps the claim in {@code onDisk}, and returns the folder. */
     private Path claimOnDisk(Path place) {
         onDisk = Optional.of(claim(place));
         return onDisk.get().folder;
     }
 
-    /** Gives the name up. The driver has ended, and has removed its folder. */
+    /**
+     * Deletes the lock file and releases the lock, for the fallback folder too. The driver must have ended, and removed
+     * its folder.
+     */
     @Override
     public void close() {
         Trees.deleteQuietly(lockOf(folder));
@@ -112,6 +118,7 @@ public final class LinkDirectory implements AutoCloseable {
         onDisk.ifPresent(LinkDirectory::close);
     }
 
+    /** Removes other processes' link folders in {@code base} that have no owner. It ignores a failure to list them. */
     private static void removeLeftovers(Path base) {
         final Set<Path> folders = new TreeSet<>();
         try (DirectoryStream<Path> all = Files.newDirectoryStream(base, PREFIX + "*")) {
@@ -128,8 +135,9 @@ public final class LinkDirectory implements AutoCloseable {
     }
 
     /**
-     * Removes the folder if nobody has locked it. Not for one of this process, which loses its lock of a file with the
-     * first channel to it that it closes.
+     * Removes {@code folder} and its lock file if that file is missing, or is unlocked and belongs to this user. It
+     * must not be called for a folder of this process, because closing any channel to a file releases the process's
+     * lock on it.
      */
     private static synchronized void removeIfNobodys(Path folder) {
         final Path lockFile = lockOf(folder);
@@ -148,8 +156,8 @@ public final class LinkDirectory implements AutoCloseable {
     }
 
     /**
-     * Names what this process makes, and no other has made: in a container each one has the same process id, so the
-     * time at which it began belongs to the name.
+     * Returns the prefix of this process's folder names, with its process id and start time. The id alone is not
+     * unique, because processes in different containers can share it.
      */
     private static String ownPrefix() {
         final ProcessHandle self = ProcessHandle.current();

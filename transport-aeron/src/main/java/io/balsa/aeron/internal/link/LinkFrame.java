@@ -6,18 +6,18 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What stands before each part of a message of {@code RequestLink}.
+ * Encodes and decodes the frames of a {@code RequestLink}. A frame is this header and one part of a message.
  * <pre>  0              8       12             16
  *        | request id   | flags | port, reply  | part ...        little-endian </pre>
  * The id is the asker's, and comes back with the answer. The port is where the sender listens, at the host that its
  * datagrams come from; answers go there if either end has an older version. Parts of one message follow each other
- * within one session of Aeron, which keeps their order, so only the first and the last need a mark.
+ * within one session of Aeron, which keeps their order, so only the first and the last need a flag.
  */
 public final class LinkFrame {
     public static final int HEADER = 16;
     static final int BEGIN = 1;
     static final int END = 2;
-    /** Set: an answer. Clear: a question. */
+    /** The flag that is set in an answer, and clear in a question. */
     public static final int ANSWER = 4;
     private static final int FLAGS = 8;
     private static final int PORT = 12;
@@ -25,7 +25,13 @@ public final class LinkFrame {
     private LinkFrame() {
     }
 
-    /** One part of {@code message}, as a frame of its own. */
+    /**
+     * Returns a new frame with {@code length} bytes of {@code message} from the offset {@code from}. It sets
+     * {@code BEGIN} in the first part, and {@code END} in the last.
+     *
+     * @param kind {@link #ANSWER}, or 0 for a question
+     * @param port the port at which the sender listens
+     */
     public static UnsafeBuffer part(long id, int kind, int port, byte[] message, int from, int length) {
         final UnsafeBuffer frame = new UnsafeBuffer(new byte[HEADER + length]);
         final int begin = from == 0 ? BEGIN : 0;
@@ -50,6 +56,7 @@ public final class LinkFrame {
         return buffer.getInt(offset + FLAGS, LITTLE_ENDIAN);
     }
 
+    /** Returns whether {@code frame}, which starts at offset 0, holds the first part of a message. */
     static boolean begins(DirectBuffer frame) {
         return (flags(frame, 0) & BEGIN) != 0;
     }

@@ -5,19 +5,19 @@ import java.util.function.LongSupplier;
 import io.balsa.aeron.internal.driver.ConnectionCap;
 
 /**
- * Bounds what the senders of a link can make it hold. The bytes hold for waiting answers, and again for incomplete
- * requests.
+ * Bounds the memory that the senders of a link can make it hold. The three limits on messages apply to queued answers,
+ * and separately to incomplete requests.
  *
- * @param connections  how many may send at once
- * @param assuredBytes what each may take, whatever the others do
- * @param bytesOfOne   what one may take
- * @param bytesOfAll   what all may take before each is held to the assured bytes
- * @param bufferBytes  what the files of all connections may take
+ * @param connections  the number of senders that may be connected at once
+ * @param assuredBytes the bytes of messages that each sender may hold, whatever the others hold
+ * @param bytesOfOne   the most bytes of messages that one sender may hold
+ * @param bytesOfAll   the total of all senders beyond which each is limited to {@code assuredBytes}
+ * @param bufferBytes  the bytes that Aeron's buffer files for all connections may take
  */
 public record LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll, long bufferBytes) {
     public static final int MAX_MESSAGE = 4 << 20;
     public static final long DEFAULT_BUFFER_BYTES = 256 << 20;
-    /** For the processes of one cluster, which trust each other. */
+    /** The limits of every link but a client port. They restrict neither senders nor messages. */
     public static final LinkLimits NONE =
         new LinkLimits(Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
     public static final LinkLimits OF_CLIENTS = new LinkLimits(256, 64 << 10, 3L * MAX_MESSAGE, 64 << 20);
@@ -25,10 +25,16 @@ public record LinkLimits(int connections, long assuredBytes, long bytesOfOne, lo
     private static final long BYTES_WITH_RESERVE =
         Math.clamp(Runtime.getRuntime().maxMemory() / 4, 64L << 20, 256L << 20);
 
+    /** Creates limits with {@link #DEFAULT_BUFFER_BYTES}. */
     public LinkLimits(int connections, long assuredBytes, long bytesOfOne, long bytesOfAll) {
         this(connections, assuredBytes, bytesOfOne, bytesOfAll, DEFAULT_BUFFER_BYTES);
     }
 
+    /**
+     * Returns these limits with {@code bytes} as {@code bufferBytes}.
+     *
+     * @throws IllegalArgumentException when {@code bytes} is too small for the two buffer files of one client
+     */
     public LinkLimits withBufferBytes(long bytes) {
         final long least = 2 * ConnectionCap.SHORTEST_LOG;
         if (bytes < least) {
@@ -37,13 +43,21 @@ public record LinkLimits(int connections, long assuredBytes, long bytesOfOne, lo
         return new LinkLimits(connections, assuredBytes, bytesOfOne, bytesOfAll, bytes);
     }
 
-    /** Returns the wider limits for answers that cannot be made again. One sender may take half of their bytes. */
+    /**
+     * Returns the limits for answers that cannot be made again. In them, {@code bytesOfAll} is the larger of its
+     * present value and {@code BYTES_WITH_RESERVE}, which is a quarter of the heap within 64 to 256 MiB. Likewise
+     * {@code bytesOfOne} is the larger of its present value and half of {@code BYTES_WITH_RESERVE}.
+     */
     public LinkLimits withReserve() {
         return new LinkLimits(connections, assuredBytes, Math.max(bytesOfOne, BYTES_WITH_RESERVE / 2),
             Math.max(bytesOfAll, BYTES_WITH_RESERVE), bufferBytes);
     }
 
-    /** Returns whether one sender, which holds so many bytes, may take more. */
+    /**
+     * Returns whether a sender that holds {@code held} bytes may add {@code more}. It may if the sum is within
+     * {@code assuredBytes}. Otherwise the sum must be within {@code bytesOfOne}, and {@code heldByAll} plus
+     * {@code more} within {@code bytesOfAll}.
+     */
     public boolean allows(long held, long more, LongSupplier heldByAll) {
         return held + more <= assuredBytes || (held + more <= bytesOfOne && heldByAll.getAsLong() + more <= bytesOfAll);
     }

@@ -11,7 +11,10 @@ import io.balsa.aeron.internal.stream.Outbound;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What goes to one other end of {@code RequestLink}: parts wait here until they are taken. Loop thread only. */
+/**
+ * Sends the messages of a {@code RequestLink} to one other link, and queues them until Aeron accepts their parts. A
+ * <i>long</i> message has more than one part. Only the link's thread uses this class.
+ */
 public final class LinkPeer {
     private final AddressLookup lookup;
     private final Outbound outbound;
@@ -21,7 +24,9 @@ public final class LinkPeer {
     private final ArrayDeque<Sent> sentQuestions = new ArrayDeque<>();
     private long sentBytes;
     private long deliveredBytes;
+    /** When {@code deliveredBytes} last grew, or {@code sentQuestions} last ceased to be empty. */
     private long deliveredNs;
+    /** When Aeron last accepted a part, or {@code queue} last ceased to be empty. */
     private long waitingSinceNs;
     private long undelivered;
 
@@ -50,10 +55,10 @@ public final class LinkPeer {
     }
 
     /**
-     * Hands over what is taken. What nobody takes for too long is dropped, whole messages or the rest of one: the
-     * other end notices the gap by the mark of the next beginning, and whoever asked asks again.
-     *
-     * @return how much was done
+     * Offers the queued parts to Aeron until one is refused, and returns the work count. It also resolves the peer's
+     * name, and opens, renews or resizes the publication. A refusal after more than {@code giveUpNs} without an
+     * accepted part drops the whole queue, including the rest of a begun message. The receiver discards that message
+     * when the next one begins. It throws if the driver refuses the publication.
      */
     public int flush(long nowNs) {
         lookup.poll(nowNs).ifPresent(address -> outbound.channel(channels.apply(address), nowNs));
@@ -83,6 +88,10 @@ public final class LinkPeer {
         return work;
     }
 
+    /**
+     * Removes the accepted {@code part} from {@code queue}, and counts its bytes. A long question that ends with this
+     * part enters {@code sentQuestions}.
+     */
     private void onSent(UnsafeBuffer part, long nowNs) {
         sentBytes += part.capacity();
         final PendingAnswer longQuestion = queue.onTaken();
@@ -92,7 +101,10 @@ public final class LinkPeer {
         }
     }
 
-    /** Ends the transit of the long questions that have arrived, or of all if nothing has arrived for too long. */
+    /**
+     * Removes the long questions that have arrived from {@code sentQuestions}, and calls their {@code onQuestionLeft}.
+     * If no byte has arrived for more than {@code giveUpNs}, it does that for all of them.
+     */
     private void followDelivery(long nowNs) {
         final long before = deliveredBytes;
         deliveredBytes = sentBytes - undelivered; // too low by Aeron's headers, so no transit ends early
@@ -103,13 +115,21 @@ public final class LinkPeer {
         }
     }
 
-    /** The parts of a message share one session, so a long message gets its terms before it begins. */
+    /**
+     * Takes one step in fitting the term buffers to the queued bytes, and returns whether the next part should wait for
+     * that resize. Only a first part waits, because all parts of a message must go through one publication.
+     *
+     * @param begins whether the next part is the first of its message
+     */
     private boolean awaitsLongerTerms(boolean begins, long nowNs) {
         outbound.resizeTermBuffers(queue.parts() * LinkQueue.PART, begins, nowNs);
         return begins && outbound.isResizeImminent(nowNs);
     }
 
-    /** Returns whether more than one part is on its way, and some of it has arrived since the last call. */
+    /**
+     * Returns whether the undelivered bytes exceed one part and have fallen since the last call. It also calls
+     * {@code followDelivery}.
+     */
     public boolean takeProgress(long nowNs) {
         final long before = undelivered;
         undelivered = outbound.undeliveredBytes();
@@ -122,7 +142,7 @@ public final class LinkPeer {
         return outbound.isOneWay();
     }
 
-    /** Whether {@link #flush} has something to do soon though nothing is added. */
+    /** Returns whether {@link #flush} has pending work: queued parts, a missing publication, or a resize. */
     public boolean isWaiting() {
         return !queue.isEmpty() || outbound.isMissing() || outbound.isResizing();
     }
@@ -137,13 +157,16 @@ public final class LinkPeer {
         return queue.heldBytes();
     }
 
-    /** Gives the publication up; what waits is lost. */
+    /** Drops the queued messages, and closes the publication. */
     public void close() {
         queue.clear();
         outbound.close();
     }
 
-    /** Called now and then: gives the publication up when nothing was sent since the last call. */
+    /**
+     * Closes the publication if nothing was offered since the last check, and nothing is queued or still on its way.
+     * Returns whether the caller may discard this peer: it holds no message, and neither has nor needs a publication.
+     */
     public boolean closeIfIdle() {
         if (!sentQuestions.isEmpty()) {
             return false;

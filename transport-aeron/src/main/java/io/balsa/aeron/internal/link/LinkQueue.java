@@ -8,14 +8,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the messages for one peer in order, and hands them out in parts. Each message has a future, and is dropped once
- * that is done, also between two parts: the other end notices the gap by the mark of the next beginning. It has no
- * thread and no clock.
+ * Holds the messages for one peer in order, and hands them out in parts. A <i>long</i> message has more than one part.
+ * Each message has a future, and is <i>unwanted</i> once that is done. An unwanted message is dropped, even between two
+ * parts; the receiver discards the earlier parts when the next message begins. The queue has no thread and no clock.
  */
 public final class LinkQueue {
-    /** A frame goes whole into one message of Aeron's. */
+    /** The maximum payload of one part, such that its frame fits into one Aeron message. */
     static final int PART = BufferPlan.MAX_CONTROL_FRAME - LinkFrame.HEADER;
-    /** A message beyond this is lost. A client port has lower {@link LinkLimits}. */
+    /** The capacity in bytes; a message that would exceed it is dropped. A client port has lower {@link LinkLimits}. */
     static final long MAX_BYTES = 256 << 20;
 
     /** What a waiting message takes on the heap beside its payload. */
@@ -45,10 +45,15 @@ public final class LinkQueue {
             this.future = future;
         }
 
+        /** Returns the number of parts that are yet to be taken. An empty message has one. */
         int partsLeft() {
             return Math.max(1, Math.ceilDiv(bytes.length - sentBytes, PART));
         }
 
+        /**
+         * Reports that this message was sent or dropped. It completes the future of an answer. The future of a question
+         * stays open, and gets {@code onQuestionLeft}.
+         */
         void onLeft() {
             if (future instanceof PendingAnswer pending) {
                 pending.onQuestionLeft();
@@ -68,6 +73,7 @@ public final class LinkQueue {
         add(new Message(id, LinkFrame.ANSWER, ownPort, bytes, departure));
     }
 
+    /** Appends {@code message}, or drops it and calls its {@code onLeft} if it would exceed {@code MAX_BYTES}. */
     private void add(Message message) {
         if (heldBytes + message.bytes.length > MAX_BYTES) {
             message.onLeft();
@@ -78,7 +84,10 @@ public final class LinkQueue {
         parts += message.partsLeft();
     }
 
-    /** Returns the next part that is wanted, or null. It stays the next until {@link #onTaken}. */
+    /**
+     * Returns the frame of the next part, or null if there is none. It first drops the unwanted messages at the head.
+     * The part stays queued until {@link #onTaken}.
+     */
     public @Nullable UnsafeBuffer peek() {
         while (!messages.isEmpty() && dropIfUnwanted(messages.element())) {
             messages.remove();
@@ -95,9 +104,11 @@ public final class LinkQueue {
     }
 
     /**
-     * Removes the part that {@link #peek} returned.
+     * Removes the part that {@link #peek} returned. The last part of an answer or of a short question also causes the
+     * message's {@code onLeft}.
      *
-     * @return the future of the long question that this part ends, else null. The caller ends its transit
+     * @return the future of the long question that this part ends, else null. The caller must call its
+     *     {@code onQuestionLeft} once the question has arrived or is given up
      */
     public @Nullable PendingAnswer onTaken() {
         final Message message = messages.element();
@@ -115,7 +126,7 @@ public final class LinkQueue {
         return null;
     }
 
-    /** Frees the room of unwanted messages behind the first one, at most once in 50 ms. */
+    /** Drops all unwanted messages, wherever they are in the queue. It acts at most once in 50 ms. */
     void sweep(long nowNs) {
         if (Math.abs(nowNs - sweptNs) >= SWEEP_NS) {
             sweptNs = nowNs;
@@ -123,6 +134,10 @@ public final class LinkQueue {
         }
     }
 
+    /**
+     * Returns whether {@code message} is unwanted, and if so calls {@code release}. The caller removes it from
+     * {@code messages}.
+     */
     private boolean dropIfUnwanted(Message message) {
         final boolean isUnwanted = message.future.isDone();
         if (isUnwanted) {
@@ -131,7 +146,7 @@ public final class LinkQueue {
         return isUnwanted;
     }
 
-    /** Loses all messages. */
+    /** Drops all messages, and calls {@code onLeft} of each. */
     void clear() {
         for (Message message = messages.poll(); message != null; message = messages.poll()) {
             release(message);
@@ -139,6 +154,7 @@ public final class LinkQueue {
         }
     }
 
+    /** Subtracts {@code message} from {@code heldBytes} and {@code parts}, without removing it from the queue. */
     private void release(Message message) {
         heldBytes -= message.bytes.length + OVERHEAD;
         parts -= message.partsLeft();
@@ -148,6 +164,7 @@ public final class LinkQueue {
         return messages.isEmpty();
     }
 
+    /** Returns the number of parts, of all messages, that are yet to be taken. */
     long parts() {
         return parts;
     }

@@ -25,12 +25,13 @@ import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Receives the messages of one Aeron stream for a {@code RequestLink}. At a client port each key has one, so the
- * subscription tells who sent a message; the ids in a frame's own header are the sender's word. Loop thread only.
+ * Receives the messages of one Aeron stream for a {@code RequestLink}. At a client port each key has its own stream, so
+ * the subscription proves which key sent a message, whereas a sender can forge the ids in a frame's header. Only the
+ * link's thread uses this class.
  */
 public final class LinkStream {
     private static final int POLL_LIMIT = 64;
-    /** Aeron's limit with the shortest terms. */
+    /** The longest frame that is accepted: Aeron's maximum message length with the shortest term buffers. */
     private static final int MAX_FRAME_BYTES = BufferPlan.CONTROL_TERM / 8;
     private static final int REMEMBERED_SESSIONS = 1024;
 
@@ -47,17 +48,29 @@ public final class LinkStream {
     private ClientGrant grant;
     private boolean isClosed;
 
-    /** Takes what arrives. */
+    /** Receives the messages and events of a stream, on the link's thread. */
     public interface Listener {
-        /** Returns whether a message of several parts, of which so many bytes have come, may go on. */
+        /**
+         * Returns whether a message of several parts may go on; false drops it. It is called for each part but the
+         * last.
+         *
+         * @param id     the message's request id
+         * @param held   the bytes of the message that arrived before this part
+         * @param length the length of this part, with its header
+         */
         boolean onPart(long id, int held, int length);
 
+        /** Handles a whole message, which is an answer if {@code flags} has {@code LinkFrame.ANSWER}. */
         void onMessage(LinkStream stream, Origin sender, long id, int flags, byte[] message);
 
-        /** Called within the driver's turn when the last connection of a sender has ended. */
+        /**
+         * Reports that the last connection of {@code sender} on {@code stream} has ended. It runs within the driver's
+         * turn.
+         */
         void onGone(LinkStream stream, Origin sender);
     }
 
+    /** Requests a subscription to the stream {@code id} on {@code channel}, without waiting for it. */
     LinkStream(EmbeddedAeron aeron, String channel, int id, ClientGrant grant, Listener listener) {
         this.id = id;
         this.grant = grant;
@@ -71,6 +84,7 @@ public final class LinkStream {
         return id;
     }
 
+    /** Returns what the senders on this stream may do. */
     public ClientGrant grant() {
         return grant;
     }
@@ -79,11 +93,12 @@ public final class LinkStream {
         grant = changed;
     }
 
-    /** Returns the address of the socket, once that is open. */
+    /** Returns the address of the socket, or empty until that is open. It throws if the socket cannot be bound. */
     Optional<Endpoint> address() {
         return isOpen() ? Optional.ofNullable(subscription.resolvedEndpoint()).map(Endpoint::parse) : Optional.empty();
     }
 
+    /** Polls each sender's connection, passes whole messages to the listener, and returns the work count. */
     int poll() {
         int work = 0;
         for (int i = 0; isOpen() && i < subscription.imageCount(); i++) {
@@ -98,6 +113,10 @@ public final class LinkStream {
         return work;
     }
 
+    /**
+     * Polls the driver for the subscription if it is missing, and returns whether it exists. It throws if the driver
+     * has refused it, and does not heed {@code close}.
+     */
     private boolean isOpen() {
         if (subscription == null) {
             subscription = client.getSubscription(registration);
@@ -127,6 +146,10 @@ public final class LinkStream {
         }
     }
 
+    /**
+     * Forgets the connection of {@code image}, and keeps its read position in {@code readPositions}. It tells the
+     * listener if the sender is known and has no other connection on this stream.
+     */
     private void onGone(Image image) {
         final Connection gone = connections.remove(image.correlationId());
         if (gone == null) {
@@ -141,11 +164,15 @@ public final class LinkStream {
         }
     }
 
-    /** Adds the random first term, since two senders may draw one session id. */
+    /**
+     * Returns the key of the image's session in {@code readPositions}. It includes the random initial term id, since
+     * two senders may draw the same session id.
+     */
     private static long sessionOf(Image image) {
         return Hashing.compoundKey(image.sessionId(), image.initialTermId());
     }
 
+    /** Returns whether {@code sender} has a connection on this stream. */
     private boolean hears(Origin sender) {
         for (final Connection connection : connections.values()) {
             if (sender.equals(connection.sender)) {
@@ -168,10 +195,14 @@ public final class LinkStream {
         private long readPosition;
         private long frameBytes;
         private boolean isRejected;
-        /** For a sender without a path, null until the first frame has named its port. */
+        /** The sender. If it has no return path, this is null until the first frame has named its port. */
         private Origin sender;
 
-        /** Aeron's name of a source is no {@link Endpoint}: it has IPv6 without brackets, and its port may be 0. */
+        /**
+         * Creates the connection of {@code image}, which resumes after the position that its session was read to
+         * before. It takes only the host from Aeron's name of the source. That name is no valid {@link Endpoint}: it
+         * has IPv6 without brackets, and its port may be 0.
+         */
         Connection(Image image) {
             this.image = image;
             host = image.sourceIdentity().substring(0, image.sourceIdentity().lastIndexOf(':'));
@@ -179,7 +210,11 @@ public final class LinkStream {
             readPosition = readPositions.getOrDefault(sessionOf(image), 0L);
         }
 
-        /** Calls the listener after the poll, so that its failures end the link and a sender's do not. */
+        /**
+         * Reads up to {@code POLL_LIMIT} fragments, passes the completed messages to the listener, and returns the
+         * fragment count. A frame with an impossible length rejects the connection. The messages are passed after the
+         * image's poll, so that a handler's exception ends the link and a sender's fault does not.
+         */
         int poll() {
             int work = 0;
             try {
@@ -195,6 +230,7 @@ public final class LinkStream {
             return work;
         }
 
+        /** Stops reading this connection for good, and asks the driver to reject its image. */
         private void reject() {
             isRejected = true;
             try {
@@ -204,6 +240,9 @@ public final class LinkStream {
             }
         }
 
+        /**
+         * Passes a fragment to the assembler, unless it was read before or its frame exceeds {@code MAX_FRAME_BYTES}.
+         */
         @Override
         public void onFragment(DirectBuffer buffer, int offset, int length, Header header) {
             if (header.position() <= readPosition) {
@@ -216,6 +255,11 @@ public final class LinkStream {
             }
         }
 
+        /**
+         * Adds the frame's part to its message, and puts a completed message into {@code arrived}. It ignores a
+         * malformed frame, and drops a message for which {@code listener.onPart} returns false. It also sets
+         * {@code sender} if that is null.
+         */
         private void onFrame(DirectBuffer buffer, int offset, int length, Header header) {
             if (!LinkFrame.isWellFormed(buffer, offset, length)) {
                 return;

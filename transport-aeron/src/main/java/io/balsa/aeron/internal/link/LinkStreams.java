@@ -61,7 +61,10 @@ public final class LinkStreams {
         return own;
     }
 
-    /** Puts these keys in force. Holders of a key that stays keep their sessions, also when its rights change. */
+    /**
+     * Makes {@code grants} the only keys in force: revokes each other key and closes its stream, and opens a stream for
+     * each new key. Holders of a key that stays keep their sessions, and get its new rights.
+     */
     public void admitOnly(Map<ClientSecret, ClientGrant> grants) {
         for (final ClientSecret key : List.copyOf(ofKeys.keySet())) {
             if (!grants.containsKey(key)) {
@@ -81,6 +84,7 @@ public final class LinkStreams {
         });
     }
 
+    /** Polls all streams, which pass their whole messages to the listener, and returns the work count. */
     public int poll() {
         int work = 0;
         for (int i = 0; i < all.size(); i++) {
@@ -94,7 +98,10 @@ public final class LinkStreams {
         return all.stream().mapToLong(LinkStream::heldBytes).sum();
     }
 
-    /** The tag makes the streams share one socket even where the system chooses its port. */
+    /**
+     * Creates the stream {@code id}, and adds it to {@code all}. The channel's tag makes the streams share one socket
+     * even where the system chooses its port.
+     */
     private LinkStream subscribe(int id, ClientGrant grant) {
         final LinkStream stream =
             new LinkStream(aeron, "aeron:udp?endpoint=" + endpoint + "|tags=1", id, grant, listener);

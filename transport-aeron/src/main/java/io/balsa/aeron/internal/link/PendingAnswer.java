@@ -11,7 +11,10 @@ public final class PendingAnswer extends CompletableFuture<byte[]> {
         arrivesUntilNs = nowNs;
     }
 
-    /** Returns whether the answer is still wanted, and either arrives in parts or its question counts as unsent. */
+    /**
+     * Returns whether this future is incomplete and a message is in transit. The question is in transit until
+     * {@link #onQuestionLeft}, and the answer until the time that {@link #onPart} was last given.
+     */
     public boolean isInTransit(long nowNs) {
         return (holdsQuestion || nowNs - arrivesUntilNs < 0) && !isDone();
     }

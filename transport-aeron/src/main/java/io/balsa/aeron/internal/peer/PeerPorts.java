@@ -7,24 +7,27 @@ import io.balsa.aeron.internal.Endpoints;
 import io.balsa.aeron.internal.seal.PortName;
 
 /**
- * Names the two ports of each node of one group.
+ * Tells handshakes which {@link PortName} belongs to each of the two ports of this node and of its peers.
  *
  * @param firstPort the lower port that this node has bound
  * @param peers     the present peers by node id
  */
 public record PeerPorts(long clusterId, int nodeId, int firstPort, Map<Integer, Peer> peers)
     implements PortName.Directory {
+    /** Returns the name of this node's Raft port if {@code bound} has {@code firstPort}, else of its snapshot port. */
     @Override
     public PortName own(InetSocketAddress bound) {
         return new PortName(clusterId, nodeId, bound.getPort() == firstPort ? PortName.RAFT : PortName.SNAPSHOTS);
     }
 
+    /** Returns whether {@code address} is one of the two ports of a peer whose name is resolved. */
     @Override
     public boolean uses(InetSocketAddress address) {
         return peers.values().stream().flatMap(peer -> peer.address().stream())
             .anyMatch(first -> first.equals(address) || Endpoints.forSnapshots(first).equals(address));
     }
 
+    /** Returns whether {@code name} is a port of a peer in this cluster, and that port is at {@code address}. */
     @Override
     public boolean expects(PortName name, InetSocketAddress address) {
         final Peer peer = peers.get(name.nodeId());

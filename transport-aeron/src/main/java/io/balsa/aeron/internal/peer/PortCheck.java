@@ -18,6 +18,7 @@ final class PortCheck implements DriverSockets.Watcher {
     private final SilentPort oneWay = new SilentPort();
     private final SilentPort snapshots = new SilentPort();
     private boolean wasReached;
+    /** Whether {@code onDatagram} has seen a datagram from the peer's host since the last {@code check}. */
     private boolean hasSent;
 
     PortCheck(String peer, InetSocketAddress address, DriverSockets sockets) {
@@ -26,7 +27,12 @@ final class PortCheck implements DriverSockets.Watcher {
         this.sockets = sockets;
     }
 
-    /** Checks both ports; called a few times a second. */
+    /**
+     * Warns of a peer that has never answered, of a peer that does not answer although its host sends to this node, and
+     * of a silent snapshot port beside an answering control port. Each warning comes once per outage, after
+     * {@code SilentPort.TIMEOUT_NS}. This object watches incoming datagrams only while {@code control} is unanswered.
+     * The caller must call this a few times a second.
+     */
     void check(Outbound control, Outbound snapshot, long nowNs) {
         final boolean isAnswered = control.isAnswered();
         final boolean isHeard = hasSent;
@@ -53,11 +59,13 @@ final class PortCheck implements DriverSockets.Watcher {
         }
     }
 
+    /** Sets {@code hasSent} if {@code source} is any port of the peer's host. */
     @Override
     public void onDatagram(InetSocketAddress source) {
         hasSent |= source.getAddress().equals(address.getAddress());
     }
 
+    /** Stops watching incoming datagrams. A later {@code check} may resume that. */
     void close() {
         sockets.watching.remove(this);
     }

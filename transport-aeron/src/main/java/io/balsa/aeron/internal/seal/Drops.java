@@ -12,13 +12,17 @@ import java.util.function.Consumer;
 
 import io.balsa.aeron.SealStatus;
 
-/** Counts dropped datagrams, and logs each reason once for each host. One thread counts, any thread reads. */
+/**
+ * Counts dropped datagrams, and logs each reason but {@code STALE} once for each of the first {@code HOSTS_LOGGED}
+ * hosts. One thread counts, and any thread may read the counts.
+ */
 final class Drops {
-    /** Source addresses can be forged, so they must not decide how long the log grows. */
+    /** The most hosts that are logged for one reason. Forged source addresses could otherwise flood the log. */
     static final int HOSTS_LOGGED = 16;
 
-    /** Is "cluster" or "client". */
+    /** The kind of key for messages: "cluster" or "client". */
     private final String kind;
+    /** The public name of this process's keys, such as their fingerprints. It is no secret. */
     private final String key;
     private final Consumer<String> operator;
     private final Map<DropReason, AtomicLong> counts = new EnumMap<>(DropReason.class);
@@ -34,6 +38,7 @@ final class Drops {
         }
     }
 
+    /** Counts a datagram from {@code source} as dropped, and warns {@code operator} as the class describes. */
     void add(DropReason reason, InetSocketAddress source) {
         counts.get(reason).incrementAndGet();
         final Set<InetAddress> hosts = logged.get(reason);
@@ -52,6 +57,7 @@ final class Drops {
         return counts.get(reason).get();
     }
 
+    /** Returns the cause and remedy to log for {@code reason}, or empty for {@code STALE}. */
     private Optional<String> advice(DropReason reason) {
         return switch (reason) {
             case UNSEALED -> Optional.of("the sender uses no " + kind + " key. If it belongs here, give it the key");

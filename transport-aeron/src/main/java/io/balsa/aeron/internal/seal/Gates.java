@@ -16,6 +16,7 @@ import org.agrona.concurrent.NanoClock;
 /** Makes the gate of each socket of one media driver, as its keys or their absence demand. */
 public final class Gates {
     private final PortName.Directory ports;
+    /** Whether the keys are client keys, each of which is valid for one stream only. */
     private final boolean sealsByStream;
     private final boolean sendsSealed;
     private final boolean acceptsUnsealed;
@@ -47,7 +48,8 @@ public final class Gates {
     }
 
     /**
-     * Describes the gates of a client or a client port, which pass nothing until a key is {@link #admit admitted}.
+     * Returns the gates of a client or a client port. With a {@code keyName}, they pass nothing until a key is
+     * {@link #admit admitted}.
      *
      * @param keyName a public name of the keys; empty for gates that pass unsealed datagrams, and those only
      */
@@ -56,14 +58,17 @@ public final class Gates {
             new Drops("client", keyName.orElse(SealStatus.NONE.key()), operator));
     }
 
-    /** Lets the holders of a client key use its stream, and no other. Driver's thread only. */
+    /**
+     * Adds the client key with {@code secret}, whose holders may use {@code stream} and no other. The gates must have
+     * been made with a {@code keyName}. Only the driver's thread may call this.
+     */
     public void admit(int stream, byte[] secret) {
         context.orElseThrow().keys().add(HandshakeKey.ofClient(stream, secret));
     }
 
     /**
-     * Ends the sessions of the client key of this stream. Their ids stay taken until they are idle, so a recorded
-     * handshake opens none of them again when the key returns. Driver's thread only.
+     * Removes the client key of {@code stream}, and ends its sessions. Their ids stay taken until they are idle, so a
+     * recorded handshake opens none of them again when the key returns. Only the driver's thread may call this.
      */
     public void revoke(int stream) {
         final List<HandshakeKey> keys = context.orElseThrow().keys();
@@ -76,6 +81,11 @@ public final class Gates {
         clock = driverClock;
     }
 
+    /**
+     * Returns a new gate for a socket that sends to {@code address}. If {@code sendsSealed}, the gate initiates
+     * handshakes and encrypts, under the first cluster key or under the client key of each stream. Otherwise it passes
+     * only unencrypted datagrams.
+     */
     public Gate sendingTo(InetSocketAddress address, Gate.Wire wire) {
         if (!sendsSealed) {
             return new Gate.Unsealed(wire, drops);
@@ -86,6 +96,12 @@ public final class Gates {
             : initiator.apply(context.orElseThrow());
     }
 
+    /**
+     * Returns a new gate for a socket that listens at {@code bound}: a {@code Responder} if these gates use keys, and
+     * otherwise a gate that passes only unencrypted datagrams.
+     *
+     * @param quietWire writes to the same socket as {@code wire}, but reports no failures; it sends the challenges
+     */
     public Gate listeningAt(InetSocketAddress bound, Gate.Wire wire, Gate.Wire quietWire) {
         return context.isPresent() ? new Responder(context.get(), wire, quietWire, ports.own(bound), acceptsUnsealed)
             : new Gate.Unsealed(wire, drops);
@@ -96,12 +112,15 @@ public final class Gates {
         return sendsSealed ? Envelope.OVERHEAD : 0;
     }
 
-    /** Any thread may call this. */
+    /** Returns the keys' public name and the drop counts of all gates. Any thread may call this. */
     public SealStatus status() {
         return drops.status();
     }
 
-    /** Returns a warning where other hosts can use a port of the cluster without a key. */
+    /**
+     * Returns a warning if {@code bound} is no loopback address and accepts unencrypted datagrams, and otherwise empty.
+     * It is always empty for the gates of {@link #forClientKeys}.
+     */
     public Optional<String> exposure(InetSocketAddress bound) {
         if (sealsByStream || !acceptsUnsealed || bound.getAddress().isLoopbackAddress()) {
             return Optional.empty();

@@ -36,7 +36,7 @@ record Handshake(int session, Nonce initiator, Nonce responder, long issuedNs, P
             return new Nonce(random.nextLong(), random.nextLong());
         }
 
-        /** Derives bits that differ from one sender to the next. */
+        /** Returns the first 128 bits of the SHA-256 of this nonce and the port and address of {@code sender}. */
         Nonce boundTo(InetSocketAddress sender) {
             try {
                 final MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -50,17 +50,22 @@ record Handshake(int session, Nonce initiator, Nonce responder, long issuedNs, P
         }
     }
 
+    /** Returns the content of a new {@code HELLO}: a random session id and initiator's nonce, and zeros elsewhere. */
     static Handshake begin(RandomGenerator random) {
         return new Handshake(random.nextInt(), Nonce.draw(random), new Nonce(0, 0), 0, PortName.UNKNOWN);
     }
 
-    /** Reads a message of {@link #LENGTH} bytes. */
+    /** Decodes the message of {@link #LENGTH} bytes at index 0 of {@code received}, without verifying its HMAC. */
     static Handshake read(ByteBuffer received) {
         final ByteBuffer in = received.slice(Envelope.PREFIX, BODY - Envelope.PREFIX);
         return new Handshake(Envelope.session(received), new Nonce(in.getLong(), in.getLong()),
             new Nonce(in.getLong(), in.getLong()), in.getLong(), new PortName(in.getLong(), in.getInt(), in.getInt()));
     }
 
+    /**
+     * Encodes this handshake as {@code BODY} bytes with the {@link Envelope} kind {@code kind}, without an HMAC. Both
+     * the HMAC and the session keys are computed from such bytes.
+     */
     byte[] body(int kind) {
         return Envelope.putPrefix(ByteBuffer.allocate(BODY), session, kind)
             .putLong(initiator.high).putLong(initiator.low).putLong(responder.high).putLong(responder.low)

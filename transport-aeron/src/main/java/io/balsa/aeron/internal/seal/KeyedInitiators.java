@@ -7,8 +7,9 @@ import java.util.function.Function;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Seals each stream of one sending socket under the client key that owns the stream. Aeron has one socket for an
- * address, and a client may name the address of another key's client as its own.
+ * Seals each stream of one sending socket under the client key that owns the stream, with one {@link Initiator} for
+ * each. One key for the socket would not do: Aeron has one socket for an address, and a client may name the address of
+ * another key's client as its own.
  */
 final class KeyedInitiators implements Gate {
     private final SealContext context;
@@ -20,6 +21,10 @@ final class KeyedInitiators implements Gate {
         this.newInitiator = newInitiator;
     }
 
+    /**
+     * Sends {@code datagram} through the initiator of its stream, which is created if it is missing or its key was
+     * revoked. If no key owns the stream, the datagram is dropped and reported as sent.
+     */
     @Override
     public int send(ByteBuffer datagram, InetSocketAddress to) {
         final int stream = StreamIds.of(datagram, datagram.position(), datagram.remaining());
@@ -38,6 +43,10 @@ final class KeyedInitiators implements Gate {
         return datagram.remaining();
     }
 
+    /**
+     * Passes {@code received} to the initiator that has its session id, and returns that initiator's result. An
+     * unencrypted datagram, or one of an unknown session, is dropped and counted.
+     */
     @Override
     public boolean admit(ByteBuffer received, InetSocketAddress from) {
         if (Envelope.kind(received) == Envelope.UNSEALED) {

@@ -2,7 +2,11 @@ package io.balsa.aeron.internal.seal;
 
 import java.net.InetSocketAddress;
 
-/** Identifies a listening port in a handshake, independently of the address at which it is reached. */
+/**
+ * Identifies a listening port in a handshake, independently of the address at which it is reached.
+ *
+ * @param lane the kind of port: {@link #RAFT}, {@link #SNAPSHOTS}, or the number of a kind of link
+ */
 public record PortName(long clusterId, int nodeId, int lane) {
     public static final int RAFT = 1;
     public static final int SNAPSHOTS = 2;
@@ -18,6 +22,7 @@ public record PortName(long clusterId, int nodeId, int lane) {
         Directory OF_CLIENT_PORTS = between(CLIENT_PORT, CLIENT);
         Directory OF_CLIENTS = between(CLIENT, CLIENT_PORT);
 
+        /** Returns a directory that names each own port {@code here}, and expects {@code there} at every address. */
         private static Directory between(PortName here, PortName there) {
             return new Directory() {
                 @Override
@@ -32,13 +37,13 @@ public record PortName(long clusterId, int nodeId, int lane) {
             };
         }
 
-        /** Names a port of this process. */
+        /** Returns the name of this process's port that listens at {@code bound}. */
         PortName own(InetSocketAddress bound);
 
-        /** Tells whether datagrams to this address are meant for this port. */
+        /** Returns whether {@code name} is the port that this process expects to answer at {@code address}. */
         boolean expects(PortName name, InetSocketAddress address);
 
-        /** Tells whether any port is still expected at this address. */
+        /** Returns whether any port is still expected at {@code address}. The default is true. */
         default boolean uses(InetSocketAddress address) {
             return true;
         }

@@ -110,6 +110,7 @@ final class Responder implements Gate {
         return byAddress.containsKey(address);
     }
 
+    /** Returns the number of sessions held, including silent ones that are not yet forgotten. */
     int sessions() {
         return bySession.size();
     }

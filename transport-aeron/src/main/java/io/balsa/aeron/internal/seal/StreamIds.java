@@ -5,7 +5,7 @@ import java.nio.ByteOrder;
 
 /** Reads the stream id by which Aeron's driver routes a datagram: that of its first frame. */
 final class StreamIds {
-    /** No client key has this stream. */
+    /** Stands for no stream. No client key has this id. */
     static final int NONE = 0;
 
     private static final int TYPE = 6;
@@ -22,7 +22,10 @@ final class StreamIds {
     private StreamIds() {
     }
 
-    /** Returns {@link #NONE} for a datagram that is cut, or of a type without a stream. */
+    /**
+     * Returns the stream id of the datagram of {@code length} bytes at the index {@code from}, or {@link #NONE} if it
+     * is too short or its type has no stream.
+     */
     static int of(ByteBuffer datagram, int from, int length) {
         if (length < IN_DATA + Integer.BYTES) {
             return NONE;
@@ -34,6 +37,7 @@ final class StreamIds {
         };
     }
 
+    /** Reads a little-endian int at the index {@code at}, whatever the buffer's byte order. */
     private static int littleEndian(ByteBuffer bytes, int at) {
         return bytes.order() == ByteOrder.LITTLE_ENDIAN ? bytes.getInt(at) : Integer.reverseBytes(bytes.getInt(at));
     }

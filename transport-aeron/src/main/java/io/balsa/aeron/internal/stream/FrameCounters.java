@@ -1,6 +1,6 @@
 package io.balsa.aeron.internal.stream;
 
-/** Written by the loop thread only. */
+/** Holds the running counts that {@code AeronTransport.Counters} describes. Only the loop thread writes them. */
 public final class FrameCounters {
     public long sent;
     public long received;

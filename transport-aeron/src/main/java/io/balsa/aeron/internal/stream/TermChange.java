@@ -184,6 +184,7 @@ final class TermChange {
         }
     }
 
+    /** Returns the flow of {@code publication}, which must go to another host. */
     private SendFlow flowOf(ExclusivePublication publication) {
         return flows.sending(publication.sessionId());
     }
