@@ -15,25 +15,28 @@ import io.balsa.kv.wire.OpCode;
 import io.balsa.raft.spi.Levels;
 
 /**
- * Holds what a {@link ScriptRun} has read, written and answered. A member executes the writes if what was read
- * still holds at the entry's place in the log, which makes the script atomic and linearizable there.
+ * Holds what a {@link ScriptRun} has read, written and answered. A member executes the writes if what was read still
+ * holds at the entry's place in the log, which makes the script atomic and linearizable there.
  *
- * <p>The arguments of its command are pieces of one stream, in the words of {@link KvSnapshot}:
+ * <p>The arguments of its command are pieces of one stream, in the notation of {@link KvSnapshot}:
  * <pre>
  *   watched  (bytes  revision) ...  read  (bytes  revision) ...  storeRevision  written  time  latest
  *   writes  (words  bytes ...) ...  reply  [dateAhead  [predicted  (bytes  digest  expiry) ...]]
  * </pre>
  *
- * @param watched       as in a {@link Transaction}
+ * @param watched       the watched keys, as in a {@link Transaction}
  * @param read          keys that must have exactly these revisions
- * @param storeRevision that the store must have, or {@link #ANY}
- * @param written       the {@link KvView#written} that it must have, or {@link #ANY}. A list of keys outlasts the
- *                      expiry of others, or a script would never get through a store in which keys expire all the time
- * @param time          that the script has read and the writes are executed at, or {@link #ANY}: that of the entry
+ * @param storeRevision the {@link KvView#revision()} that the store must have, or {@link #ANY}
+ * @param written       the {@link KvView#written} that the store must have, or {@link #ANY}. It is set if the script
+ *                      has listed keys. It ignores expiries, or such a script would never get through a store in which
+ *                      keys expire all the time
+ * @param time          the cluster time that the script has read, at which the writes are executed; or {@link #ANY} for
+ *                      the time of the entry
  * @param latest        the cluster time after which {@code time} is too old, or a listed key has expired
+ * @param writes        the commands to execute, each as its words
  * @param dateAhead     the {@link Moment#dateAhead} of the run; absent while the store has no date
- * @param predicted     keys that entries under way had changed, and that must hold the value that the script saw;
- *                      none below {@link Levels#PIPELINED_SCRIPTS}
+ * @param predicted     keys that entries under way had changed, and that must hold the value that the script saw; none
+ *                      below {@link Levels#PIPELINED_SCRIPTS}
  */
 public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long storeRevision, long written, long time,
                       long latest, List<List<byte[]>> writes, KvReply reply, OptionalLong dateAhead,
@@ -41,9 +44,14 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
     /** The reply to effects that no longer hold. They have not used their sequence number. */
     public static final KvReply.Failure OUTDATED = new KvReply.Failure(KvReply.Code.UNAVAILABLE,
         "the keys that the script or command reads kept changing; not executed. Send it again");
+    /** Stands for a revision or a time on which the run does not depend. */
     static final long ANY = 0;
 
-    /** Tells whether the run would read the same of this view. */
+    /**
+     * Tells whether all that the run has read still holds in {@code view}, and neither its time nor its date has passed
+     * {@code latest}. The keys in {@code read} and {@code predicted} must hold at the view's moment and at that of
+     * {@code asTried}. The caller has to check {@code watched}.
+     */
     boolean holdAt(KvView view) {
         if (view.moment().hasDate() && !holdAtDate(view.moment().date())) {
             return false;
@@ -57,18 +65,29 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
             && predicted.stream().allMatch(one -> one.isIn(view) && then.item(one.key()) != null);
     }
 
-    /** The date may leap while the time goes on evenly. */
+    /**
+     * Tells whether {@code date}, converted to a cluster time by the run's {@code dateAhead}, is at most
+     * {@code latest}. This check is separate, since the date may leap while the cluster time goes on evenly. A run
+     * without a date passes only if it has not read the time.
+     */
     private boolean holdAtDate(long date) {
         return dateAhead.isPresent() ? date - dateAhead.getAsLong() <= latest : time == ANY;
     }
 
-    /** Returns the view at the moment at which the writes are executed. */
+    /**
+     * Returns {@code view} at the moment of the run, at which the writes are executed, or unchanged if {@code time} is
+     * {@code ANY}.
+     */
     KvView asTried(KvView view) {
         return time == ANY ? view
             : view.at(new Moment(time, dateAhead.isPresent() ? time + dateAhead.getAsLong() : 0));
     }
 
-    /** Executes the writes as the entry at {@code index}. The draft stands at the moment of the run. */
+    /**
+     * Executes the writes as the entry at {@code index}, and returns the unpublished draft, whose moment is that of
+     * {@code asTried}. It does not check {@code holdAt}. Once the store has a date, the TTLs that the writes set count
+     * from the time of {@code view}, even if the run was earlier.
+     */
     Draft executeOn(KvView view, long index) {
         final Draft draft = new Draft(asTried(view), index, index);
         // The run's time may be older than the request, and the lifetimes that it began must count from this entry.
@@ -83,6 +102,12 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
         return draft;
     }
 
+    /**
+     * Encodes these effects as an EFFECTS command, in arguments of at most {@code Limits.VALUE_BYTES}. The command may
+     * be too long for an entry.
+     *
+     * @param rights the {@link Needs} flags for the rights that the command's caller must have
+     */
     Command command(long rights) {
         final byte[] bytes = SnapshotOutput.bytesOf(this::writeTo);
         final List<byte[]> pieces = new ArrayList<>();
@@ -92,6 +117,7 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
         return new Command(OpCode.EFFECTS, pieces, rights);
     }
 
+    /** Writes the stream that the class comment describes. It omits an absent date and an empty {@code predicted}. */
     private void writeTo(SnapshotOutput out) throws IOException {
         for (final List<KeyRevision> keys : List.of(watched, read)) {
             out.number(keys.size());
@@ -125,6 +151,7 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
         }
     }
 
+    /** Decodes the arguments of an EFFECTS command, and throws if they are damaged or have bytes left over. */
     static Effects of(List<byte[]> pieces) throws IOException {
         final SnapshotInput in = new SnapshotInput(
             new SequenceInputStream(Collections.enumeration(pieces.stream().map(ByteArrayInputStream::new).toList())));
@@ -135,6 +162,7 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
         return effects;
     }
 
+    /** Reads a count and that many keys with their revisions. */
     private static List<KeyRevision> keys(SnapshotInput in) throws IOException {
         final List<KeyRevision> keys = new ArrayList<>();
         for (int left = in.count("keys", Limits.COMMAND_BYTES); left > 0; left--) {
@@ -143,6 +171,7 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
         return keys;
     }
 
+    /** Reads a count and that many predicted keys, each with its digest and expiry. */
     private static List<KeyContent> contents(SnapshotInput in) throws IOException {
         final List<KeyContent> contents = new ArrayList<>();
         for (int left = in.count("predicted keys", Limits.COMMAND_BYTES); left > 0; left--) {
@@ -151,6 +180,7 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
         return contents;
     }
 
+    /** Reads a count and that many commands, each as its words. */
     private static List<List<byte[]>> writes(SnapshotInput in) throws IOException {
         final List<List<byte[]>> writes = new ArrayList<>();
         for (int left = in.count("writes", Limits.COMMAND_BYTES); left > 0; left--) {

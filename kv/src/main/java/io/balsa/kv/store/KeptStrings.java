@@ -10,25 +10,27 @@ import io.balsa.kv.data.ElementTable;
 import io.balsa.kv.data.KvReply;
 
 /**
- * Lets kept replies share one array for each short string. Reading a packed element copies it, and entries without an
- * allowance were admitted by programs whose replies shared their strings with the state. Only memory depends on this
- * class. Not for several threads.
+ * Interns the short strings of the replies that sessions keep, so that equal strings share one array. Reading an
+ * element of a packed (compactly stored) collection copies it. Entries without a memory allowance were admitted by
+ * older programs, whose replies shared their strings with the state, and so must not pay for each copy. This class
+ * affects only the use of memory, never a reply's contents. It is not thread-safe.
  */
 final class KeptStrings {
     private static final int FIRST_SLOTS = 64;
-    /** A string that finds no slot so soon stays a copy, so chosen collisions cost no time. */
+    /** The most slots that a lookup tries. A string that finds none stays a copy, so chosen collisions cost no time. */
     private static final int PROBES = 32;
 
+    /** The interned strings, as a hash table with open addressing. */
     private byte[][] slots = new byte[FIRST_SLOTS][];
     private int size;
     private long bytes;
 
-    /** Returns about how much memory the strings take. */
+    /** Estimates the heap bytes of all strings that were interned, without the table itself. */
     long bytes() {
         return bytes;
     }
 
-    /** Returns an equal reply whose short strings are those of earlier replies, where they have them. */
+    /** Returns an equal reply whose short strings are interned. It leaves a list alone unless {@code holdsItems}. */
     KvReply shared(KvReply reply) {
         return switch (reply) {
             case KvReply.Bulk(byte[] value) when isShort(value) -> new KvReply.Bulk(shared(value));
@@ -46,6 +48,10 @@ final class KeptStrings {
         };
     }
 
+    /**
+     * Returns the interned array that equals {@code string}, or else interns and returns {@code string} itself. A
+     * string that is null, is long or finds no slot is returned without being interned.
+     */
     private byte[] shared(byte[] string) {
         final int slot = isShort(string) ? slotOf(string) : -1;
         if (slot >= 0 && slots[slot] != null) {
@@ -61,7 +67,7 @@ final class KeptStrings {
         return string;
     }
 
-    /** Takes in the short strings of a reply that is kept already. */
+    /** Interns the short strings of a reply that is kept already, for later replies to share. It copies no reply. */
     void add(KvReply reply) {
         if (reply instanceof KvReply.Bulk(byte[] value)) {
             shared(value);
@@ -72,16 +78,20 @@ final class KeptStrings {
         }
     }
 
+    /** Tells whether {@code string} is not null and is short enough to be an element of a packed collection. */
     private static boolean isShort(byte[] string) {
         return string != null && string.length <= ElementTable.PACKED_BYTES;
     }
 
-    /** A list that walks a packed sequence makes its items when they are read, and holds none. */
+    /**
+     * Tells whether {@code list} is not empty and stores its items, which is assumed of a {@code RandomAccess} list. A
+     * list over a packed sequence makes its items when they are read, and holds none.
+     */
     private static boolean holdsItems(List<?> list) {
         return list instanceof RandomAccess && !list.isEmpty();
     }
 
-    /** Returns the slot that has this string or is free for it, or -1. */
+    /** Returns the slot that has this string or is free for it, or -1 if {@code PROBES} tries find neither. */
     private int slotOf(byte[] string) {
         int slot = (int) Digest.of(string);
         for (int probe = 0; probe < PROBES; probe++) {
@@ -93,6 +103,7 @@ final class KeptStrings {
         return -1;
     }
 
+    /** Doubles the table. A string that finds no slot in it is dropped, and still counts in {@code bytes}. */
     private void grow() {
         final byte[][] old = slots;
         slots = new byte[2 * old.length][];

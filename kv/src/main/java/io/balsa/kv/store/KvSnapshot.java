@@ -14,8 +14,9 @@ import io.balsa.kv.data.Value;
 import io.balsa.raft.spi.StateMachine;
 
 /**
- * The store at one moment, and how it is written: the sessions from the one used longest ago to the one used last, then
- * the pairs in the order of their keys as unsigned bytes. Equal states are equal bytes.
+ * Holds the store at one moment, and writes and reads it as a snapshot. The sessions come first, from the least to the
+ * most recently used, and then the pairs, each a key with its value, in the order of their keys as unsigned bytes.
+ * Equal states give equal bytes. In the layout below, a plural before a repeated item is the count of those items.
  * <pre>
  *   "BKV"  format  sessions  session ...  pairs  pair ...  end of the stream
  *
@@ -46,8 +47,8 @@ import io.balsa.raft.spi.StateMachine;
  * </pre>
  * Once it has a date it is format 4, {@code "BKV" 4 date time revision} and so on; see {@link Moment} for expiries.
  *
- * <p>What follows from this is left out: digests and sums are made anew. So are the bounds of {@link Sessions}, which
- * are the same on every node.
+ * <p>Digests and heap sizes are left out, and are computed anew on reading. The bounds of {@link Sessions} are left out
+ * too, since they are the same on every node.
  */
 public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Removals removals)
     implements StateMachine.View {
@@ -57,11 +58,11 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
     private static final int FORMAT_WITH_TIME = 3;
     private static final int FORMAT_WITH_DATE = 4;
 
-    /** A state that was read. */
+    /** Holds the state that {@code read} has loaded from a snapshot. */
     record Restored(Sessions sessions, KvView view, Users users, Removals removals) {
     }
 
-    /** Holds what precedes the sessions; {@code empty} has the time and the revision. */
+    /** Holds what precedes the sessions; {@code empty} is a view without keys that has the time and the revisions. */
     private record Head(KvView empty, Removals removals, Users users) {
     }
 
@@ -97,6 +98,7 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
         }
     }
 
+    /** Writes a pair without its key. Type, revision, expiry and part count are written only if the view has a time. */
     private void write(Item item, SnapshotOutput out) throws IOException {
         final Value value = item.value();
         if (view.knowsTime()) {
@@ -110,6 +112,7 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
         }
     }
 
+    /** Writes a session with its kept replies. Its owner is written only once the users were changed. */
     private void write(Session session, SnapshotOutput out) throws IOException {
         out.number(session.client);
         if (!users.isInitial()) {
@@ -122,14 +125,17 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
         }
     }
 
-    /** What a state amounts to. */
+    /** Summarises a snapshot by its numbers of sessions and keys, and the hash of its state. */
     public record Counts(int sessions, int keys, long stateHash) {
     }
 
     /**
-     * Reads to the end of {@code stream}; needs a buffer beside the state it makes.
+     * Reads a whole snapshot to the end of {@code stream}, and returns its state. Beside that state it needs only a
+     * buffer. It throws if the snapshot is damaged, is of an unknown format, or has more sessions or replies than
+     * {@code bounds} allow.
      *
-     * @param onGrowth is told after each pair the sessions, and what the pairs take on the heap by now; may throw
+     * @param onGrowth is called after each pair with the restored sessions and the heap bytes of the pairs so far. It
+     *                 may throw to end the reading
      */
     static Restored read(InputStream stream, Sessions.Bounds bounds, ObjLongConsumer<Sessions> onGrowth)
         throws IOException {
@@ -143,7 +149,7 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
         return new Restored(sessions, view, head.users, head.removals);
     }
 
-    /** Reads to the end of {@code stream} as {@link #read} does, and keeps no pair. */
+    /** Reads a whole snapshot as {@link #read} does, and returns its summary without keeping any pair in memory. */
     public static Counts count(InputStream stream, Sessions.Bounds bounds) throws IOException {
         final SnapshotInput in = new SnapshotInput(stream);
         final Head head = readHead(in);
@@ -155,6 +161,7 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
             KvStateMachine.stateHash(sums, head.removals, sessions.digest(), head.users));
     }
 
+    /** Reads all that precedes the sessions. Formats 1 and 2 give a view without a time, and no removals. */
     private static Head readHead(SnapshotInput in) throws IOException {
         in.requireRaw(MAGIC);
         final long format = in.number();
@@ -172,6 +179,11 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
         return new Head(empty, Removals.read(in), readUsers(in, in.number()));
     }
 
+    /**
+     * Reads the users for format 2, or returns the initial users for format 1, and throws for any other format.
+     *
+     * @param format the number that was just read, which in formats 3 and 4 is the second format number
+     */
     private static Users readUsers(SnapshotInput in, long format) throws IOException {
         if (format != FORMAT && format != FORMAT_WITH_USERS) {
             throw new MalformedStateException("the snapshot is in format " + format
@@ -181,6 +193,10 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
         return format == FORMAT ? Users.INITIAL : UsersFormat.read(in);
     }
 
+    /**
+     * Reads the sessions in their order of use, and throws for a duplicate or an impossible sequence number.
+     * {@code users} only tells whether the sessions name their owners.
+     */
     private static Sessions readSessions(SnapshotInput in, Sessions.Bounds bounds, Users users) throws IOException {
         final Sessions sessions = new Sessions(bounds);
         final int count = in.count("sessions", bounds.sessions());
@@ -201,6 +217,7 @@ public record KvSnapshot(Sessions.Frozen sessions, KvView view, Users users, Rem
         return sessions;
     }
 
+    /** Reads the kept replies of one session, and throws if they are more than {@code bounds} allow. */
     private static List<KvReply> replies(SnapshotInput in, Sessions.Bounds bounds) throws IOException {
         final int count = in.count("replies of a session", bounds.replies());
         final List<KvReply> replies = new ArrayList<>(count);

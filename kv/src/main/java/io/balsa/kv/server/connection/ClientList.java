@@ -24,15 +24,21 @@ final class ClientList {
     private final Shared shared;
     private final Client caller;
 
+    /** Creates the commands for {@code caller}, the connection that has sent the request. */
     ClientList(Shared shared, Client caller) {
         this.shared = shared;
         this.caller = caller;
     }
 
+    /** Returns the reply to {@code CLIENT INFO}: the caller's own line, followed by {@code BUFFERS}. */
     KvReply info() {
         return Response.text(line(caller).stripTrailing() + BUFFERS);
     }
 
+    /**
+     * Lists or closes the connections that match the request's filter, in the order of their ids. LIST builds its reply
+     * within {@code room}, and KILL returns the count. KILL_ONE returns OK, or an error if no connection matches.
+     */
     KvReply answer(NodeRequest.Clients request, ReplyRoom room) {
         final List<Client> chosen = shared.node().open().all().stream()
             .filter(client -> (request.includesCaller() || client != caller) && matches(client, request.filter()))
@@ -44,6 +50,7 @@ final class ClientList {
         };
     }
 
+    /** Returns one bulk string with a line for each client, or {@code NO_ROOM} if {@code memory} denies the bytes. */
     private KvReply lines(List<Client> clients, LongPredicate memory) {
         final List<String> lines = new ArrayList<>(clients.size());
         for (final Client client : clients) {
@@ -55,11 +62,13 @@ final class ClientList {
         return Response.text(String.join("", lines));
     }
 
+    /** Tells whether each field that {@code filter} names has one of the values that {@code filter} gives for it. */
     private boolean matches(Client client, Map<String, Set<String>> filter) {
         final Map<String, Object> fields = fields(client);
         return filter.keySet().stream().allMatch(name -> filter.get(name).contains(fields.get(name).toString()));
     }
 
+    /** Ends the connections and returns their count. The caller's own connection ends only after its reply. */
     private int kill(List<Client> clients) {
         for (final Client client : clients) {
             if (client == caller) {
@@ -71,11 +80,13 @@ final class ClientList {
         return clients.size();
     }
 
+    /** Formats the client's fields as {@code name=value} pairs with spaces between them, and a final newline. */
     private String line(Client client) {
         return fields(client).entrySet().stream().map(field -> field.getKey() + "=" + field.getValue())
             .collect(Collectors.joining(" ", "", "\n"));
     }
 
+    /** Returns the fields that {@code CLIENT LIST} shows for {@code client}, by their Redis names and in order. */
     private Map<String, Object> fields(Client client) {
         final long nowNs = System.nanoTime();
         final User user = shared.machine().users().of(client.permissions().caller());

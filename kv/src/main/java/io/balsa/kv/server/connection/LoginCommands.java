@@ -19,7 +19,10 @@ import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.User;
 import io.balsa.kv.store.Users;
 
-/** Answers the requests by which the client of one connection authenticates. For a thread that may wait. */
+/**
+ * Answers the requests of one connection about authentication and users. Its methods may block, so a socket loop must
+ * not call them.
+ */
 final class LoginCommands {
     private static final int CHALLENGE_DIGITS = 64;
     private static final KvReply WRONG_PASSWORD = new KvReply.Failure(KvReply.Code.WRONGPASS,
@@ -30,7 +33,7 @@ final class LoginCommands {
     private final Permissions permissions;
     private final Conversation conversation;
     private final ClientSocket socket;
-    /** Given out and not answered yet; or null. */
+    /** The challenge that was sent to the client and awaits its proof, or null. */
     private byte[] challenge;
 
     LoginCommands(Shared shared, Permissions permissions, Conversation conversation, ClientSocket socket) {
@@ -41,6 +44,10 @@ final class LoginCommands {
         this.socket = socket;
     }
 
+    /**
+     * Executes {@code request} and returns its answer; requests about users go to {@code AclCommands}. The answer is
+     * OVERLOADED if a password could not be checked in time. Throws for {@code ActAs}, which the batch handles itself.
+     */
     Response answer(AccessRequest request) {
         try {
             return switch (request) {
@@ -64,7 +71,11 @@ final class LoginCommands {
         }
     }
 
-    /** A failure leaves the connection as it was, as in Redis. */
+    /**
+     * Checks the password and, if it is right, logs the connection in and returns OK. It first refreshes the users from
+     * the leader, and returns {@code UNCONFIRMED} if they may be outdated. Without a user name it checks the default
+     * user, and returns an error if that user needs no password. A failure keeps the previous login, as in Redis.
+     */
     private KvReply authenticate(AccessRequest.Auth auth) throws TimeoutException {
         if (!node.users().refresh()) {
             return LocalRoute.UNCONFIRMED;
@@ -80,6 +91,11 @@ final class LoginCommands {
         return caller.isPresent() ? KvReply.Ok.OK : WRONG_PASSWORD;
     }
 
+    /**
+     * Answers HELLO: authenticates if asked to, sets the client's name and RESP version if given, and returns a map
+     * that describes the server. If authentication fails, or is required and missing, it returns an error and sets
+     * neither.
+     */
     private KvReply hello(AccessRequest.Hello hello) throws TimeoutException {
         if (hello.auth().isPresent() && authenticate(hello.auth().get()) instanceof KvReply.Failure failure) {
             return failure;
@@ -96,6 +112,7 @@ final class LoginCommands {
             "mode", "standalone", "role", "master", "modules", KvReply.Many.array());
     }
 
+    /** Returns a new random challenge, which replaces the previous one, or an error if this node has no cluster key. */
     private KvReply challenge() {
         if (node.protection().key().isEmpty()) {
             return KvReply.Failure.error("this node has no cluster key");
@@ -104,7 +121,11 @@ final class LoginCommands {
         return new KvReply.Bulk(challenge);
     }
 
-    /** A key cannot be guessed, so a failure needs no pause. */
+    /**
+     * Logs the connection in as {@code Caller.KEY_HOLDER} and returns OK, if {@code proof} is valid for the cluster
+     * key, the pending challenge and this connection's TLS server key. Otherwise it returns WRONGPASS. Either way the
+     * challenge is used up. The cluster key cannot be guessed, so a failure needs no pause.
+     */
     private KvReply verify(byte[] proof) {
         final byte[] asked = challenge;
         challenge = null;
@@ -116,6 +137,7 @@ final class LoginCommands {
         return KvReply.Ok.OK;
     }
 
+    /** Returns {@code count} random hexadecimal digits. */
     private String randomDigits(int count) {
         final byte[] bytes = new byte[Math.ceilDiv(count, 2)];
         node.random().nextBytes(bytes);

@@ -10,7 +10,7 @@ import io.balsa.kv.server.pubsub.Subscriber;
 import io.balsa.kv.server.route.ReplyRoom;
 import io.balsa.kv.server.route.Slot;
 
-/** Answers the {@link NodeRequest}s of one connection. For a thread that may wait. */
+/** Answers the {@link NodeRequest}s of one connection. It may block, so a socket loop must not call it. */
 public final class NodeCommands {
     private final Shared shared;
     private final Client client;
@@ -22,7 +22,10 @@ public final class NodeCommands {
         this.client = client;
     }
 
-    /** Answers the INFO or PUBSUB of a script, which has no connection. */
+    /**
+     * Answers the INFO or PUBSUB of a script, which has no connection. The reply is charged to no budget. Throws
+     * {@code IllegalArgumentException} for any other request.
+     */
     public static KvReply answerScript(Shared shared, NodeRequest request) {
         return switch (request) {
             case NodeRequest.Info info -> new NodeInfo(shared).info(info.sections());
@@ -31,6 +34,10 @@ public final class NodeCommands {
         };
     }
 
+    /**
+     * Executes {@code request} and returns its answer. WAIT and subscribing may block. A change of subscriptions takes
+     * effect only when the response is written.
+     */
     Response answer(NodeRequest request) {
         return switch (request) {
             case NodeRequest.Info info -> Response.of(new NodeInfo(shared).info(info.sections()));
@@ -49,7 +56,12 @@ public final class NodeCommands {
         };
     }
 
-    /** Asks the leader where the log ends, since this node may have old messages yet to apply. */
+    /**
+     * Returns a response that, when written, subscribes the client and starts the node's {@code LeaderWatch}. It first
+     * asks the leader for a read index, and the client gets only messages after that index, since this node may have
+     * old messages yet to apply. A subscription to Sentinel events alone needs no index. If the request for the index
+     * fails, as it does without a leader, the response is that error and the connection ends after it.
+     */
     private Response subscribe(NodeRequest.Subscribe request) {
         final KvReply end = request.isForEvents() ? new KvReply.Int(Subscriber.EVENTS_ONLY)
             : shared.access().users().ask(Slot.of(new Call.ReadIndex()), client.permissions().caller(),

@@ -25,7 +25,7 @@ import io.balsa.raft.spi.Durability;
  * without replicas: each takes writes, and libraries refuse to send those to a replica.
  */
 final class NodeInfo {
-    /** Libraries choose their commands by this. */
+    /** The version of Redis that this node reports. Client libraries choose their commands by it. */
     static final String REDIS_VERSION = "7.2.0";
     private static final Set<String> EVERYTHING = Set.of("default", "all", "everything");
 
@@ -34,17 +34,20 @@ final class NodeInfo {
     private final RaftStatus status;
     private final StringBuilder text = new StringBuilder();
 
+    /** Captures the replica's current status. An instance serves one request. */
     NodeInfo(Shared shared) {
         this.shared = shared;
         this.node = shared.node();
         this.status = shared.replica().status();
     }
 
+    /** Returns the reply to ROLE: always a master without replicas, with the applied index as its offset. */
     KvReply role() {
         return KvReply.Many.array(Response.text("master"), new KvReply.Int(status.appliedIndex()),
             KvReply.Many.array());
     }
 
+    /** Returns a map, sorted by name, of the Redis settings whose names match any of the glob {@code patterns}. */
     KvReply config(List<String> patterns) {
         final SortedMap<String, Object> settings = new TreeMap<>(Map.of(
             "appendonly", "yes",
@@ -62,10 +65,15 @@ final class NodeInfo {
             .flatMap(name -> Stream.of(name, settings.get(name))).toArray());
     }
 
+    /** Tells whether the glob {@code pattern}, converted to lower case, matches {@code name}. */
     private static boolean matches(String pattern, String name) {
         return Glob.matches(pattern.toLowerCase(Locale.ROOT).getBytes(ISO_8859_1), name.getBytes(ISO_8859_1));
     }
 
+    /**
+     * Returns the text of INFO with the {@code wanted} sections, whose names are in lower case. Unknown names are
+     * ignored. Call it once, since {@code text} is never cleared.
+     */
     KvReply info(List<String> wanted) {
         section(wanted, "Server", this::server);
         section(wanted, "Clients", this::clients);
@@ -78,6 +86,10 @@ final class NodeInfo {
         return Response.text(text.toString());
     }
 
+    /**
+     * Appends the heading {@code name} to {@code text} and runs {@code fields}, if the section is wanted. All sections
+     * are wanted if {@code wanted} is empty or has a word of {@code EVERYTHING}.
+     */
     private void section(List<String> wanted, String name, Runnable fields) {
         if (wanted.isEmpty()
             || wanted.stream().anyMatch(one -> name.equalsIgnoreCase(one) || EVERYTHING.contains(one))) {
@@ -86,6 +98,10 @@ final class NodeInfo {
         }
     }
 
+    /**
+     * Appends the line {@code name:value} to {@code text}. The methods named after INFO's sections append their lines
+     * through this one.
+     */
     private void field(String name, Object value) {
         text.append(name).append(':').append(value).append("\r\n");
     }
@@ -118,6 +134,7 @@ final class NodeInfo {
         field("maxmemory_policy", "noeviction");
     }
 
+    /** Returns the bytes to which the state may grow, or 0 if there is no limit, as in Redis. */
     private long maxMemory() {
         final long limit = shared.router().gate().limit();
         return limit == Long.MAX_VALUE ? 0 : limit;

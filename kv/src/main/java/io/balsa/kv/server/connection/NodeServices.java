@@ -13,8 +13,11 @@ import io.balsa.kv.server.pubsub.LeaderWatch;
  * Holds what the connections of a node share to answer a {@link NodeRequest}.
  *
  * @param address     where clients reach this node
- * @param requests    how many were read since the start
+ * @param startedNs   the {@link System#nanoTime} from which the uptime counts
+ * @param requests    the number of requests that the connections have finished since the start
+ * @param channels    the pub/sub subscriptions of this node's clients
  * @param statusLinks connections to the leader that act for this node and never for a client
+ * @param paths       reports the faults that keep clients from being served
  */
 public record NodeServices(HostPort address, long startedNs, OpenConnections open, LongAdder requests,
                            Channels channels, LeaderWatch leaderWatch, Upstreams statusLinks, ClientPaths paths) {

@@ -15,18 +15,23 @@ import java.util.stream.Collectors;
 import io.balsa.kv.server.net.Origin;
 
 /**
- * Keeps the connections of a node, and keeps strangers from filling its places. A stranger has yet to finish the TLS
- * handshake or to authenticate. For any thread.
+ * Tracks the client connections of a node, and limits their number to {@code places}. It keeps strangers from taking
+ * all places; a stranger is a client that has yet to finish the TLS handshake or to authenticate. An evicted connection
+ * frees its place at once, and ends later. The class is thread-safe.
  */
 public final class OpenConnections {
-    /** Evicted connections may still wait for a hash; this many times the places bounds them. */
+    /**
+     * Bounds the evicted connections that have not ended, as a multiple of {@code places}. They may still wait for the
+     * hash of a password.
+     */
     private static final int EVICTED_PER_PLACE = 2;
     /** A connection that was used more recently keeps its place, and the new client is refused. */
     private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final int places;
-    /** When each was accepted, or last seen authenticated. */
+    /** The connections that hold a place, each with the time when it was accepted or last seen authenticated. */
     private final Map<Client, Long> open = new ConcurrentHashMap<>();
+    /** The number of connections that were added and have not ended, including evicted ones. */
     private final AtomicInteger alive = new AtomicInteger();
     private final AtomicLong refused = new AtomicLong();
 
@@ -34,6 +39,7 @@ public final class OpenConnections {
         this.places = places;
     }
 
+    /** Returns the number of connections that hold a place, which excludes evicted ones. */
     public int size() {
         return open.size();
     }
@@ -42,28 +48,36 @@ public final class OpenConnections {
         return places;
     }
 
+    /** Returns how often {@code makeRoom} has returned false. */
     long refused() {
         return refused.get();
     }
 
+    /** Returns a live view of the connections that hold a place. */
     Set<Client> all() {
         return open.keySet();
     }
 
+    /** Gives {@code connection} a place without checking the limit; call {@link #makeRoom} first. */
     public void add(Client connection, long nowNs) {
         alive.incrementAndGet();
         open.put(connection, nowNs);
     }
 
+    /** Forgets a connection that has ended. Call it once for each added connection, even an evicted one. */
     public void ended(Client connection) {
         open.remove(connection);
         alive.decrementAndGet();
     }
 
     /**
-     * Tells whether a new client has a place. Where all are taken, the address with the most strangers loses its oldest
-     * one. That address cannot use up the evictions of the others. Without strangers, the longest idle connection
-     * gives way, since its client may have vanished.
+     * Evicts a connection if all places are taken, and tells whether a new client from {@code newcomer} has a place.
+     * The victim is the oldest stranger of the origin with the most strangers. Without strangers it is the result of
+     * {@code longestIdle}, since that client may have vanished.
+     *
+     * <p>The new client is refused if there is no victim, or if too many evicted connections have not ended. That bound
+     * is {@code places} if the victim is from {@code newcomer}, and otherwise {@code EVICTED_PER_PLACE} times as many,
+     * so that one origin cannot use up the evictions of the others.
      */
     public boolean makeRoom(Origin newcomer, long nowNs) {
         if (open.size() < places) {
@@ -80,12 +94,16 @@ public final class OpenConnections {
         return victim.isPresent();
     }
 
+    /** Returns the longest idle connection among those without a subscription, if it was idle for {@code IDLE_NS}. */
     private Optional<Client> longestIdle(long nowNs) {
         return all().stream().filter(one -> !one.subscriber().isSubscribed() && one.idleNs(nowNs) >= IDLE_NS)
             .max(Comparator.comparingLong(one -> one.idleNs(nowNs)));
     }
 
-    /** Closes the connections that have been strangers for too long. */
+    /**
+     * Evicts each stranger that was accepted, or last seen authenticated, at least {@code loginTimeNs} ago. Call it
+     * periodically, since it also records that the other connections were authenticated at {@code nowNs}.
+     */
     public void closeStrangers(long nowNs, long loginTimeNs) {
         open.forEach((connection, sinceNs) -> {
             if (!connection.isStranger()) {
@@ -96,11 +114,13 @@ public final class OpenConnections {
         });
     }
 
+    /** Frees the place of {@code connection} at once, and asks it to end. Does not wait for that. */
     void evict(Client connection) {
         open.remove(connection);
         connection.evict();
     }
 
+    /** Closes the socket of each connection that holds a place. The places stay taken until {@link #ended}. */
     public void closeAll() {
         open.keySet().forEach(Client::closeSocket);
     }

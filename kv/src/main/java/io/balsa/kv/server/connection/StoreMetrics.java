@@ -6,7 +6,10 @@ import io.balsa.kv.resp.TlsContext;
 import io.balsa.kv.store.KvStateMachine;
 import io.balsa.monitor.MetricSink;
 
-/** Gives the store's figures their names as metrics. Any thread. */
+/**
+ * Reports the store's current figures to a sink as metrics: keys, sessions, heap, clients, the certificate's expiry and
+ * rejected datagrams. Any thread may call it.
+ */
 public record StoreMetrics(Shared shared, OpenConnections open) implements Consumer<MetricSink> {
     @Override
     public void accept(MetricSink sink) {

@@ -8,9 +8,18 @@ import java.util.Optional;
 import io.balsa.admin.Hindrance;
 import io.balsa.kv.resp.TlsContext;
 
-/** Reports what keeps clients from this member, from its leader, or from its followers. */
+/**
+ * Reports faults that keep clients from being served: an invalid certificate of this member, or an unreachable client
+ * port of its leader or of a follower.
+ *
+ * @param tls the TLS context of this member's client port; empty without TLS
+ */
 public record ClientPaths(Optional<TlsContext> tls, LeaderPath leader, FollowerHeaps followers) {
-    /** Says why this member should be sent no clients. Anybody may read it, so it names no address and no file. */
+    /**
+     * Returns why this member should be sent no clients, or empty if it sees no reason. The reasons, in order, are an
+     * invalid certificate, a lasting fault on the path to the leader, and a leader that it has not reached yet. Anybody
+     * may read the text, so it names no address and no file.
+     */
     public Optional<String> unreadiness(Instant now) {
         return certificateFault(now).map(fault -> "the certificate has expired or is not valid yet")
             .or(() -> leader.fault().filter(LeaderPath.Fault::lasts)
@@ -18,7 +27,10 @@ public record ClientPaths(Optional<TlsContext> tls, LeaderPath leader, FollowerH
             .or(this::untriedPath);
     }
 
-    /** Returns all that is known, for the status of member {@code self}. */
+    /**
+     * Returns all known faults in detail, for the status of this member, whose id is {@code self}. Unlike
+     * {@link #unreadiness}, it includes faults that have just begun, and unreachable followers under their own ids.
+     */
     public List<Hindrance> hindrances(int self, Instant now) {
         final List<Hindrance> all = new ArrayList<>();
         certificateFault(now).ifPresent(fault -> all.add(new Hindrance(self, "has no valid certificate: " + fault)));
@@ -28,11 +40,13 @@ public record ClientPaths(Optional<TlsContext> tls, LeaderPath leader, FollowerH
         return all;
     }
 
+    /** Returns a message if this member follows a leader, and has neither reached one nor led yet; or else empty. */
     private Optional<String> untriedPath() {
         return leader.isUnproven() ? Optional.of("has not reached the leader's port for clients yet")
             : Optional.empty();
     }
 
+    /** Returns why the certificate is not valid at {@code now}; empty if it is valid, or without TLS. */
     private Optional<String> certificateFault(Instant now) {
         return tls.flatMap(TlsContext::dates).flatMap(dates -> dates.fault(now));
     }

@@ -6,7 +6,10 @@ import io.balsa.kv.server.route.Route;
 import io.balsa.kv.store.Caller;
 import io.balsa.kv.store.Command;
 
-/** Refuses the calls for a leader that cannot be reached. They may be retried, since another member may lead soon. */
+/**
+ * Refuses every call with UNAVAILABLE and the text {@code why}, since the leader cannot be reached. The calls may be
+ * retried, since another member may lead soon.
+ */
 record ClosedRoute(String why) implements Route {
     @Override
     public void actFor(Caller caller) {

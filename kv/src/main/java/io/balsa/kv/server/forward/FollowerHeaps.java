@@ -17,8 +17,9 @@ import io.balsa.kv.server.route.GrowthGate;
 import io.balsa.raft.RaftStatus;
 
 /**
- * Asks the followers of a leader how much heap they have for the state, so that it takes no more than all of them can
- * hold. One of a version that does not say counts for nothing. For one thread, but for {@link #outOfReach}.
+ * Asks a leader's followers how much heap they have for the state, so that the leader accepts no more data than each of
+ * them can hold. A follower whose version reports no limit counts as unlimited. Only one thread may call {@link #ask};
+ * any thread may call {@link #outOfReach}.
  */
 public final class FollowerHeaps {
     private static final long TIMEOUT_NS = Duration.ofSeconds(1).toNanos();
@@ -40,9 +41,11 @@ public final class FollowerHeaps {
     }
 
     /**
-     * Asks each follower once, if this member leads.
+     * Asks each connected follower for its limit, and passes the smallest known limit to the {@link GrowthGate}. It
+     * blocks, and skips followers without an advertised address. If this member does not lead, it instead forgets all
+     * limits and failures, and lifts the gate's limit for followers.
      *
-     * @return whether it leads and all connected followers have answered
+     * @return whether this member leads and every follower that it asked has answered with its status
      */
     public boolean ask() {
         if (!replica.leadership().leads()) {
@@ -68,11 +71,16 @@ public final class FollowerHeaps {
         return known;
     }
 
-    /** Returns, by id, why followers that this leader hears could not be asked at their port for clients. */
+    /** Returns, by member id, why the last request to the client port of a connected follower failed. */
     public Map<Integer, String> outOfReach() {
         return Map.copyOf(failures);
     }
 
+    /**
+     * Asks {@code peer}, over a new connection, for the bytes that its state may take. Returns {@code Long.MAX_VALUE}
+     * if its status names no limit, and empty if no readable status came. An I/O failure is recorded in
+     * {@code failures} and {@code unreachable}, and any answer from that peer clears the record.
+     */
     private Optional<Long> limitOf(int peer, long clusterId, HostPort address) {
         final long nowNs = System.nanoTime();
         try (RespConnection connection = connector.open(address, nowNs + TIMEOUT_NS, nowNs + LOGIN_NS)) {

@@ -21,7 +21,8 @@ public final class LeaderPath {
     /**
      * Says why the leader is out of reach.
      *
-     * @param lasts whether the fault has lasted longer than an election takes to replace a stopped leader
+     * @param lasts whether the fault has lasted longer than an election takes to replace a stopped leader. It is true
+     *              at once if the two nodes do not accept each other
      */
     public record Fault(String why, boolean lasts) {
     }

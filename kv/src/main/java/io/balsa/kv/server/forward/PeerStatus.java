@@ -18,9 +18,10 @@ final class PeerStatus {
     }
 
     /**
-     * Returns the status; empty for any other answer, or a status that this version cannot read.
+     * Sends {@code BALSA.STATUS} to member {@code id} of the group {@code clusterId}, and waits up to {@code timeoutNs}
+     * for its status. Returns empty for any other answer, or a status that this version cannot read.
      *
-     * @throws IOException also if the answer is of another member or another group
+     * @throws IOException if the exchange fails or times out, or the status is of another member or another group
      */
     static Optional<NodeStatus> ask(RespConnection connection, int id, long clusterId, long timeoutNs)
         throws IOException {
@@ -36,6 +37,7 @@ final class PeerStatus {
         return status;
     }
 
+    /** Returns the status that {@code reply} holds as JSON in a bulk string, or empty if it holds none. */
     private static Optional<NodeStatus> parse(KvReply reply) {
         try {
             return reply instanceof KvReply.Bulk(byte[] json) && json != null

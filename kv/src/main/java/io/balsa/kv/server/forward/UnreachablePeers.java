@@ -14,11 +14,15 @@ import io.balsa.kv.resp.HostPort;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 
-/** Explains why the client port of a peer is out of reach, and logs its loss and its return once each. Any thread. */
+/**
+ * Tracks the outages of peers' client ports, and explains their likely cause. It logs a lasting outage once, and once
+ * more when that outage ends. The class is thread-safe.
+ */
 final class UnreachablePeers {
-    /** Failures that lie further apart belong to different outages. */
+    /** An outage that was not logged is forgotten after this time without a failure. */
     private static final long GAP_NS = Duration.ofSeconds(10).toNanos();
 
+    /** Holds the times of the first and the latest failure at one address, and their likely cause. */
     private record Outage(long sinceNs, long lastNs, String cause, boolean isLogged) {
     }
 
@@ -27,7 +31,10 @@ final class UnreachablePeers {
     private final long graceNs;
     private final BiConsumer<System.Logger.Level, String> log;
 
-    /** Logs an outage after {@code grace}, in which Raft notices a peer that has merely stopped. */
+    /**
+     * Creates a tracker that logs an outage only after {@code grace}, in which Raft notices a peer that has merely
+     * stopped. The warning ends with {@code consequence}, which tells the operator what the outage does.
+     */
     UnreachablePeers(String consequence, Duration grace) {
         this(consequence, grace, GuardedLogger.of("io.balsa.kv.server.RespServer")::log);
     }
@@ -39,9 +46,11 @@ final class UnreachablePeers {
     }
 
     /**
-     * Notes a failed attempt, and returns peer, port and likely cause in words.
+     * Records a failed attempt to reach {@code peer}, and returns a text that names peer, port and likely cause. It
+     * logs the outage once, when that has lasted for the grace period, or at once for a {@code DeniedException}.
      *
-     * @param wasHurried whether a deadline left the attempt so little time that an earlier failure tells more
+     * @param wasHurried whether a deadline left the attempt little time. A timeout then keeps the cause of the outage's
+     *                   earlier failure
      */
     synchronized String failed(int peer, HostPort address, IOException failure, boolean wasHurried, long nowNs) {
         outages.values().removeIf(outage -> !outage.isLogged && nowNs - outage.lastNs > GAP_NS);
@@ -56,12 +65,13 @@ final class UnreachablePeers {
         return text;
     }
 
-    /** Tells whether an outage has outlasted the grace period. */
+    /** Tells whether {@code address} has an outage that {@code failed} has logged, and that has not ended. */
     synchronized boolean lasts(HostPort address) {
         final Outage outage = outages.get(address);
         return outage != null && outage.isLogged;
     }
 
+    /** Ends the outage at {@code address}, if any, and logs the recovery if the outage was logged. */
     synchronized void reached(int peer, HostPort address) {
         final Outage outage = outages.remove(address);
         if (outage != null && outage.isLogged) {
@@ -69,6 +79,7 @@ final class UnreachablePeers {
         }
     }
 
+    /** Describes {@code failure} in one line, with advice for an unknown host, a timeout or a socket error. */
     private static String cause(IOException failure) {
         final String reason = Causes.of(failure).replaceAll("\\p{Cntrl}", " ");
         return switch (failure) {

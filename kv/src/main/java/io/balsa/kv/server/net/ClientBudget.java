@@ -68,6 +68,7 @@ public final class ClientBudget {
         turnEndedNs = clockNs.getAsLong();
     }
 
+    /** Returns the bytes that all accounts hold, which may exceed the budget while it is overdrawn. */
     public long used() {
         return used.get();
     }
@@ -77,6 +78,7 @@ public final class ClientBudget {
         return evicted;
     }
 
+    /** Returns a new, empty account for one connection. The budget evicts its client through {@code holder}. */
     public Account open(Holder holder) {
         return new Account(holder);
     }

@@ -20,7 +20,8 @@ import jdk.net.ExtendedSocketOptions;
 /**
  * Reads and writes a client's socket, which a {@link SocketLoop} watches. On the loop's thread no read or write blocks:
  * bytes that the kernel does not take are buffered, see {@link #isCongested}. On any other thread a write blocks until
- * all bytes are sent. Meanwhile it reads ahead, since many clients send a whole pipeline before they read a reply.
+ * all bytes are sent. Meanwhile it reads ahead, since many clients send a whole pipeline before they read a reply. One
+ * thread at a time <i>has</i> the connection: the loop's, or the thread on which the connection continues to block.
  */
 public final class ClientSocket extends OutputStream implements TlsLayer.Wire, ClientBudget.Holder {
     /** After this silence the kernel probes the client, and closes the socket when the probes go unanswered. */

@@ -12,6 +12,10 @@ public final class RareWarning {
     private long count;
     private long nextAtNs;
 
+    /**
+     * Counts the event, and logs {@code message} as a warning unless this instance has logged within the last minute.
+     * Every warning but the first ends with the count of all events so far. Control characters become spaces.
+     */
     public synchronized void log(long nowNs, String message) {
         if (count++ == 0 || nowNs - nextAtNs >= 0) {
             nextAtNs = nowNs + PAUSE_NS;

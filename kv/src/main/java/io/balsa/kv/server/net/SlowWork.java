@@ -9,8 +9,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Runs costly computations that any stranger can ask for, one at a time on a thread of its own. A flood of them then
- * takes one core at most, and neither a socket loop nor a carrier of virtual threads. The thread ends when it is idle.
+ * Runs costly computations that any unauthenticated client can ask for, one at a time on a thread of its own. A flood
+ * of them then takes one core at most, and neither a socket loop nor a carrier of virtual threads. The thread ends when
+ * it is idle.
  */
 public final class SlowWork {
     private static final long IDLE_SECONDS = 5;
@@ -23,7 +24,15 @@ public final class SlowWork {
         executor.allowCoreThreadTimeOut(true);
     }
 
-    /** Waits for the result. Work that has not begun by the deadline is dropped. */
+    /**
+     * Queues {@code work}, waits for it and returns its result. Work that has begun by the deadline is awaited to its
+     * end, even beyond the deadline.
+     *
+     * @param deadlineNs a value of {@link System#nanoTime}
+     * @throws TimeoutException if the work has not begun by the deadline, and so is dropped; or after an interrupt, in
+     *     which case it may still run
+     * @throws IllegalStateException if {@code work} throws
+     */
     public <T> T run(Supplier<T> work, long deadlineNs) throws TimeoutException {
         final FutureTask<T> task = new FutureTask<>(work::get);
         executor.execute(task);

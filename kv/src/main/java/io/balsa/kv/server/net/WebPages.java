@@ -14,14 +14,20 @@ public final class WebPages {
     private final Consumer<String> operator;
     private final AtomicLong nextAtNs;
 
-    /** @param clock in nanoseconds */
+    /**
+     * Creates a reporter that reads the time in nanoseconds from {@code clock}, and passes its messages to
+     * {@code operator}.
+     */
     public WebPages(LongSupplier clock, Consumer<String> operator) {
         this.clock = clock;
         this.operator = operator;
         nextAtNs = new AtomicLong(clock.getAsLong());
     }
 
-    /** A connection was closed at its first line. */
+    /**
+     * Reports that the connection from {@code client} was closed for speaking HTTP, unless a report was made within the
+     * last minute. The caller closes the connection.
+     */
     public void closed(SocketAddress client) {
         final long nowNs = clock.getAsLong();
         final long dueNs = nextAtNs.get();

@@ -14,8 +14,9 @@ import io.balsa.kv.data.ValueType;
 import io.balsa.kv.store.StoreListener;
 
 /**
- * Queues the clients of this member that wait for a key. It wakes the one that has waited longest for a list or a
- * sorted set, and all that wait for a stream. For any thread.
+ * Queues the clients of this member that block on keys, with one queue for each key and value type. A change of a key
+ * wakes the client that has waited longest for a list or a sorted set there, and all clients that wait for a stream. A
+ * wake-up is only a hint to check the key again. The class is thread-safe.
  */
 public final class KeyWaiters implements StoreListener {
     private final Map<ValueType, Map<byte[], SequencedSet<Place>>> queues = Map.of(
@@ -34,13 +35,19 @@ public final class KeyWaiters implements StoreListener {
             this.keys = keys;
         }
 
-        /** Returns the keys for which it is this client's turn. */
+        /** Returns the keys in whose queues this client is first. Call it only before {@link #close}. */
         public List<byte[]> keysFirstFor() {
             synchronized (queues) {
                 return keys.stream().filter(key -> queues.get(type).get(key).getFirst().equals(this)).toList();
             }
         }
 
+        /**
+         * Blocks until this client is woken or {@code timeoutNs} have passed. A wake-up since the previous call ends
+         * the wait at once, and several count as one.
+         *
+         * @throws InterruptedIOException if the thread is interrupted
+         */
         public void await(long timeoutNs) throws InterruptedIOException {
             try {
                 if (wakes.tryAcquire(timeoutNs, TimeUnit.NANOSECONDS)) {
@@ -52,7 +59,7 @@ public final class KeyWaiters implements StoreListener {
             }
         }
 
-        /** Leaves the queues, and has the next clients check whether elements are left. */
+        /** Leaves the queues, and wakes the first client of each, which checks whether elements are left. */
         @Override
         public void close() {
             synchronized (queues) {
@@ -66,6 +73,10 @@ public final class KeyWaiters implements StoreListener {
         }
     }
 
+    /**
+     * Appends a client to the queue of each of {@code keys} for values of {@code type}, which must be LIST, ZSET or
+     * STREAM. The caller must close the returned place once.
+     */
     public Place join(List<byte[]> keys, ValueType type) {
         final Place place = new Place(keys, type);
         synchronized (queues) {
@@ -80,6 +91,10 @@ public final class KeyWaiters implements StoreListener {
         return waiting;
     }
 
+    /**
+     * Wakes the first list waiter, the first sorted set waiter and all stream waiters of {@code key}, whatever type the
+     * new value has.
+     */
     @Override
     public void created(byte[] key) {
         if (waiting > 0) {
@@ -91,6 +106,7 @@ public final class KeyWaiters implements StoreListener {
         }
     }
 
+    /** Wakes all clients that wait for a stream at {@code key}, and no others. */
     @Override
     public void edited(byte[] key) {
         if (waiting > 0) {
@@ -103,6 +119,7 @@ public final class KeyWaiters implements StoreListener {
         }
     }
 
+    /** Wakes the first client in the queue of {@code key} and {@code type}, if any. The caller locks {@code queues}. */
     private void wakeFirst(byte[] key, ValueType type) {
         final SequencedSet<Place> queue = queues.get(type).get(key);
         if (queue != null) {

@@ -115,8 +115,9 @@ public final class Pipeline {
     /** Whether memory is reserved for the replies that this member's log will give to the batch. */
     private boolean hasRoom;
     /**
-     * Whether the effects of a script in this batch were rejected as outdated. The leader's state then has a time
-     * within the batch, and later submissions pass an {@code outdated} count of at least 1.
+     * Whether the effects of a script in this batch were rejected as outdated. The leader has then applied an entry of
+     * this batch, so its cluster time is recent enough for the later scripts too. Later submissions tell the route so
+     * by an {@code outdated} count of at least 1.
      */
     private boolean wasOutdated;
 

@@ -6,13 +6,17 @@ import java.util.function.BiConsumer;
 import io.balsa.kv.store.HeapShare;
 
 /**
- * Decides whether the store counts as full, and logs the changes. A store at its limit takes a write after each delete,
- * so it stays full until a twentieth of the limit was freed. Any thread.
+ * Decides whether the store counts as full, and logs the changes. The <i>fill</i> is the state's size divided by its
+ * limit. A store at its limit accepts a write after each delete, so it stays full until the fill has fallen by
+ * {@code FREED} from its peak. The class is thread-safe.
  */
 final class Fullness {
-    /** Followers, and a leader that was just started or elected, have refused nothing. */
+    /**
+     * The fill from which the store is full even without a refused write. Followers, and a leader that was just started
+     * or elected, have refused none.
+     */
     private static final double FULL = 0.99;
-    /** Below this fill, a refusal says that the write is too large. */
+    /** The fill from which a refused write shows a full store. Below it, the write was merely too large. */
     private static final double FULL_ON_REFUSAL = 0.9;
     private static final double FREED = 0.05;
     /** Room must last this long to be logged, so that a queue that fills and drains makes one line. */
@@ -20,19 +24,23 @@ final class Fullness {
 
     private final BiConsumer<System.Logger.Level, String> log;
     private boolean full;
+    /** The peak of the fill, at most 1, since the store became full; 0 while it is not full. */
     private double highestFill;
     private long lastFullNs;
     private boolean warned;
 
-    /** @param log does not wait */
+    /**
+     * Creates a store's record, which starts as not full. {@code log} is called under the monitor, and must not block.
+     */
     Fullness(BiConsumer<System.Logger.Level, String> log) {
         this.log = log;
     }
 
     /**
-     * Takes a reading, and returns whether the store is full.
+     * Records that the state takes {@code bytes} of {@code limit}, and returns whether the store is full. It warns once
+     * when the store becomes full. It logs the recovery, and may warn again, only after {@code CALM_NS} with room.
      *
-     * @param refused whether a write was just refused
+     * @param refused whether a write was just refused, in which case {@code FULL_ON_REFUSAL} replaces {@code FULL}
      */
     synchronized boolean update(long bytes, long limit, boolean refused, long nowNs) {
         final double fill = (double) bytes / limit;
@@ -53,6 +61,7 @@ final class Fullness {
         return full;
     }
 
+    /** Formats the state's size and its limit in MiB, for a log line. */
     private static String size(long bytes, long limit) {
         return "its state takes " + HeapShare.mebibytes(bytes) + " of " + HeapShare.mebibytes(limit);
     }

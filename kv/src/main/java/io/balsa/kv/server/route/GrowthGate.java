@@ -11,8 +11,8 @@ import io.balsa.raft.spi.GuardedLogger;
 
 /**
  * Refuses commands by which the state would outgrow the heap of this member or of a follower. The gate is asked before
- * a command is proposed, since every member must execute what is in the log. Reads, deletes and writes that shorten a
- * value always pass. The class is thread-safe.
+ * a command is proposed, since every member must execute what is in the log. Reads and deletes always pass, as do
+ * writes of level 1 that shorten a value. The class is thread-safe.
  */
 public final class GrowthGate {
     /** The answer of {@link #admit} to a command that may not be proposed. */

@@ -7,7 +7,10 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadCompletion;
 import io.balsa.raft.Reading;
 
-/** Waits until the replica may be read; the answer is the read index. */
+/**
+ * Holds one request for a read index. It completes with that index as a {@code KvReply.Int} once the replica may be
+ * read with the consistency {@code reading}, or else with a refusal.
+ */
 final class ReadBarrier extends ReplicaCall implements ReadCompletion {
     final Reading reading;
 
@@ -15,6 +18,7 @@ final class ReadBarrier extends ReplicaCall implements ReadCompletion {
         this.reading = reading;
     }
 
+    /** Offers this request to {@code replica} without waiting. A rejected offer completes it as refused. */
     void ask(Replica replica) {
         onOffered(replica.offerRead(reading, this));
     }

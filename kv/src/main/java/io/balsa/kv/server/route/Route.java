@@ -91,7 +91,12 @@ public interface Route extends AutoCloseable {
             }
         }
 
-        /** This attempt did nothing and never will. */
+        /**
+         * Says that this attempt did nothing and never will. An earlier attempt of the call may still have been
+         * executed.
+         *
+         * @param mayRetry whether the cause may pass, so that this member may submit the call again
+         */
         record Refused(KvReply.Failure failure, boolean mayRetry) implements Result {
             /** Returns the refusal for the engine's reason. Only NOT_LEADER and OVERLOADED may be retried. */
             public static Refused because(Outcome.Reason reason) {

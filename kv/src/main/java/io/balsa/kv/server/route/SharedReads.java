@@ -7,7 +7,8 @@ import io.balsa.kv.server.Replica;
 import io.balsa.raft.Reading;
 
 /**
- * Asks the replica for one read index on behalf of the waiting reads of all connections. Not for several threads.
+ * Batches the read index requests of one socket loop's connections, so that all waiting reads of one consistency share
+ * one request. The class is not thread-safe.
  */
 public final class SharedReads {
     private final Replica replica;
@@ -17,12 +18,15 @@ public final class SharedReads {
         this.replica = replica;
     }
 
-    /** Returns the barrier that the next {@link #ask} serves for this kind of read. */
+    /** Returns the barrier that the next {@link #ask} submits for {@code reading}, and creates it if there is none. */
     ReadBarrier next(Reading reading) {
         return next.computeIfAbsent(reading, ReadBarrier::new);
     }
 
-    /** Asks the replica, if a read has come since the last call. */
+    /**
+     * Submits each barrier that was created since the last call to the replica, without waiting. Later reads get new
+     * barriers.
+     */
     public void ask() {
         while (!next.isEmpty()) {
             next.pollFirstEntry().getValue().ask(replica); // a read that comes from here on may need a later index
