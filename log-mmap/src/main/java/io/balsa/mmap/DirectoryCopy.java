@@ -28,10 +28,11 @@ public final class DirectoryCopy {
     }
 
     /**
-     * Copies vote, log and snapshots, without forcing them.
+     * Copies vote, log and snapshots, without forcing them. It locks {@code dir} meanwhile, unless the lock file is
+     * missing or read-only; a running node then goes unnoticed.
      *
      * @param target an empty directory
-     * @throws RaftException when {@code dir} is no node's, lacks a volume, or its node runs
+     * @throws RaftException when {@code dir} is no node's, lacks a volume, or is locked by its node
      */
     public static void make(Path dir, Path target) throws IOException {
         if (!MmapStorage.isFormatted(dir)) {
@@ -49,7 +50,10 @@ public final class DirectoryCopy {
         }
     }
 
-    /** Takes only what a start reads: a volume also holds what a rebuild has set aside, and the files of others. */
+    /**
+     * Copies the vote file, the segments, the finished snapshots and any marker of a second founding. It leaves out all
+     * else, such as the other markers and what a rebuild has set aside.
+     */
     private static void copyParts(Path dir, Path target) throws IOException {
         DataFolder.requireVolumes(dir);
         DamagedFiles.requireNoneHalfMoved(dir);

@@ -23,8 +23,9 @@ import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 
 /**
- * Deletes the directories of a host's groups, and keeps deleted generations from starting. It is the log's part of
- * {@code BalsaHost}, and no API. Calls for one name must not overlap.
+ * Deletes the directories of a host's groups, and keeps deleted generations from starting. A generation is a number
+ * that tells apart the groups which have had one name. This class is the log's part of {@code BalsaHost}, and no API.
+ * Calls for one name must not overlap.
  *
  * <p>A deletion forces the tombstone {@code .deleted/NAME+removing}, removes the files, and replaces the tombstone by
  * {@code .deleted/NAME+removed}. The group is whole until the first step is durable, and gone from then on: every call
@@ -58,7 +59,10 @@ public final class GroupDirectories {
         tombstones = root.resolve(".deleted");
     }
 
-    /** Reports all tombstones, the oldest first, and finishes their removals. Only logs a failure: other groups run. */
+    /**
+     * Finishes the removals that were cut short, and passes every tombstone to {@code onDeleted}, the oldest first. A
+     * failure is only logged, so that the other groups can run.
+     */
     public void recover() {
         final Map<String, FileTime> times = new HashMap<>();
         try {
@@ -82,9 +86,11 @@ public final class GroupDirectories {
     }
 
     /**
-     * Notes the generation in the directory of a member that is about to start.
+     * Checks that the member {@code wanted} may start, and notes its generation in its directory. A directory that is
+     * formatted for another cluster id stays unchanged.
      *
-     * @throws RaftException when that generation is deleted, or the directory holds another
+     * @throws RaftException when that generation or a later one is deleted, the cluster id is that of the last deleted
+     *                       one, the directory holds another generation, or the disk fails
      */
     public void admit(GroupId wanted) {
         final String refusal = "generation " + wanted.generation() + " of group " + wanted.name() + " cannot start";
@@ -113,6 +119,10 @@ public final class GroupDirectories {
         }
     }
 
+    /**
+     * Writes {@code id} to the generation file in {@code dir}, which it creates if needed, unless the file says so
+     * already. A missing file stands for generation 0 with its derived cluster id.
+     */
     private void noteGeneration(Path dir, GroupId id) throws IOException {
         final Path file = GenerationFile.in(dir);
         if (!GenerationFile.read(file, id.name(), disk).orElse(GroupId.of(id.name(), 0)).equals(id)) {
@@ -155,6 +165,7 @@ public final class GroupDirectories {
         }
     }
 
+    /** Throws unless the directory's {@code identity} is this host's and {@code stored}, its generation, is known. */
     private void requireKnown(Path dir, Storage.Identity identity, Optional<GroupId> stored) {
         if (identity.nodeId() != hostId) {
             throw new RaftException("directory " + dir + " is not deleted: it belongs to host " + identity.nodeId()
@@ -167,7 +178,10 @@ public final class GroupDirectories {
         }
     }
 
-    /** Returns the group in the directory; empty if there is none, or its generation is unknown. */
+    /**
+     * Returns the group in the directory {@code name}; empty if there is none, or its generation is unknown. It takes
+     * the first that fits the directory's cluster id: the generation file, generation 0, or {@code likelyGeneration}.
+     */
     private Optional<GroupId> stored(String name, long likelyGeneration) throws IOException {
         final Path dir = root.resolve(name);
         if (MmapStorage.isEmpty(dir)) {
@@ -181,16 +195,20 @@ public final class GroupDirectories {
             .or(() -> derived(name, likelyGeneration));
     }
 
+    /**
+     * Returns the id whose cluster id is derived from the arguments, or empty if the directory has another cluster id.
+     */
     private Optional<GroupId> derived(String name, long generation) {
         return Optional.of(GroupId.of(name, generation)).filter(id -> !holdsOtherCluster(id));
     }
 
+    /** Tells whether the directory of {@code id} has a readable vote file with a different cluster id. */
     private boolean holdsOtherCluster(GroupId id) {
         return MmapStorage.identityOf(root.resolve(id.name())).filter(found -> found.clusterId() != id.clusterId())
             .isPresent();
     }
 
-    /** Finishes a removal that was cut short, and returns the name's tombstone. */
+    /** Finishes a removal that was cut short, and returns the last deleted generation of {@code name}, if any. */
     private Optional<GroupId> finishedTombstone(String name) throws IOException {
         final Optional<GroupId> unfinished = readTombstone(tombstones.resolve(name + REMOVING), name);
         if (unfinished.isPresent()) {
@@ -199,6 +217,7 @@ public final class GroupDirectories {
         return readTombstone(tombstones.resolve(name + REMOVED), name);
     }
 
+    /** Returns the group in the tombstone {@code file}, or empty if the file is missing. Throws if it is damaged. */
     private Optional<GroupId> readTombstone(Path file, String name) throws IOException {
         final Optional<GroupId> found = GenerationFile.read(file, name, disk);
         if (found.isEmpty() && Files.exists(file)) {
@@ -208,6 +227,11 @@ public final class GroupDirectories {
         return found;
     }
 
+    /**
+     * Forces the {@code REMOVING} tombstone, tells {@code onDeleted}, deletes the group's files, and replaces the
+     * tombstone by {@code REMOVED}. A directory of another cluster id keeps its files. Throws if the directory is
+     * locked.
+     */
     @SuppressWarnings("try") // The lock is only held.
     private void remove(GroupId id) throws IOException {
         final Path dir = root.resolve(id.name());

@@ -43,16 +43,20 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class LogDump {
     private static final int PAGE = 4096;
+    /** The most characters that are shown of a session's command in a full dump. */
     private static final int EXCERPT = 200;
 
     private final Consumer<String> lines;
     private final Disk disk;
     private final RecordHeaderDecoder header = new RecordHeaderDecoder();
     private final RecordEntries entries = new RecordEntries();
-    /** Whether a needed entry has been seen. Unreadable bytes before the first one are freed space, and no damage. */
+    /**
+     * Whether a needed entry, one from {@code firstNeeded} on, has been seen. Invalid bytes before the first one are
+     * freed space, and no damage.
+     */
     private boolean needed;
     private long firstNeeded;
-    /** The one entry to list, with its whole content. */
+    /** The index of the one entry to list, with its whole content; empty to list everything. */
     private OptionalLong only = OptionalLong.empty();
     private boolean found;
 
@@ -80,7 +84,7 @@ public final class LogDump {
     /**
      * Dumps the records of one entry, each with its whole command. Where there are several, the last one counts.
      *
-     * @return whether the log has that entry
+     * @return whether a record of that entry was found, even one that a truncation or compaction has since dropped
      * @throws RaftException when the directory cannot be read at all
      */
     public static boolean dumpEntry(Path dir, long index, Consumer<String> lines) {
@@ -115,6 +119,10 @@ public final class LogDump {
         }
     }
 
+    /**
+     * Sets {@code firstNeeded} to the log's first index. If the log is damaged or unreadable, it sets {@code needed}
+     * instead, so that all invalid bytes are shown as damage.
+     */
     private void lookWhatIsNeeded(Path dir, VoteFile.Slot slot) {
         try {
             firstNeeded = Recovery.scan(dir, slot, disk).recovered().firstIndex();
@@ -137,6 +145,10 @@ public final class LogDump {
         };
     }
 
+    /**
+     * Lists a segment's name and records, whose store tag should be {@code tag}. After a read error it reports the
+     * offset, and resumes at the next record beyond a gap that doubles each time.
+     */
     private void dump(SegmentView view, int tag) throws IOException {
         list("segment " + view.segment() + " " + view.file() + " " + view.length() + " bytes");
         int from = 0;
@@ -154,6 +166,10 @@ public final class LogDump {
         }
     }
 
+    /**
+     * Lists the records from the file offset {@code first} on. At invalid bytes, or where a record without {@code tag}
+     * follows one with it, it reports the offset and resumes at the next valid record with {@code tag}.
+     */
     private void dump(SegmentView view, int tag, int first) throws IOException {
         int payload = first;
         boolean isOwnSegment = false;
@@ -180,7 +196,10 @@ public final class LogDump {
         }
     }
 
-    /** Lists a record in one line, or in one for each of its entries. */
+    /**
+     * Lists a record in one line, or in one for each of its entries, and updates {@code needed} and {@code found}.
+     * {@code record} is its offset in {@code buffer}, and {@code place} its offset in the file.
+     */
     private void dumpRecord(DirectBuffer buffer, int record, int place, int tag) {
         header.wrap(buffer, record);
         final boolean isOwn = (int) header.storeTag() == tag;
@@ -204,6 +223,7 @@ public final class LogDump {
         }
     }
 
+    /** Describes a record without entries, at the buffer offset {@code payload}. {@code header} must wrap it. */
     private String other(DirectBuffer buffer, int payload) {
         return switch (header.templateId()) {
             case SegmentHeaderDecoder.TEMPLATE_ID -> segmentHeader(buffer, payload);
@@ -218,12 +238,16 @@ public final class LogDump {
         };
     }
 
+    /** Describes the current entry of {@code entries}: index, term, kind, length, and any membership or command. */
     private String entry() {
         return "entry index " + entries.index() + " term " + entries.term() + " " + kind(entries.kind()) + " "
             + entries.length() + " bytes" + members() + command();
     }
 
-    /** Shows the beginning of every submitted command, and all of the command that was asked for. */
+    /**
+     * Returns the current entry's command as text, or an empty string. A full dump shows only the commands of sessions,
+     * cut at {@code EXCERPT}. A dump of one entry also shows a plain command, and cuts nothing.
+     */
     private String command() {
         final boolean whole = only.isPresent();
         if (entries.kind() == RaftLog.SESSION) {
@@ -234,6 +258,9 @@ public final class LogDump {
             ? ": " + CommandText.of(entries.buffer(), entries.offset(), entries.length(), Integer.MAX_VALUE) : "";
     }
 
+    /**
+     * Returns the current entry's membership as text, or why it cannot be decoded; for other kinds, an empty string.
+     */
     private String members() {
         if (entries.kind() != RaftLog.CONFIGURATION) {
             return "";
@@ -253,10 +280,12 @@ public final class LogDump {
             + begin.nextIndex();
     }
 
+    /** Passes {@code what} to {@code list}, after the file offset {@code place}. */
     private void tell(int place, String what) {
         list(String.format(Locale.ROOT, "  %10d %s", place, what));
     }
 
+    /** Emits {@code line}, unless only one entry is to be listed. */
     private void list(String line) {
         if (only.isEmpty()) {
             lines.accept(line);

@@ -27,11 +27,12 @@ public final class LogVerify {
     }
 
     /**
-     * Reads everything and checks checksums, sequence, identity and completeness. A tail torn by a crash is no problem:
-     * it was never durable.
+     * Reads the whole log and checks checksums, sequence, identity and completeness. It also checks that a snapshot
+     * covers the compacted entries, but leaves its content to {@link SnapshotVerify}. A tail torn by a crash is no
+     * problem: it was never durable.
      *
      * @param dir a node's directory
-     * @return what would keep a node from starting, one line each; empty when all is well
+     * @return one line with the first problem that would keep a node from starting; empty when all is well
      * @throws RaftException when the directory holds no server or cannot be read at all
      */
     public static List<String> verify(Path dir) {
@@ -48,6 +49,10 @@ public final class LogVerify {
         return verify(dir, firstIndex -> List.of(), disk);
     }
 
+    /**
+     * Scans the log, and returns its first damage as one line. For a sound log it returns the problems that
+     * {@code further} finds, given the log's first index.
+     */
     private static List<String> verify(Path dir, LongFunction<List<String>> further, Disk disk) {
         NodeFolder.require(dir);
         try {
@@ -65,6 +70,7 @@ public final class LogVerify {
         }
     }
 
+    /** Returns one problem if no whole snapshot reaches the entry before {@code firstIndex}, and otherwise none. */
     private static List<String> missingBefore(Path dir, long firstIndex) {
         final long newest = SnapshotList.list(dir).stream()
             .mapToLong(item -> item instanceof SnapshotList.Whole whole ? whole.index() : 0).max().orElse(0);

@@ -341,7 +341,7 @@ public final class MmapStorage implements Storage {
     }
 
     /**
-     * Reads the generation that the host has noted in the directory.
+     * Reads the generation that the host has noted in the directory, or returns 0 if there is no such note.
      *
      * @hidden
      */
@@ -438,6 +438,7 @@ public final class MmapStorage implements Storage {
         return identityOf(dir).filter(identity -> has(StoreMarker.FOUNDER, dir, identity, RealDisk.REAL)).isPresent();
     }
 
+    /** Tells whether the file of {@code marker} in {@code dir} names the storage id of {@code identity}. */
     private static boolean has(StoreMarker marker, Path dir, Identity identity, Disk disk) {
         try {
             return marker.names(dir, identity.storeId(), disk);
@@ -447,6 +448,10 @@ public final class MmapStorage implements Storage {
         }
     }
 
+    /**
+     * Durably writes or erases the marker of a state on disk. With such a state, snapshots leave space free for it on
+     * their volume.
+     */
     @Override
     public void noteStateOnDisk(boolean isOnDisk) {
         snapshots.leaveFree(isOnDisk ? reserveBytes : 0);
@@ -502,6 +507,9 @@ public final class MmapStorage implements Storage {
         return committed.entry();
     }
 
+    /**
+     * Stores {@code entry}. It does nothing once this storage is closed, or if the log's files are no longer in place.
+     */
     @Override
     public void keepCommitted(Committed entry) {
         if (!closed && log.areFilesInPlace()) {
@@ -509,6 +517,10 @@ public final class MmapStorage implements Storage {
         }
     }
 
+    /**
+     * Closes the log, notes the number of durable records after a clean stop, and unlocks the directory. A second call
+     * does nothing.
+     */
     @Override
     public void close() {
         if (closed) {
@@ -525,6 +537,7 @@ public final class MmapStorage implements Storage {
         }
     }
 
+    /** Closes each argument that is not null, in order. A failure leaves the later ones open. */
     private static void release(@Nullable SnapshotFiles snapshots, @Nullable VoteFile votes,
                                 @Nullable DirectoryLock lock) {
         try {

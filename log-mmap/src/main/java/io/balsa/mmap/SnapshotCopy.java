@@ -30,14 +30,14 @@ import io.balsa.raft.spi.StateMachine;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A snapshot in a file of its own, outside any node's directory, such as a backup. Its bytes are those that a node
- * holds; {@code SnapshotFormat} draws them.
+ * Describes a snapshot in a file of its own, outside any node's directory, such as a backup. The file has the same
+ * format as a node's snapshot, which {@code SnapshotFormat} documents.
  *
- * @param file      where it is
- * @param clusterId the group it was taken in
- * @param members   ids of all that belonged to that group
- * @param snapshot  what it holds
- * @param membership what that group's log said of its members; empty where it said nothing
+ * @param file       the snapshot's file
+ * @param clusterId  the group it was taken in
+ * @param members    the ids of that group's members
+ * @param snapshot   the snapshot's metadata, such as its index and term
+ * @param membership the group's membership entry at that index; empty if its log had none
  */
 @NullMarked
 public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members, Snapshot snapshot,
@@ -163,6 +163,10 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
         }
     }
 
+    /**
+     * Deletes {@code target} after {@code why}, a failure to force its name. If that fails too, it throws an exception
+     * which says that the file remains.
+     */
     private static void withdraw(Path target, Disk disk, IOException why) throws IOException {
         try {
             disk.delete(target);

@@ -95,6 +95,7 @@ public final class SnapshotList {
         }
     }
 
+    /** Returns the line that describes {@code file}, a snapshot which an earlier start has set aside as damaged. */
     static String saidOfSetAside(Path file) {
         return file + " was found damaged at an earlier start; delete it after inspection";
     }
@@ -104,6 +105,7 @@ public final class SnapshotList {
             + "; check its path and rights, and the disk's health", e);
     }
 
+    /** Returns the cluster id in the vote file. Throws if {@code dir} holds no server or cannot be read. */
     static long clusterOf(Path dir) {
         NodeFolder.require(dir);
         try {
@@ -113,6 +115,10 @@ public final class SnapshotList {
         }
     }
 
+    /**
+     * Describes {@code file} from its header and footer. It is {@code Damaged} if they are invalid, or do not match
+     * {@code clusterId} or the file's name.
+     */
     private static Item look(Path file, long clusterId) throws IOException {
         try (SnapshotReader reader = SnapshotReader.open(file, RealDisk.REAL)) {
             final Summary summary = SnapshotDirectory.check(file, reader, clusterId);

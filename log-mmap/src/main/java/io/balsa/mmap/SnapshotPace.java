@@ -41,6 +41,10 @@ public record SnapshotPace(int stepBytes, double restFactor, long bytesPerSecond
         return new SnapshotPace(4 << 20, 0, Long.MAX_VALUE);
     }
 
+    /**
+     * Returns the pause after a step of {@code bytes} that took {@code tookNanos}: {@code restFactor} times that
+     * duration, or longer if {@code bytesPerSecond} requires it.
+     */
     @Override
     public long restNanos(long bytes, long tookNanos) {
         return (long) Math.max(tookNanos * restFactor, bytes * NANOS / bytesPerSecond - tookNanos);

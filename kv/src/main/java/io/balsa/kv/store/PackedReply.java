@@ -13,7 +13,10 @@ public final class PackedReply {
     private PackedReply() {
     }
 
-    /** Packs the reply of an executed command; a refusal stays as it is. */
+    /**
+     * Encodes the reply of an executed command as a bulk string. A refusal, which is any failure whose code is neither
+     * ERR nor VERBATIM, is returned unchanged.
+     */
     public static KvReply pack(KvReply reply) {
         final boolean isRefusal = reply instanceof KvReply.Failure failure && failure.code() != KvReply.Code.ERR
             && failure.code() != KvReply.Code.VERBATIM;
@@ -21,6 +24,10 @@ public final class PackedReply {
             : new KvReply.Bulk(SnapshotOutput.bytesOf(out -> out.reply(reply), (int) reply.keptBytes()));
     }
 
+    /**
+     * Decodes what {@link #pack} returned. Any reply but a non-null bulk string is returned unchanged, and malformed
+     * bytes give a failure with the code UNKNOWN.
+     */
     public static KvReply unpack(KvReply packed) {
         try {
             return packed instanceof KvReply.Bulk(byte[] bytes) && bytes != null

@@ -26,7 +26,10 @@ public record Passwords(int iterations, String salt, List<String> hashes) {
         hashes = List.copyOf(hashes);
     }
 
-    /** Returns a name for a hash, never 0. Without the salt it tells nothing about the password. */
+    /**
+     * Returns a short identifier of {@code hash}: its first 64 bits with the lowest bit set, and so never 0. Without
+     * the salt it tells nothing about the password.
+     */
     public static long tag(String hash) {
         return HexFormat.fromHexDigitsToLong(hash, 0, 2 * Long.BYTES) | 1;
     }
@@ -45,6 +48,7 @@ public record Passwords(int iterations, String salt, List<String> hashes) {
         return hashes.stream().anyMatch(own -> MessageDigest.isEqual(own.getBytes(US_ASCII), hash.getBytes(US_ASCII)));
     }
 
+    /** Returns a copy that holds {@code hash} too, without duplicates. It does not check {@link #MAX_PASSWORDS}. */
     public Passwords with(String hash) {
         return new Passwords(iterations, salt, Stream.concat(hashes.stream(), Stream.of(hash)).distinct().toList());
     }
@@ -53,11 +57,15 @@ public record Passwords(int iterations, String salt, List<String> hashes) {
         return new Passwords(iterations, salt, hashes.stream().filter(own -> !own.equals(hash)).toList());
     }
 
-    /** Keeps the salt: a password that is set again is the same one to the connections that gave it. */
+    /**
+     * Returns a copy without hashes. It keeps {@code salt} and {@code iterations}, so a password that is set again has
+     * the same {@link #tag}, and is valid again for the connections that gave it.
+     */
     public Passwords cleared() {
         return new Passwords(iterations, salt, List.of());
     }
 
+    /** Returns only the number of passwords, and neither the salt nor a hash. */
     @Override
     public String toString() {
         return hashes.size() + " passwords";

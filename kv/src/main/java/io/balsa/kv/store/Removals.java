@@ -9,8 +9,9 @@ import java.util.Map;
 import io.balsa.kv.data.Digest;
 
 /**
- * Remembers the keys that were removed last, so that WATCH notices a key that came and went: an absent key has no
- * revision. It is part of the replicated state. A watch that is older than this memory counts as broken.
+ * Remembers the last {@code MAX_KEYS} removals of keys, so that WATCH notices a key that was created and removed again:
+ * an absent key has no revision. It is part of the replicated state. A watch of an absent key counts as broken if it is
+ * older than {@code horizon}.
  */
 final class Removals {
     static final int MAX_KEYS = 4_096;
@@ -24,6 +25,7 @@ final class Removals {
     private final ArrayDeque<Removal> recent;
     /** Every removal after this revision is remembered. */
     private long horizon;
+    /** The sum of the digests of {@code recent}. */
     private long sum;
 
     Removals() {
@@ -36,10 +38,14 @@ final class Removals {
         sum = other.sum;
     }
 
+    /** Notes that {@code key} was removed at {@code revision}. */
     void add(byte[] key, long revision) {
         add(new Removal(Digest.of(key), revision));
     }
 
+    /**
+     * Appends {@code removal}. At {@code MAX_KEYS} it first forgets the oldest, and moves {@code horizon} to that one.
+     */
     private void add(Removal removal) {
         if (recent.size() == MAX_KEYS) {
             final Removal oldest = recent.removeFirst();
@@ -50,14 +56,18 @@ final class Removals {
         sum += removal.digest();
     }
 
-    /** Notes that every key was removed. */
+    /** Notes that every key was removed at {@code revision}: forgets all removals, and moves {@code horizon} there. */
     void addAll(long revision) {
         recent.clear();
         sum = 0;
         horizon = revision;
     }
 
-    /** Tells whether each key has stayed as it was at its revision of the store. */
+    /**
+     * Tells whether no key in {@code watched} has changed since the store's revision that is given with it. A key that
+     * {@code view} holds has changed if it has a later revision or has expired. An absent key has changed if it was
+     * removed later, or if its watch is older than {@code horizon}.
+     */
     boolean areUntouched(List<KeyRevision> watched, KvView view) {
         final Map<Long, Long> absent = new HashMap<>();
         long earliest = Long.MAX_VALUE;

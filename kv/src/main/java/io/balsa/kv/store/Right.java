@@ -6,14 +6,14 @@ import java.util.Locale;
 public enum Right {
     READ(1), WRITE(2), ADMIN(4);
 
-    /** As it is stored. */
+    /** The bit that stands for this right in a user's stored flags. */
     final int bit;
 
     Right(int bit) {
         this.bit = bit;
     }
 
-    /** Returns the name as ACL rules spell it. */
+    /** Returns the name in lower case, as ACL rules spell it after the {@code @}. */
     public String category() {
         return name().toLowerCase(Locale.ROOT);
     }

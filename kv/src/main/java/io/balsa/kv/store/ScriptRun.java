@@ -20,12 +20,16 @@ import io.balsa.raft.spi.Levels;
 
 /**
  * Runs a command at the leader, on a view, to learn its {@link Effects}. Scripts run this way, so that no other member
- * runs Lua; so do commands such as COPY, whose need of memory depends on the keys.
+ * runs Lua; so do commands such as COPY, whose need of memory depends on the keys. A draft holds the run's changes on
+ * top of the view, which stays unchanged. An entry under way is one that is submitted and not yet applied.
  */
 public final class ScriptRun extends Execution {
     private static final KvReply.Failure TOO_MUCH = KvReply.Failure.error("the writes and the reply must fit one log "
         + "entry of " + Limits.COMMAND_BYTES + " bytes; nothing was changed. Do less in one script or transaction");
-    /** The log gets only the writes that succeeded, so no RESTORE below that level has ever held a stream. */
+    /**
+     * The reply to a RESTORE of a stream below {@code Levels.STREAMS}. The log gets only the writes that succeeded, so
+     * no logged RESTORE below that level holds a stream.
+     */
     private static final KvReply.Failure NO_STREAMS_YET = KvReply.Failure.error("Bad data format: streams need level "
         + Levels.STREAMS + "; run 'balsa member upgrade' when all nodes are up and run this program");
 
@@ -33,8 +37,9 @@ public final class ScriptRun extends Execution {
      * Bounds one run.
      *
      * @param room   by how many bytes the state may grow
-     * @param level  the highest that the group has committed
-     * @param isLate asked before each command; every member will spend as long on the writes as the leader does
+     * @param level  the highest level that the group has committed
+     * @param isLate asked before each command; true fails the run and undoes its writes. Every member will spend as
+     *               long on the writes as the leader does
      */
     public record Bounds(long room, int level, BooleanSupplier isLate) {
     }
@@ -52,8 +57,9 @@ public final class ScriptRun extends Execution {
     public static final class LevelException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        /** In upper case. */
+        /** The command's name in upper case. */
         public final String command;
+        /** The level that the command needs. */
         public final int level;
 
         LevelException(CommandSpec spec) {
@@ -64,12 +70,13 @@ public final class ScriptRun extends Execution {
     }
 
     /**
-     * Ends a run whose entry could not name what it has read of a speculative state. It can be repeated after a commit.
+     * Ends a run that has read something of a speculative state which its {@link Effects} cannot state as a condition.
+     * The run can be repeated once the entries under way are applied.
      */
     public static final class TooEarlyException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        /** The key that an entry under way changes; null where any change is in the way. */
+        /** The key whose pending change the run must wait for, or null if it must wait for all pending changes. */
         public final byte[] key;
 
         TooEarlyException(byte[] key) {
@@ -90,10 +97,13 @@ public final class ScriptRun extends Execution {
     private final List<Write> writes = new ArrayList<>();
     private long writtenBytes;
     private long growth;
-    /** Whether the entry will do what the draft shows, if it holds. */
+    /** Whether {@code draft} shows the state after the run's entry, provided that the entry's conditions hold. */
     private boolean draftPredicts;
 
-    /** Prepares one run; {@code scripts} executes EVAL and its relatives. */
+    /**
+     * Prepares one run on {@code view}. {@code scripts} executes EVAL and its relatives, and {@code seed} seeds the
+     * random choices of commands.
+     */
     public ScriptRun(KvView view, BiFunction<List<byte[]>, ScriptHost, KvReply> scripts, Bounds bounds, long seed) {
         this(SpeculativeState.of(view), scripts, bounds, seed);
     }
@@ -118,7 +128,8 @@ public final class ScriptRun extends Execution {
     }
 
     /**
-     * Runs a command, and returns what the log gets in its place.
+     * Runs a command, and returns the {@link Effects} that the log gets in its place: what it has read, its writes and
+     * its reply. If they do not fit one entry, the result has no writes and the reply {@code TOO_MUCH}.
      *
      * @param latest the cluster time up to which the result holds if the command has read the time
      * @throws NoRoomException   when the state would grow by more than there is room for
@@ -155,6 +166,14 @@ public final class ScriptRun extends Execution {
                 .command(rights);
     }
 
+    /**
+     * Returns the expected content of the keys that the run has read and that entries under way have set. The list is
+     * empty if those entries change nothing.
+     *
+     * @throws TooEarlyException when there are such changes, and the run has listed keys, has read too many keys or too
+     *                           many bytes of predicted strings, or has read an {@code undecidedKey}; also for any
+     *                           predicted key while the group is below {@code Levels.PIPELINED_SCRIPTS} or has no date
+     */
     private List<KeyContent> predicted() {
         if (!state.hasChanges()) {
             return List.of();
@@ -172,7 +191,10 @@ public final class ScriptRun extends Execution {
         return predicted;
     }
 
-    /** Returns the speculative state with its effects as the next entry, mostly without executing them again. */
+    /**
+     * Returns the speculative state after {@code effects}, the result of {@link #effectsOf}. It reuses the run's draft,
+     * unless the command was a transaction or its effects did not fit one entry.
+     */
     public SpeculativeState stateAfter(Command effects) {
         return draftPredicts ? state.with(draft, effects) : state.after(effects);
     }
@@ -182,6 +204,11 @@ public final class ScriptRun extends Execution {
         return growth;
     }
 
+    /**
+     * Executes one command of the run, and adds it to {@code writes} if it has changed the draft. Throws a
+     * {@link CommandException} if the run is late or has used up its work, and a {@link LevelException} if the command
+     * is above the group's level.
+     */
     @Override
     KvReply call(String name, List<byte[]> words) {
         if (bounds.isLate.getAsBoolean()) {
@@ -212,7 +239,11 @@ public final class ScriptRun extends Execution {
         return reply;
     }
 
-    /** A missing script undoes its transaction: the client has loaded it, and cannot know that the leader changed. */
+    /**
+     * Runs EVAL or a relative through {@code scripts}, and returns its reply. A NOSCRIPT reply without new writes is
+     * thrown as a {@link CommandException}, which undoes the whole transaction: the client has loaded the script, and
+     * cannot know that the leader changed.
+     */
     private KvReply callScript(String name, List<byte[]> words) {
         final int writesBefore = writes.size();
         final KvReply reply = scripts.apply(words, called -> callFromScript(called, name.endsWith("_RO")));
@@ -223,6 +254,10 @@ public final class ScriptRun extends Execution {
         return reply;
     }
 
+    /**
+     * Adds {@code write} to {@code writes}, and updates {@code growth}. Throws a {@link CommandException} if the writes
+     * exceed one log entry, and a {@link NoRoomException} if the growth exceeds {@code bounds.room}.
+     */
     private void note(Write write) {
         writes.add(write);
         writtenBytes += write.words.stream().mapToLong(word -> word.length + 1L).sum();
@@ -235,6 +270,11 @@ public final class ScriptRun extends Execution {
         }
     }
 
+    /**
+     * Executes a command that a script calls. Returns an error instead if the command is unknown, is itself a script
+     * command or {@code BALSA.IF}, has a wrong number of words or too long a word, or writes although
+     * {@code isReadOnly}.
+     */
     private KvReply callFromScript(List<byte[]> words, boolean isReadOnly) {
         final String name = CommandTable.name(words.getFirst());
         final CommandSpec spec = CommandTable.find(name);
@@ -255,6 +295,7 @@ public final class ScriptRun extends Execution {
         return call(name, words);
     }
 
+    /** Undoes the draft's changes since {@code start}, and drops the {@code writes} that made them. */
     @Override
     KvReply rollBack(Draft.Savepoint start, KvReply.Failure why) {
         while (!writes.isEmpty() && writes.getLast().eventsBefore >= start.events()) {

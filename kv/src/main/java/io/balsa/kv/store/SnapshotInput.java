@@ -13,7 +13,11 @@ import io.balsa.kv.data.HeapCost;
 import io.balsa.kv.data.KvReply;
 import io.balsa.kv.data.Limits;
 
-/** Reads what {@link SnapshotOutput} wrote, and trusts none of it: a length that cannot be is not allocated. */
+/**
+ * Reads what {@link SnapshotOutput} wrote, and validates it. Malformed or truncated input gives a
+ * {@code MalformedStateException}. Arrays grow with the bytes that were really read, so a damaged length cannot cause a
+ * huge allocation.
+ */
 final class SnapshotInput {
     private static final int BUFFER_BYTES = 64 << 10;
     /** The buffer doubles from here: most inputs are the short entries of scripts, and not snapshots. */
@@ -33,6 +37,7 @@ final class SnapshotInput {
         this.in = in;
     }
 
+    /** Reads as many bytes as {@code expected}, the format's magic, has, and throws if they differ. */
     void requireRaw(byte[] expected) throws IOException {
         final byte[] found = raw(expected.length);
         if (!Arrays.equals(found, expected)) {
@@ -51,6 +56,7 @@ final class SnapshotInput {
         }
     }
 
+    /** Reads an unsigned varint: 7 bits a byte, the lowest first. */
     long number() throws IOException {
         long number = 0;
         for (int shift = 0; shift < Long.SIZE; shift += 7) {
@@ -63,7 +69,7 @@ final class SnapshotInput {
         throw damaged("a number does not end");
     }
 
-    /** @param what is counted, for the message where there are more than can be */
+    /** Reads a number, and throws unless it is from 0 to {@code most}. {@code what} names it in the message. */
     int count(String what, int most) throws IOException {
         final long count = number();
         if (count < 0 || count > most) {
@@ -72,16 +78,20 @@ final class SnapshotInput {
         return (int) count;
     }
 
+    /** Reads a length, at most {@code Limits.COMMAND_BYTES}, and that many bytes. */
     byte[] bytes() throws IOException {
         return raw(count("bytes in a row", Limits.COMMAND_BYTES));
     }
 
-    /** Reads a count, which is at least 1, and that many strings; tells {@code onGrowth} what they take so far. */
+    /** Reads a count, and then that many byte strings as {@link #parts(int, LongConsumer)} does. */
     List<byte[]> parts(LongConsumer onGrowth) throws IOException {
         return parts(count("parts", Integer.MAX_VALUE), onGrowth);
     }
 
-    /** Reads so many strings, at least one. */
+    /**
+     * Reads {@code count} byte strings, and throws if {@code count} is 0. After each, {@code onGrowth} gets the heap
+     * bytes of all that this call has read.
+     */
     List<byte[]> parts(int count, LongConsumer onGrowth) throws IOException {
         long taken = 0;
         final List<byte[]> parts = new ArrayList<>(1);
@@ -100,6 +110,7 @@ final class SnapshotInput {
         return reply(0);
     }
 
+    /** Reads a reply's kind and content. {@code depth} is the number of replies that enclose it. */
     private KvReply reply(int depth) throws IOException {
         final byte kind = part();
         return switch (kind) {
@@ -115,6 +126,7 @@ final class SnapshotInput {
         };
     }
 
+    /** Returns the integer reply for {@code folded}, a number in zigzag encoding. */
     private static KvReply integer(long folded) {
         final long value = folded >>> 1 ^ -(folded & 1);
         if (value == 0) {
@@ -127,6 +139,7 @@ final class SnapshotInput {
         return value == null ? KvReply.Bulk.ABSENT : new KvReply.Bulk(value);
     }
 
+    /** Reads a count and that many values, each of which may be null. */
     private KvReply values() throws IOException {
         final int count = count("values of one reply", Limits.REPLY_VALUES);
         final List<byte[]> values = new ArrayList<>(believed(count));
@@ -136,6 +149,9 @@ final class SnapshotInput {
         return new KvReply.Values(values);
     }
 
+    /**
+     * Reads the shape, count and items of a nested reply. Throws if {@code depth} exceeds {@code Limits.REPLY_DEPTH}.
+     */
     private KvReply many(int depth) throws IOException {
         final long id = number();
         final KvReply.Shape shape = Arrays.stream(KvReply.Shape.values()).filter(known -> known.id() == id).findAny()
@@ -151,6 +167,7 @@ final class SnapshotInput {
         return new KvReply.Many(shape, items);
     }
 
+    /** Reads a byte string that is preceded by its length plus one. A 0 in that place gives null. */
     private byte[] value() throws IOException {
         final int lengthPlusOne = count("bytes in a row", Limits.REPLY_BYTES + 1);
         return lengthPlusOne == 0 ? null : raw(lengthPlusOne - 1);
@@ -165,10 +182,12 @@ final class SnapshotInput {
         throw damaged("there is no error of the name " + name);
     }
 
+    /** Reads a length and that many bytes of UTF-8. */
     private String text() throws IOException {
         return new String(raw(count("bytes in a row", Limits.REPLY_BYTES)), StandardCharsets.UTF_8);
     }
 
+    /** Reads exactly {@code length} bytes, which have no length before them. */
     private byte[] raw(int length) throws IOException {
         byte[] bytes = new byte[believed(length)];
         int copied = 0;
@@ -187,10 +206,15 @@ final class SnapshotInput {
         return bytes;
     }
 
+    /**
+     * Returns the size to allocate for the length {@code announced}: at most {@code GROWTH} times the bytes read so
+     * far.
+     */
     private int believed(int announced) {
         return (int) Math.min(announced, GROWTH * (before + limit));
     }
 
+    /** Reads one byte, and throws at the end of the input. */
     private byte part() throws IOException {
         if (next == limit && !fill()) {
             throw endsEarly();
@@ -198,6 +222,7 @@ final class SnapshotInput {
         return buffer[next++];
     }
 
+    /** Replaces the buffer's content with the next bytes of {@code in}, and returns false at the end of the input. */
     private boolean fill() throws IOException {
         if (before + limit >= buffer.length && buffer.length < BUFFER_BYTES) {
             buffer = new byte[2 * buffer.length];
@@ -213,6 +238,7 @@ final class SnapshotInput {
             + "the state" + REMEDY);
     }
 
+    /** Returns, without throwing it, an exception that names the current offset and the problem {@code what}. */
     IOException damaged(String what) {
         return new MalformedStateException("the snapshot is damaged before byte " + (before + next) + ": " + what
             + REMEDY);

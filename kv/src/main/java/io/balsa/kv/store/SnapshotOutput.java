@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 
 import io.balsa.kv.data.KvReply;
 
-/** The words of {@link KvSnapshot}'s format, written to a stream that buffers them. */
+/**
+ * Writes the elements of {@link KvSnapshot}'s format: numbers, byte strings and replies. It writes single bytes, so the
+ * stream should be buffered.
+ */
 final class SnapshotOutput {
     private static final int FIRST_BYTES = 32;
 
@@ -18,17 +21,18 @@ final class SnapshotOutput {
         this.out = out;
     }
 
-    /** Writes some words. */
+    /** Writes a sequence of elements. */
     @FunctionalInterface
     interface Words {
         void writeTo(SnapshotOutput out) throws IOException;
     }
 
+    /** Returns the bytes that {@code words} writes. */
     static byte[] bytesOf(Words words) {
         return bytesOf(words, FIRST_BYTES);
     }
 
-    /** As {@link #bytesOf(Words)}, for words of about so many bytes at most. */
+    /** Returns the bytes that {@code words} writes. {@code expected} is the buffer's initial size, and no limit. */
     static byte[] bytesOf(Words words, int expected) {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream(expected);
         try {
@@ -39,10 +43,12 @@ final class SnapshotOutput {
         return bytes.toByteArray();
     }
 
+    /** Writes {@code bytes} without their length. */
     void raw(byte[] bytes) throws IOException {
         out.write(bytes);
     }
 
+    /** Writes an unsigned varint: 7 bits a byte, the lowest first. A negative number takes ten bytes. */
     void number(long number) throws IOException {
         long rest = number;
         while ((rest & ~0x7FL) != 0) {
@@ -52,11 +58,13 @@ final class SnapshotOutput {
         out.write((int) rest);
     }
 
+    /** Writes the length of {@code bytes}, and then the bytes. */
     void bytes(byte[] bytes) throws IOException {
         number(bytes.length);
         out.write(bytes);
     }
 
+    /** Writes a number for the reply's kind, and then its content. An integer is written in zigzag encoding. */
     void reply(KvReply reply) throws IOException {
         switch (reply) {
             case KvReply.Ok ok -> number(1);
@@ -99,6 +107,7 @@ final class SnapshotOutput {
         }
     }
 
+    /** Writes 0 for null, and otherwise the length plus one and the bytes. */
     private void value(byte[] value) throws IOException {
         if (value == null) {
             number(0);
@@ -108,6 +117,7 @@ final class SnapshotOutput {
         }
     }
 
+    /** Writes {@code text} in UTF-8, after its length in bytes. */
     private void text(String text) throws IOException {
         bytes(text.getBytes(StandardCharsets.UTF_8));
     }

@@ -23,10 +23,12 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * The pairs of a snapshot as they are read, in the shape of a sorted map, because that is what {@link TreePMap} can be
- * built from in one pass: a tree of n pairs with n steps, and no second copy of them. The map can be walked once.
+ * Reads the key/value pairs of a snapshot. It poses as a sorted map, because a {@link TreePMap} can be built from one
+ * in linear time and without a second copy of the pairs. The map can be iterated only once, since that consumes the
+ * input. Its ranges and its first and last key are unsupported.
  */
 final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap<byte[], Item> {
+    /** The most parts, that is byte strings of one value, that are read at once for a list or a stream. */
     private static final int BATCH_PARTS = 4_096;
 
     private final SnapshotInput in;
@@ -39,7 +41,13 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
     private long heapBytes;
     private final LongConsumer onGrowth;
 
-    /** Reads pairs of the time of {@code empty}, and tells {@code onGrowth} after each what all take on the heap. */
+    /**
+     * Prepares to read {@code size} pairs from {@code in}.
+     *
+     * @param empty    a view without keys that supplies the result's time and revisions. If it has no time, each value
+     *                 is a plain string without type, revision or expiry
+     * @param onGrowth gets the heap bytes of all that was read so far, after each pair and each part of a value
+     */
     SnapshotPairs(SnapshotInput in, KvView empty, int size, LongConsumer onGrowth) {
         this.in = in;
         this.empty = empty;
@@ -47,7 +55,7 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
         this.onGrowth = onGrowth;
     }
 
-    /** All of them. */
+    /** Reads all pairs, and returns the view that holds them. */
     KvView read() throws IOException {
         try {
             final TreePMap<byte[], Item> map = TreePMap.fromSortedMap(this);
@@ -57,7 +65,9 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
         }
     }
 
-    /** Reads all of them and keeps none. Returns a view without keys that has their sums. */
+    /**
+     * Reads all pairs and keeps none. Returns a view without keys or expiries, but with their digest and heap bytes.
+     */
     KvView skim() throws IOException {
         while (read < size) {
             readNext();
@@ -85,6 +95,9 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
         return KvView.EMPTY.map().comparator();
     }
 
+    /**
+     * Reads one pair, and adds it to {@code digest} and {@code heapBytes}. Throws unless its key is above the last one.
+     */
     private Entry<byte[], Item> readNext() throws IOException {
         final byte[] key = in.bytes();
         if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
@@ -99,6 +112,7 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
         return Map.entry(key, item);
     }
 
+    /** Reads a value after its type, revision and expiry. A stored expiry of 0 means that there is none. */
     private Item readItem() throws IOException {
         final long id = in.number();
         final long revision = in.number();
@@ -115,7 +129,10 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
         throw in.damaged("there is no value of type " + id);
     }
 
-    /** Reads lists and streams in batches: their parts take several times the memory until they are packed. */
+    /**
+     * Reads a count of parts, and the value that they form. Lists and streams are read in batches, because their parts
+     * take several times the memory until they are packed.
+     */
     private Value readValue(ValueType type) throws IOException {
         final int count = in.count("parts", Integer.MAX_VALUE);
         final int batch = type == ValueType.LIST || type == ValueType.STREAM ? BATCH_PARTS : count;
@@ -128,10 +145,15 @@ final class SnapshotPairs extends AbstractMap<byte[], Item> implements SortedMap
         return value;
     }
 
+    /**
+     * Reads {@code count} parts, and reports to {@code onGrowth}. {@code valueBytes} is the heap that the value's
+     * earlier parts take.
+     */
     private List<byte[]> readParts(int count, long valueBytes) throws IOException {
         return in.parts(count, bytes -> onGrowth.accept(heapBytes + valueBytes + bytes));
     }
 
+    /** Reads one pair for each {@code next}, and collects the {@code expiries}. */
     private final class Walk implements Iterator<Entry<byte[], Item>> {
         @Override
         public boolean hasNext() {

@@ -7,8 +7,9 @@ import java.util.List;
 import io.balsa.kv.wire.OpCode;
 
 /**
- * Predicts the state that the entries under way will leave, so that a {@link ScriptRun} need not wait for their commit.
- * It may be wrong: the {@link Effects} of the run then do not hold at their entry. Never changes.
+ * Predicts the state after the entries under way, which are submitted and not yet applied, so that a {@link ScriptRun}
+ * need not wait for their commit. If the prediction is wrong, the {@link Effects} of the run do not hold at their
+ * entry. An instance is immutable.
  *
  * @param applied   the state that the prediction began with
  * @param view      the predicted state; its revisions above those of {@code applied} are invented
@@ -25,7 +26,10 @@ public record SpeculativeState(KvView applied, KvView view, long keptBytes) {
         return moment.equals(view.moment()) ? this : new SpeculativeState(applied, view.at(moment), keptBytes);
     }
 
-    /** Returns the state after one more entry, as a member would execute it now. */
+    /**
+     * Returns the state after one more entry, as a member would execute it now. Returns this instance for a read, for
+     * effects that do not hold, and if a watched key has changed.
+     */
     public SpeculativeState after(Command command) {
         if (command.isRead()) {
             return this;
@@ -43,7 +47,9 @@ public record SpeculativeState(KvView applied, KvView view, long keptBytes) {
         return with(draft, command);
     }
 
-    /** Tells whether the effects of a run would hold as the next entry. */
+    /**
+     * Tells whether the run that gave {@code effects} would read the same of {@code view}. Watched keys are ignored.
+     */
     public boolean admits(Command effects) {
         return decoded(effects).holdAt(view);
     }
@@ -53,11 +59,17 @@ public record SpeculativeState(KvView applied, KvView view, long keptBytes) {
         return view.revision() != applied.revision();
     }
 
-    /** Tells whether a key is there with a revision that is invented. */
+    /**
+     * Tells whether {@code key} exists in {@code view}, and an entry under way has set it. A removed key gives false.
+     */
     public boolean hasChanged(byte[] key) {
         return view.revision(key) > applied.revision();
     }
 
+    /**
+     * Returns the state that {@code draft} shows, at this state's time. {@code keptBytes} grows by an estimate for the
+     * draft's changes and for the arguments of {@code command}, which made them.
+     */
     SpeculativeState with(Draft draft, Command command) {
         // The arguments and the copied parts count twice, since they may replace as much.
         long bytes = 2 * draft.work().keptBytes();
@@ -75,12 +87,16 @@ public record SpeculativeState(KvView applied, KvView view, long keptBytes) {
         return new SpeculativeState(applied, draft.view().at(view.moment()), keptBytes + bytes);
     }
 
+    /** Returns the heap bytes of the pair with {@code key} in {@code keys}, or 0 if there is none. */
     private static long bytesOf(KvView keys, byte[] key) {
         final Item item = keys.map().get(key);
         return item == null ? 0 : item.heapBytes(key);
     }
 
-    /** Misses a key that came and went, which makes the prediction wrong, but is safe. */
+    /**
+     * Tells whether no watched key has a later revision in {@code view} than its watch. It misses a key that was
+     * removed since. That makes the prediction wrong, but is safe.
+     */
     private boolean areUntouched(List<KeyRevision> watched) {
         return watched.stream().allMatch(watch -> view.revision(watch.key()) <= watch.revision());
     }

@@ -2,7 +2,10 @@ package io.balsa.kv.store;
 
 /** Hears what this node applies, after the view shows it. It is called on the applying thread and must not wait. */
 public interface StoreListener {
-    /** Takes a message of the entry at {@code index}; after a restart, those of the replayed entries too. */
+    /**
+     * Receives a Pub/Sub message that the entry at {@code index} has published. After a restart, it also receives the
+     * messages of replayed entries.
+     */
     default void published(long index, byte[] channel, byte[] message) {
     }
 
@@ -10,7 +13,7 @@ public interface StoreListener {
     default void created(byte[] key) {
     }
 
-    /** Learns that a collection has changed. */
+    /** Learns that the collection at {@code key} was edited. It is not called for a key that is replaced or removed. */
     default void edited(byte[] key) {
     }
 

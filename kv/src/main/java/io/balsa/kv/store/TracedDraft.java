@@ -9,7 +9,10 @@ import io.balsa.kv.command.CommandException;
 import io.balsa.kv.data.Limits;
 import io.balsa.kv.data.StringValue;
 
-/** Notes what the commands on a draft have read of the view below it. */
+/**
+ * Records what the commands on a draft have read of {@code base}, the predicted view below it, so that the
+ * {@link Effects} of a run can state their conditions. An entry under way is one that is submitted and not yet applied.
+ */
 final class TracedDraft extends Draft {
     private final SpeculativeState state;
     private final KvView base;
@@ -19,9 +22,15 @@ final class TracedDraft extends Draft {
     private boolean listedKeys;
     private long listedUntil = NEVER;
     private boolean readTime;
+    /**
+     * Whether one command has both read a key with an expiry and asked for the time, and so may depend on that expiry.
+     */
     private boolean readExpiry;
+    /** The last key of which a command has read a revision that is only predicted, or null. */
     private byte[] predictedRevision;
-    /** What the present command has met. */
+    /**
+     * Whether the current command has read a key with an expiry; {@code metTime} says whether it asked for the time.
+     */
     private boolean metExpiry;
     private boolean metTime;
 
@@ -31,30 +40,40 @@ final class TracedDraft extends Draft {
         this.base = state.view();
     }
 
-    /** Returns the keys that were read and that no entry under way has set, with their revisions in the view. */
+    /**
+     * Returns the keys that were read and that no entry under way has set, with their revisions in {@code base}. The
+     * list is empty if {@link #hasReadAll} is true.
+     */
     List<KeyRevision> read() {
         return readAll ? List.of() : keys.stream().filter(key -> !state.hasChanged(key))
             .map(key -> new KeyRevision(key, base.revision(key))).toList();
     }
 
-    /** Returns the other keys that were read, with what they hold in the view. */
+    /** Returns the keys that were read and that an entry under way has set, with their content in {@code base}. */
     List<KeyContent> predicted() {
         return keys.stream().filter(state::hasChanged).map(key -> KeyContent.of(key, base.item(key), readExpiry))
             .toList();
     }
 
-    /** Returns how many bytes the digests of {@link #predicted} read. A collection keeps its digest up to date. */
+    /**
+     * Returns the total length of the string values among the {@link #predicted} keys, which must be hashed.
+     * Collections count as 0, since they keep their digests up to date.
+     */
     long digestedBytes() {
         return keys.stream().filter(state::hasChanged)
             .mapToLong(key -> base.item(key).value() instanceof StringValue string ? string.bytes().length : 0).sum();
     }
 
-    /** Returns a key whose revision or lifetime was read although only its entry will decide that; or null. */
+    /**
+     * Returns a key whose revision or relative expiry the run has read, although an entry under way has yet to fix that
+     * value. Returns null if there is none.
+     */
     byte[] undecidedKey() {
         return predictedRevision != null || !readExpiry ? predictedRevision
             : keys.stream().filter(this::hasPredictedLifetime).findFirst().orElse(null);
     }
 
+    /** Tells whether {@code key} has a relative expiry in {@code base} that it lacks in the applied state. */
     private boolean hasPredictedLifetime(byte[] key) {
         final Item item = base.item(key);
         final Item applied = state.applied().item(key);
@@ -62,18 +81,25 @@ final class TracedDraft extends Draft {
             && (applied == null || applied.expiresAt() != item.expiresAt());
     }
 
-    /** Notes that a command has ended. Only a command that asks for the time can show or compare an expiry. */
+    /**
+     * Ends the current command, and sets {@code readExpiry} if it has read a key with an expiry and asked for the time.
+     * Only a command that asks for the time can show or compare an expiry.
+     */
     void endCommand() {
         readExpiry |= metExpiry && metTime;
         metExpiry = false;
         metTime = false;
     }
 
-    /** Tells whether more keys were read than {@link #read} can name. */
+    /**
+     * Tells whether the keys that were read exceed a quarter of a log entry. They are then no longer recorded, and the
+     * run counts as having read the whole store.
+     */
     boolean hasReadAll() {
         return readAll;
     }
 
+    /** Tells whether a command has iterated over the keys or counted them. */
     boolean hasListedKeys() {
         return listedKeys;
     }
@@ -83,6 +109,7 @@ final class TracedDraft extends Draft {
         return listedUntil;
     }
 
+    /** Counts a key that a scan visits, and lowers {@code listedUntil} to just before that key expires. */
     @Override
     void pass(byte[] key) {
         super.pass(key);
@@ -96,6 +123,7 @@ final class TracedDraft extends Draft {
         return readTime;
     }
 
+    /** Returns the key's item, and records the key as read, even if it is absent. */
     @Override
     Item item(byte[] key) {
         if (!readAll && keys.add(key)) {
@@ -107,6 +135,10 @@ final class TracedDraft extends Draft {
         return item;
     }
 
+    /**
+     * Returns the number of keys. It sets {@code listedKeys}, and lowers {@code listedUntil} to just before the next
+     * expiry.
+     */
     @Override
     public int size() {
         listedKeys = true;
@@ -122,6 +154,10 @@ final class TracedDraft extends Draft {
         return super.keysFrom(first);
     }
 
+    /**
+     * Returns the key's revision, and notes the key if that revision is only predicted. Throws a
+     * {@link CommandException} if this draft has changed the key, since its revision is unknown until the commit.
+     */
     @Override
     public long revision(byte[] key) {
         final long revision = super.revision(key);
@@ -135,6 +171,7 @@ final class TracedDraft extends Draft {
         return revision;
     }
 
+    /** Returns the draft's time, and records that it was read. */
     @Override
     public long now() {
         readTime = true;

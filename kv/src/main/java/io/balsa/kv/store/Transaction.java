@@ -8,7 +8,8 @@ import io.balsa.kv.data.Decimal;
 import io.balsa.kv.wire.OpCode;
 
 /**
- * Holds what stood between MULTI and EXEC, as one command. Its arguments, with numbers in decimal:
+ * Holds what stood between MULTI and EXEC, as one command. Its arguments follow, with numbers in decimal. Here
+ * {@code watched} is the number of watched keys, and {@code words} is the number of words of one command.
  * <pre>
  *   watched  (key  revision) ...  (words  word ...) ...
  * </pre>
@@ -20,7 +21,11 @@ public record Transaction(List<KeyRevision> watched, List<List<byte[]>> commands
     /** The request by which a node passes a transaction on. */
     public static final String NAME = "BALSA.EXEC";
 
-    /** Returns the command for the log; throws a {@link CommandException} when one of its parts is no command. */
+    /**
+     * Returns the command for the log, with the {@link Needs} of all its commands, and the right to read if a key is
+     * watched. Throws a {@link CommandException} if a command is unknown, has a wrong number of words, or too long a
+     * key.
+     */
     public Command command() {
         final List<byte[]> arguments = new ArrayList<>();
         arguments.add(Decimal.format(watched.size()));
@@ -55,6 +60,10 @@ public record Transaction(List<KeyRevision> watched, List<List<byte[]>> commands
         return new Transaction(watched, commands);
     }
 
+    /**
+     * Parses the argument at {@code at} as a number from {@code least} to {@code most}, inclusive. Throws a
+     * {@link CommandException} if it is missing or anything else.
+     */
     private static long number(List<byte[]> arguments, int at, long least, long most) {
         final boolean isNumber = at < arguments.size() && Decimal.isNumber(arguments.get(at));
         final long number = isNumber ? Decimal.parse(arguments.get(at)) : -1;

@@ -26,6 +26,10 @@ public record User(long id, String name, boolean enabled, boolean nopass, boolea
         return NAME.matcher(text).matches();
     }
 
+    /**
+     * Tells whether the user has {@code right}. READ and WRITE also require {@code allKeys}. The method ignores
+     * {@code enabled}.
+     */
     public boolean may(Right right) {
         return rights.contains(right) && (allKeys || right == Right.ADMIN);
     }

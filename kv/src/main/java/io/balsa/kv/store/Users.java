@@ -39,6 +39,7 @@ public final class Users {
         return version;
     }
 
+    /** Tells whether the users were never changed. */
     public boolean isInitial() {
         return version == 0;
     }

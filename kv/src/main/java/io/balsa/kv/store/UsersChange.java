@@ -12,7 +12,9 @@ import org.agrona.DirectBuffer;
  * Sets and deletes users, provided that no other change came first. A repeated or late copy therefore does nothing, and
  * the rights that allowed the change still hold when it is applied.
  *
- * @param version of the users that it was made for
+ * @param version the {@link Users#version} that the change was made for
+ * @param set     the users to add or replace, in the order of their names
+ * @param deleted the names of the users to delete
  */
 public record UsersChange(long version, List<User> set, List<String> deleted) {
     /**

@@ -35,6 +35,7 @@ final class UsersFormat {
     private UsersFormat() {
     }
 
+    /** Returns the count and the users in the collection's order, without a version. */
     static byte[] bytes(Collection<User> users) {
         return written(out -> write(users, out));
     }
@@ -81,6 +82,7 @@ final class UsersFormat {
         }
     }
 
+    /** Reads the users of a snapshot. Throws if their version is below 1, or the default user is missing. */
     static Users read(SnapshotInput in) throws IOException {
         final long version = in.number();
         final List<User> users = users(in, version);
@@ -90,6 +92,7 @@ final class UsersFormat {
         return new Users(version, users);
     }
 
+    /** Reads a change, which must be all that is left of {@code in}. Throws if it deletes the default user. */
     static UsersChange readChange(SnapshotInput in) throws IOException {
         final long version = in.number();
         final List<User> set = users(in, version + 1);
@@ -104,6 +107,10 @@ final class UsersFormat {
         return new UsersChange(version, set, deleted);
     }
 
+    /**
+     * Reads a count and that many users. Throws unless their names ascend, their ids are distinct and from 0 to
+     * {@code highestId}, and the id 0 goes with the default user's name and no other.
+     */
     private static List<User> users(SnapshotInput in, long highestId) throws IOException {
         final List<User> users = new ArrayList<>();
         final Set<Long> ids = new HashSet<>();
@@ -130,6 +137,7 @@ final class UsersFormat {
         return name;
     }
 
+    /** Reads iterations, salt and hashes. With 0 iterations, there must be neither a salt nor a hash. */
     private static Passwords passwords(SnapshotInput in) throws IOException {
         final int iterations = in.count("iterations", Passwords.MAX_ITERATIONS);
         final String salt = hex(in, iterations == 0 ? 0 : Passwords.SALT_BYTES);
@@ -140,6 +148,7 @@ final class UsersFormat {
         return new Passwords(iterations, salt, hashes);
     }
 
+    /** Reads a byte string, which must have {@code length} bytes, and returns it in hexadecimal. */
     private static String hex(SnapshotInput in, int length) throws IOException {
         final byte[] bytes = in.bytes();
         if (bytes.length != length) {

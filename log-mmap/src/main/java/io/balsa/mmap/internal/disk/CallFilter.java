@@ -15,7 +15,10 @@ final class CallFilter {
     private CallFilter() {
     }
 
-    /** Returns false also where the status cannot be read. */
+    /**
+     * Tells whether {@code status}, a status file of {@code /proc}, says that seccomp is off; false if it is
+     * unreadable.
+     */
     static boolean isAbsent(Path status) {
         try {
             return Files.readAllLines(status, StandardCharsets.ISO_8859_1).contains("Seccomp:\t0");

@@ -18,7 +18,10 @@ public final class ChronicleStart {
         "net.openhft.chronicle.core.io.BackgroundResourceReleaser",
         "net.openhft.chronicle.threads.DiskSpaceMonitor");
     private static final String SLF4J_VERBOSITY = "slf4j.internal.verbosity";
-    /** Read once by Chronicle's classes or by SLF4J, and set for so long only. A value of the embedder's is kept. */
+    /**
+     * The system properties that Chronicle's classes or SLF4J read once. They are set only during the initialisation,
+     * and only if the embedder has not set them.
+     */
     private static final Map<String, String> SETTINGS = Map.of(
         // Otherwise a file of this name in the class path, the working folder or its parent becomes system properties.
         "system.properties", "/dev/null",
@@ -74,6 +77,10 @@ public final class ChronicleStart {
         return group;
     }
 
+    /**
+     * Initialises the {@code SHARED_CLASSES} under the {@code SETTINGS}, and then clears the properties that it has
+     * set. It leaves {@code SLF4J_VERBOSITY} alone if there is a provider, so that its warnings still appear.
+     */
     private static void initialise() {
         final List<String> ours = SETTINGS.keySet().stream().filter(name -> System.getProperty(name) == null)
             .filter(name -> !name.equals(SLF4J_VERBOSITY) || !hasSlf4jProvider()).toList();
@@ -85,13 +92,14 @@ public final class ChronicleStart {
         }
     }
 
-    /** A program with a provider keeps all that SLF4J has to say of it. */
+    /** Tells whether a system property names an SLF4J provider, or this class loader finds one. */
     private static boolean hasSlf4jProvider() {
         return System.getProperty("slf4j.provider") != null
             || SLF4J_PROVIDERS.stream().map(ChronicleStart.class.getClassLoader()::getResource)
                 .anyMatch(Objects::nonNull);
     }
 
+    /** Initialises the class {@code className}, or does nothing if it is missing. */
     private static void initialise(String className) {
         try {
             Class.forName(className);

@@ -8,14 +8,14 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Reads the numbers in names of files. They are written with the digits 0 to 9. Earlier versions wrote the digits of
- * the locale they ran under, such as Arabic or Burmese ones, and what is named so is as good as the rest.
+ * Converts the digits in file names to 0 to 9. Earlier versions wrote the digits of the locale they ran under, such as
+ * Arabic or Burmese ones, and such names remain valid.
  */
 public final class FileNames {
     private FileNames() {
     }
 
-    /** The last name of a path, with the digits 0 to 9 in place of others. */
+    /** Returns the last element of {@code file}, with the digits 0 to 9 in place of others. */
     public static String of(Path file) {
         final String name = file.getFileName().toString();
         return isAscii(name) ? name : withPlainDigits(decoded(file));
@@ -25,7 +25,10 @@ public final class FileNames {
         return name.chars().allMatch(c -> c < 128);
     }
 
-    /** Where the JVM runs under a locale without other letters, the text of a path has lost them; its URI has not. */
+    /**
+     * Returns the last element of {@code file}, decoded as UTF-8 from its URI. The path's own text loses the characters
+     * that the JVM's locale lacks.
+     */
     private static String decoded(Path file) {
         final String[] names = file.toUri().getRawPath().split("/");
         return URLDecoder.decode(names[names.length - 1].replace("+", "%2B"), StandardCharsets.UTF_8);
@@ -42,10 +45,10 @@ public final class FileNames {
     }
 
     /**
-     * Gives files and directories that have other digits in their names the plain ones; durable once the directory is
-     * forced.
+     * Renames the entries of {@code directory} whose names have other digits than 0 to 9, unless the new name is taken.
+     * A missing directory is no error. The new names are durable once the directory is forced.
      *
-     * @param names what the plain names look like that are meant; others stay as they are
+     * @param names the pattern that the new name must match; other entries stay as they are
      */
     public static void makePlain(Path directory, Pattern names, Disk disk) throws IOException {
         if (!Files.isDirectory(directory)) {

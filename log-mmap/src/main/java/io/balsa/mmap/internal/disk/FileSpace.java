@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 import org.agrona.BitUtil;
 
-/** Takes and returns the space of files, for which the JDK has no calls. */
+/** Allocates and frees the disk space of files, for which the JDK has no calls. */
 public final class FileSpace {
     /** The unit in which space is taken and returned. */
     public static final int PAGE = 4096;
@@ -26,7 +26,7 @@ public final class FileSpace {
     private FileSpace() {
     }
 
-    /** Whether segments get their space ahead. Without its native part the library allocates nothing. */
+    /** Tells whether {@code fallocate} can be called, which needs Linux and Chronicle's native library. */
     public static boolean canAllocate() {
         return Platform.CURRENT == Platform.LINUX && ChronicleLibrary.hasNativePart();
     }
@@ -36,7 +36,7 @@ public final class FileSpace {
         return RESERVING.contains(fileSystem);
     }
 
-    /** Returns whether a file that held so many bytes was removed or cut short; false where the system does not say. */
+    /** Tells whether {@code file} is missing or shorter than {@code bytes}. Any other I/O error gives false. */
     public static boolean isLost(Path file, long bytes) {
         try {
             return Files.size(file) < bytes;
@@ -45,7 +45,10 @@ public final class FileSpace {
         }
     }
 
-    /** Makes an empty file occupy {@code bytes} bytes. */
+    /**
+     * Makes an empty file occupy {@code bytes} bytes, by {@code fallocate} or else by writing zeros. Throws if the
+     * space is not free.
+     */
     static void allocate(Path file, long bytes) throws IOException {
         if (ChronicleLibrary.fallocate(file, 0, 0, bytes) && Files.size(file) >= bytes) {
             return;
@@ -64,7 +67,10 @@ public final class FileSpace {
         }
     }
 
-    /** As {@link Disk#isUnshared}; false where the system does not say. */
+    /**
+     * Tells whether {@code file} is a regular file with one hard link that this process does not map. It first has
+     * Chronicle unmap the segments that it no longer uses. Returns false if {@code MAPPINGS} is unreadable.
+     */
     static boolean isUnshared(Path file) throws IOException {
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || !Files.isReadable(MAPPINGS) || !hasOneLink(file)) {
             return false;
@@ -82,7 +88,8 @@ public final class FileSpace {
     }
 
     /**
-     * As {@link Disk#reallocate}. The cache goes because it holds large folios, and a force writes each as a whole.
+     * Allocates the first {@code bytes} bytes of an existing file and keeps their content, or throws. It then drops
+     * them from the page cache, which may hold large folios that a force would write whole.
      *
      * @param mayShareBlocks whether a copy by reflink may hold the file's blocks too; it then gets blocks of its own
      */
@@ -94,7 +101,10 @@ public final class FileSpace {
         ChronicleLibrary.dropCache(file, 0, bytes);
     }
 
-    /** As {@link Disk#giveBack}; does nothing where the system cannot do it, or the file is a copy's as well. */
+    /**
+     * Punches a hole over the whole pages between the offsets {@code from} and {@code to}. It does nothing if the
+     * system cannot punch holes, or the file has another hard link.
+     */
     static void giveBack(Path file, long from, long to) throws IOException {
         final long start = BitUtil.align(from, (long) PAGE);
         final long length = to / PAGE * PAGE - start;
@@ -103,7 +113,7 @@ public final class FileSpace {
         }
     }
 
-    /** Makes an empty file a sparse one of {@code bytes} bytes, if twice as many are free. */
+    /** Makes an empty file a sparse one of {@code bytes} bytes. Throws unless twice as many are free. */
     static void reserveByFreeSpace(Path file, long bytes) throws IOException {
         final long free = freeSpace(file);
         if (free < 2 * bytes) {

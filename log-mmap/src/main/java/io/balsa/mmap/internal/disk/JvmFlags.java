@@ -11,11 +11,11 @@ import io.balsa.raft.spi.RaftException;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What the JVM must allow. Chronicle Queue without these flags falls back to reading only and says so in a log line
- * that is easily missed; a node must not start like that. On the module path the flags name the libraries' modules.
+ * Checks that the JVM has the flags that the log needs. Without them Chronicle Queue falls back to reading only, and
+ * says so in a log line that is easily missed. On the module path the flags name the libraries' modules.
  */
 public final class JvmFlags {
-    /** JDK 23 to 25 warn at most, unless they are told otherwise. */
+    /** The last JDK that allows memory access by {@code sun.misc.Unsafe} by default, with at most a warning. */
     private static final int LAST_TO_ALLOW_UNSAFE = 25;
     private static final int FIRST_TO_WARN_OF_UNSAFE = 24;
     private static final String UNNAMED = "ALL-UNNAMED";
@@ -28,6 +28,10 @@ public final class JvmFlags {
     private JvmFlags() {
     }
 
+    /**
+     * Throws a {@link RaftException} on Windows, if a required flag is missing, or if the JVM refuses
+     * {@code sun.misc.Unsafe}. For missing flags, the message lists all of them, and the recommended ones too.
+     */
     public static void check() {
         Platform.CURRENT.requireSupported();
         // A class literal loads the class without initialising it, which would fail without the flags.
@@ -69,6 +73,7 @@ public final class JvmFlags {
         requireUnsafe();
     }
 
+    /** Returns {@code module} if the boot layer has it, and otherwise {@code ALL-UNNAMED}. */
     private static String nameIfPresent(String module) {
         return ModuleLayer.boot().findModule(module).isPresent() ? module : UNNAMED;
     }
@@ -82,12 +87,16 @@ public final class JvmFlags {
         }
     }
 
+    /** Returns the modules' distinct names, joined by commas, with {@code ALL-UNNAMED} for an unnamed module. */
     private static String namesOf(Set<Module> modules) {
         return modules.stream().map(module -> module.isNamed() ? module.getName() : UNNAMED).distinct()
             .collect(Collectors.joining(","));
     }
 
-    /** Chronicle Queue reads and writes its mappings with this class, which newer JDKs refuse, and later ones lack. */
+    /**
+     * Throws if the JVM lacks or refuses {@code sun.misc.Unsafe}, with which Chronicle Queue accesses its mappings. Up
+     * to {@code LAST_TO_ALLOW_UNSAFE}, it tests that only if a flag denies the access.
+     */
     private static void requireUnsafe() {
         if (Runtime.version().feature() <= LAST_TO_ALLOW_UNSAFE
             && !"deny".equals(System.getProperty("sun.misc.unsafe.memory.access"))) {

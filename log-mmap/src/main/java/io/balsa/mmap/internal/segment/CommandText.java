@@ -23,11 +23,16 @@ public final class CommandText {
     private static final int CLOSE = 8;
     private static final String NO_COMMAND = "no command";
 
+    /** The byte that may precede the CBOR of a typed command. It is not shown. */
     private static final byte EXACT_FORM = (byte) 0xE4;
     private static final byte OPEN_MAP = (byte) 0xBF;
     private static final byte END = (byte) 0xFF;
+    /** CBOR's additional information for an indefinite length, and also the mask of those five bits. */
     private static final int OPEN = 31;
-    /** A typed value has up to 1,000 levels, and the arrays of its optionals and times between them. */
+    /**
+     * The deepest nesting that is shown as CBOR. A typed value has up to 1,000 levels, with the arrays of its optionals
+     * and times between them.
+     */
     private static final int MAX_DEPTH = 2_002;
 
     private final ByteBuffer in;
@@ -37,7 +42,10 @@ public final class CommandText {
         in = ByteBuffer.wrap(bytes);
     }
 
-    /** Shows an entry of a session, with at most {@code longest} characters of its command. */
+    /**
+     * Returns a session's entry as "command N of SESSION: ..." with the command as {@link #of} shows it, or as "close
+     * of SESSION". Any other operation, or a truncated entry, gives "no command".
+     */
     public static String ofSession(DirectBuffer buffer, int offset, int length, int longest) {
         final ByteBuffer entry = ByteBuffer.allocate(length).order(LITTLE_ENDIAN);
         buffer.getBytes(offset, entry.array());
@@ -68,6 +76,7 @@ public final class CommandText {
         }
     }
 
+    /** Reads an unsigned varint of at most nine bytes: 7 bits a byte, the lowest first. */
     private static long shortNumber(ByteBuffer entry) {
         long number = 0;
         byte digit = -1;
@@ -79,6 +88,7 @@ public final class CommandText {
         return number;
     }
 
+    /** Returns a command as text. Beyond {@code longest} characters, the text is cut and "..." is appended. */
     public static String of(DirectBuffer buffer, int offset, int length, int longest) {
         final byte[] bytes = new byte[length];
         buffer.getBytes(offset, bytes);
@@ -91,7 +101,11 @@ public final class CommandText {
         return "h'" + HexFormat.of().formatHex(bytes) + "'";
     }
 
-    /** Reads the bytes, and returns whether they are one typed value. A lone number is more likely a byte command. */
+    /**
+     * Decodes the bytes into {@code text}, and returns whether they are exactly one CBOR value. A value of up to eight
+     * bytes counts only if it begins with {@code EXACT_FORM} or {@code OPEN_MAP}, since it is more likely a plain
+     * number.
+     */
     private boolean isTyped() {
         try {
             final byte first = in.get();
@@ -105,6 +119,7 @@ public final class CommandText {
         }
     }
 
+    /** Reads one CBOR item, nested {@code depth} deep, and appends it to {@code text}. Throws if it is invalid. */
     private void item(int depth) {
         require(depth <= MAX_DEPTH);
         final int first = Byte.toUnsignedInt(in.get());
@@ -125,6 +140,10 @@ public final class CommandText {
         }
     }
 
+    /**
+     * Returns an item's argument. {@code small}, the low five bits of the item's first byte, is either the argument
+     * itself or says how many bytes to read for it.
+     */
     private long argument(int small) {
         return switch (small) {
             case 24 -> Byte.toUnsignedLong(in.get());
@@ -135,6 +154,10 @@ public final class CommandText {
         };
     }
 
+    /**
+     * Returns false, true, null or a float of 32 or 64 {@code bits} as text, as {@code small} selects. Throws for
+     * others.
+     */
     private static String simple(int small, long bits) {
         return switch (small) {
             case 20 -> "false";
@@ -146,6 +169,10 @@ public final class CommandText {
         };
     }
 
+    /**
+     * Reads a string of {@code length} bytes, and appends it quoted and escaped if {@code isText}, or else in
+     * hexadecimal. If {@code small} is {@code OPEN}, it appends the string's chunks in parentheses.
+     */
     private void string(boolean isText, int small, long length, int depth) {
         if (small == OPEN) { // a long one, in chunks
             items("()", small, length, depth);
@@ -169,6 +196,10 @@ public final class CommandText {
         text.append('"');
     }
 
+    /**
+     * Reads {@code count} items, or pairs for a map, and appends them between the two {@code brackets}. If
+     * {@code small} is {@code OPEN}, it reads up to {@code END} instead.
+     */
     private void items(String brackets, int small, long count, int depth) {
         text.append(brackets.charAt(0));
         for (long done = 0; small == OPEN ? !skipsEnd() : done < count; done++) {
@@ -182,6 +213,7 @@ public final class CommandText {
         text.append(brackets.charAt(1));
     }
 
+    /** Consumes the next byte if it is {@code END}, and tells whether it was. Throws if no byte is left. */
     private boolean skipsEnd() {
         require(in.hasRemaining());
         final boolean ends = in.get(in.position()) == END;

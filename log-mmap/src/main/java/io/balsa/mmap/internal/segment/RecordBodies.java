@@ -11,8 +11,8 @@ import io.balsa.raft.spi.RaftLog;
 import org.agrona.DirectBuffer;
 
 /**
- * Checks the body of a record before its fields are used. A right checksum shows that the bytes are those that were
- * written, whatever wrote them.
+ * Checks the body of a record before its fields are used. A right checksum shows only that the bytes are those that
+ * were written, and not that they are valid.
  */
 public final class RecordBodies {
     private RecordBodies() {
@@ -40,6 +40,7 @@ public final class RecordBodies {
         };
     }
 
+    /** Tells whether a single entry's command fills its record exactly, and its index, term and kind are in range. */
     private static boolean isEntry(DirectBuffer buffer, int record) {
         final long command = Records.recordLength(buffer, record) - Records.ENTRY_OVERHEAD;
         return command >= 0 && command == Records.commandLength(buffer, record)
@@ -47,6 +48,7 @@ public final class RecordBodies {
             && Records.entryKind(buffer, record) >= RaftLog.NO_OP;
     }
 
+    /** Tells whether neither number is negative, and {@code index} is below {@code Long.MAX_VALUE}. */
     private static boolean isPosition(long index, long term) {
         return index >= 0 && index < Long.MAX_VALUE && term >= 0;
     }

@@ -25,11 +25,14 @@ import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.disk.SpareSpace;
 import io.balsa.mmap.shared.DataFolder;
 
-/** The names of runs and segments in a node's directory. */
+/**
+ * Names and lists the log's files in {@code dir}, a node's directory. A segment is one numbered file of records. A run
+ * lasts from opening the log to closing it, and has a directory for its segments that is named by the boot counter.
+ */
 public final class SegmentFiles {
     public static final String SUFFIX = ".cq4";
     public static final String PREPARED_SUFFIX = ".precreated";
-    /** Chronicle Queue's own, of which it makes one for each run. */
+    /** The name of the metadata file that Chronicle Queue creates in each run's directory. */
     public static final String TABLE = "metadata.cq4t";
     private static final String RUN_PREFIX = "run-";
     private static final Pattern RUN = Pattern.compile(RUN_PREFIX + "([0-9]{10,18})");
@@ -49,6 +52,10 @@ public final class SegmentFiles {
         return logDirectory(dir).resolve(String.format(Locale.ROOT, RUN_PREFIX + "%010d", bootCounter));
     }
 
+    /**
+     * Returns a segment's file name without its suffix: the UTC date and hour that lie {@code segment} hours after
+     * 1970.
+     */
     public static String stem(int segment) {
         return NAME.format(Instant.ofEpochSecond(TimeUnit.HOURS.toSeconds(segment)));
     }
@@ -57,11 +64,12 @@ public final class SegmentFiles {
         return runDirectory.resolve(stem(segment) + SUFFIX);
     }
 
+    /** Returns the path that a segment has while it is allocated ahead and not yet in use. */
     public static Path preparedFile(Path runDirectory, int segment) {
         return runDirectory.resolve(stem(segment) + PREPARED_SUFFIX);
     }
 
-    /** The number of a segment file, empty for any other file. */
+    /** Returns the segment number in the name of {@code file}, or empty if that is no segment's name. */
     public static OptionalInt segmentOf(Path file) {
         final String name = file.getFileName().toString();
         if (!name.endsWith(SUFFIX)) {
@@ -76,14 +84,17 @@ public final class SegmentFiles {
         }
     }
 
-    /** Whether a run that is over has no use for a file in its directory. */
+    /**
+     * Tells by its name whether {@code file} is useless after its run: a prepared segment, {@code TABLE} or the spare
+     * file.
+     */
     public static boolean isLeftover(Path file) {
         final String name = file.getFileName().toString();
         return name.endsWith(PREPARED_SUFFIX) || name.equals(TABLE) || name.equals(SpareSpace.NAME);
     }
 
     /**
-     * Checks that a file which was read still is that segment. A running node may have freed it and written it again,
+     * Throws if the file {@code segment} no longer exists. A running node may have freed and reused it during a read,
      * so that what looked damaged is a later segment.
      */
     public static void requireInLog(Path segment) throws NoSuchFileException {
@@ -92,7 +103,7 @@ public final class SegmentFiles {
         }
     }
 
-    /** All segments of all runs, in the order they were written. */
+    /** Returns the segment files of all runs by number, which is the order in which they were written. */
     public static SortedMap<Integer, Path> list(Path dir) throws IOException {
         return list(dir, RealDisk.REAL);
     }
@@ -111,7 +122,9 @@ public final class SegmentFiles {
         return segments;
     }
 
-    /** The directories of all runs, oldest first; what else lies there is none of the log's. */
+    /**
+     * Returns the directories of all runs, oldest first, and ignores other files. A missing log directory gives none.
+     */
     public static List<Path> runs(Path dir, Disk disk) throws IOException {
         final Path log = logDirectory(dir);
         if (!Files.isDirectory(log)) {
@@ -127,18 +140,19 @@ public final class SegmentFiles {
         return List.copyOf(runs.values());
     }
 
+    /** Returns the boot counter in the name of {@code directory}, or empty if that is no run's name. */
     private static OptionalLong runOf(Path directory) {
         final Matcher name = RUN.matcher(FileNames.of(directory));
         return name.matches() ? OptionalLong.of(Long.parseLong(name.group(1))) : OptionalLong.empty();
     }
 
-    /** The number of the newest run that has a directory, 0 when there is none. */
+    /** Returns the boot counter of the newest run that has a directory, or 0 if there is none. */
     public static long newestRun(Path dir, Disk disk) throws IOException {
         final List<Path> runs = runs(dir, disk);
         return runs.isEmpty() ? 0 : runOf(runs.getLast()).orElseThrow();
     }
 
-    /** Gives runs the names that they have today; to be called under the directory's lock. */
+    /** Renames the runs whose names have a locale's digits to use 0 to 9. The caller must hold the directory's lock. */
     public static void makeNamesPlain(Path dir, Disk disk) throws IOException {
         FileNames.makePlain(logDirectory(dir), RUN, disk);
     }

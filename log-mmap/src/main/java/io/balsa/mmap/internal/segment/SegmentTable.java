@@ -8,8 +8,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 
 /**
- * The segments that a log consists of, oldest first. The log thread adds to it, the loop thread looks things up, the
- * preparer removes from its front; none waits for another.
+ * Maps the numbers of a log's segments to their files, and to their {@code end}, the file offset after the last record.
+ * The log thread adds segments, the loop thread looks them up, and the preparer removes the oldest; none waits for
+ * another.
  */
 public final class SegmentTable {
     /** A segment's file, and where its records end: {@link #OPEN} as long as it is written to. */
@@ -32,20 +33,21 @@ public final class SegmentTable {
         segments.put(segment, new Segment(file, OPEN));
     }
 
-    /** No more is written to this segment, whose records end here. */
+    /** Notes that {@code segment} is complete, with its records up to {@code end}. An unknown segment is ignored. */
     public void complete(int segment, int end) {
         segments.computeIfPresent(segment, (number, open) -> new Segment(open.file, end));
     }
 
-    /** The file of a segment that is in the table. */
+    /** Returns the file of {@code segment}, which must be in the table. */
     public Path file(int segment) {
         return segments.get(segment).file;
     }
 
     /**
-     * Walks back from a place in the log over as many bytes as are to be kept, files counted with all they hold.
-     *
-     * @return the place where the walk ends; the front of its segment is kept for nothing but the rest of it
+     * Returns the earliest location from which the log up to {@code location} takes at most {@code bytes} of disk
+     * space, {@code OVERHEAD} included. That is {@code location} itself if {@code bytes} is at most {@code OVERHEAD},
+     * and the start of the oldest segment at the earliest. A location packs a segment's number and a file offset; the
+     * result need not be the start of a record.
      */
     public long walkBack(long location, long bytes) {
         int segment = IndexMap.segment(location);
@@ -62,12 +64,16 @@ public final class SegmentTable {
         return IndexMap.location(segment, (int) Math.max(0, -left));
     }
 
-    /** Where the records of a segment end that is written to no more. */
+    /**
+     * Returns where the records of {@code segment} end, or {@code OPEN} while it is written. It must be in the table.
+     */
     public int end(int segment) {
         return segments.get(segment).end;
     }
 
-    /** Returns where the records of a segment end, or the most that there can be while that is unknown. */
+    /**
+     * Returns where the records of {@code segment} end, or {@code Integer.MAX_VALUE} if it is open or not in the table.
+     */
     public int endOrMost(int segment) {
         final Segment found = segments.get(segment);
         return found == null || found.end == OPEN ? Integer.MAX_VALUE : found.end;
@@ -84,19 +90,19 @@ public final class SegmentTable {
             .sum();
     }
 
-    /** The oldest segment, if it is older than this one. */
+    /** Returns the number and file of the oldest segment, or empty unless that number is below {@code segment}. */
     public Optional<Map.Entry<Integer, Path>> oldestBefore(int segment) {
         final Map.Entry<Integer, Segment> oldest = segments.firstEntry();
         return oldest == null || oldest.getKey() >= segment ? Optional.empty()
             : Optional.of(Map.entry(oldest.getKey(), oldest.getValue().file));
     }
 
-    /** The file of this segment is gone. */
+    /** Forgets {@code segment}. It does not delete the file. */
     public void remove(int segment) {
         segments.remove(segment);
     }
 
-    /** Whether any segment lies in this directory. */
+    /** Tells whether the file of any segment in the table lies directly in {@code directory}. */
     public boolean holdsAnyOf(Path directory) {
         return segments.values().stream().anyMatch(segment -> directory.equals(segment.file.getParent()));
     }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 
-/** Says which bytes of a segment the disk does not give, and why. */
+/** Reports that a read of a segment file has failed, with the offset and the cause. */
 public final class UnreadableException extends RaftException {
     private static final long serialVersionUID = 1L;
 
@@ -20,12 +20,12 @@ public final class UnreadableException extends RaftException {
         this.why = Causes.of(why);
     }
 
-    /** Returns where in the file the first of these bytes lies. */
+    /** Returns the file offset at which the failed read began. */
     public int position() {
         return position;
     }
 
-    /** Returns what the disk says. */
+    /** Returns the text of the I/O error. */
     public String why() {
         return why;
     }

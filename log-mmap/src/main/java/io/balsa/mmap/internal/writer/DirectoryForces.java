@@ -8,9 +8,9 @@ import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.raft.spi.Causes;
 
 /**
- * Makes names in the directories of a log durable, for all of its threads. A failed force may have lost whatever
- * changed in that directory since the one before, and the next one would succeed without it: a segment that another
- * thread has just begun could lose its name. So one failure ends them all, and the log with them.
+ * Forces the directories of a log, for all of its threads. After one failure it refuses every later force, and the log
+ * fails too. A failed force may have lost any change of that directory since the force before, and the next one would
+ * succeed without it: a segment that another thread has just begun could lose its name.
  */
 public final class DirectoryForces {
     private final Disk disk;
@@ -22,7 +22,11 @@ public final class DirectoryForces {
         this.progress = progress;
     }
 
-    /** @throws IOException when it failed, or did so before; the log is poisoned then */
+    /**
+     * Makes the names in {@code directory} durable.
+     *
+     * @throws IOException when this force or any earlier one has failed; the log has then failed for good
+     */
     synchronized void force(Path directory) throws IOException {
         if (failure != null) {
             throw new IOException(directory + ": not forced, since that failed before: " + failure.getMessage(),
@@ -38,7 +42,7 @@ public final class DirectoryForces {
         }
     }
 
-    /** Whether one failed: then the log is over, and there is nothing to try again. */
+    /** Tells whether a force has failed, so that a retry is pointless. */
     boolean failed() {
         return failure != null;
     }
