@@ -91,10 +91,11 @@ public final class Wiring<R> {
     long nowNs;
 
     /**
-     * Builds the parts in the order in which they need each other.
+     * Recovers the member from {@code storage}, and builds its parts in the order in which they need each other.
      *
-     * @param votes      the storage's own, or a store in front of them
-     * @param applyClock read around each call of the state machine, to keep to the budget; null: no budget
+     * @param votes the vote store of {@code storage}, or one that wraps it
+     * @param applyClock the monotonic clock, in nanoseconds, that times the calls of the state machine; with null,
+     *     those calls have no time budget
      */
     public Wiring(RaftConfig config, Storage storage, VoteStore votes, Transport transport,
                   StateMachine<R> stateMachine, Executor offLoopExecutor, RandomGenerator random, long nowNs,
@@ -174,8 +175,8 @@ public final class Wiring<R> {
     }
 
     /**
-     * Returns the submissions, or throws {@code IllegalStateException} if the state machine has no sessions. Any thread
-     * may call it.
+     * Returns the part that submits commands through sessions, or throws {@code IllegalStateException} if the state
+     * machine has no sessions. Any thread may call it.
      */
     public Submissions submissions() {
         if (sessions == null) {
@@ -186,8 +187,8 @@ public final class Wiring<R> {
     }
 
     /**
-     * Opens the newest snapshot, if there is one. Any thread may call it, and blocks on the disk. A snapshot that
-     * stores no members is given the founders.
+     * Opens the newest snapshot, if there is one. Any thread may call it, and blocks on the disk. If the snapshot
+     * stores no membership, the result lists the founders from {@code config}.
      */
     public Optional<OpenSnapshot> openSnapshot() {
         return storage.snapshots().newest().map(snapshot -> new OpenSnapshot(storage.identity().clusterId(), snapshot,

@@ -44,7 +44,8 @@ public final class Applier<R> implements Shrinkable {
     /** A call that lasts this many times {@code slowNs} may never return, so it is reported while it still runs. */
     private static final int STUCK = 100;
     /**
-     * The watching thread notices any call that lasts this many times {@code slowNs}, unless the whole process pauses.
+     * The watching thread, which takes the loop over from a slow call, notices any call that lasts this many times
+     * {@code slowNs}, unless the whole process pauses.
      */
     private static final int UNSEEN = 4;
     /** {@code allowStretching} lets a cycle's budget grow to this, or to half of {@code slowNs} if that is less. */
@@ -492,7 +493,7 @@ public final class Applier<R> implements Shrinkable {
     }
 
     /**
-     * Ends the use of a state on disk, on the calling thread: waits for its force, and after a clean run commits and
+     * Ends the use of a state on disk, on the calling thread: waits for its force, and if {@code isClean} commits and
      * forces it once more, so that the next start replays nothing. That last step is left out after a failed force,
      * during a call, and while a restore is pending. For a state in memory, the method does nothing.
      */

@@ -115,6 +115,7 @@ public class ApplyCall<R> {
         failure = null;
     }
 
+    /** Prepares to take a view of the state after the entry {@code appliedIndex}, for a snapshot. */
     void prepareFreeze(long appliedIndex, long appliedTerm) {
         kind = Kind.FREEZE;
         index = appliedIndex;
@@ -122,6 +123,10 @@ public class ApplyCall<R> {
         failure = null;
     }
 
+    /**
+     * Prepares to commit the state on disk after the entry {@code appliedIndex}. {@code itsMembers} is the membership
+     * that is stored with the state.
+     */
     void prepareCheckpoint(long appliedIndex, long appliedTerm, Optional<Membership.Entry> itsMembers) {
         kind = Kind.CHECKPOINT;
         index = appliedIndex;
@@ -130,6 +135,7 @@ public class ApplyCall<R> {
         failure = null;
     }
 
+    /** Prepares to replace the state with the snapshot {@code from}, whose index and term the call takes. */
     void prepareRestore(SnapshotStore.Snapshot from) {
         kind = Kind.RESTORE;
         index = from.index();
@@ -138,6 +144,7 @@ public class ApplyCall<R> {
         failure = null;
     }
 
+    /** Prepares to run the function of {@code atState} on the state after the entry {@code appliedIndex}. */
     void prepareLook(Look<?> atState, long appliedIndex, long appliedTerm) {
         kind = Kind.LOOK;
         index = appliedIndex;
@@ -146,7 +153,11 @@ public class ApplyCall<R> {
         failure = null;
     }
 
-    /** Returns the advice for the error message about an entry's {@link #failure}. */
+    /**
+     * Returns the advice for the error message about an entry's {@link #failure}. After an {@code OutOfMemoryError}
+     * that is more heap. Otherwise it is to fix the state machine or, if the entry's command threw, to pass over the
+     * entry.
+     */
     String cure() {
         if (failure instanceof OutOfMemoryError) {
             return "give it more heap (-Xmx) and start it again";

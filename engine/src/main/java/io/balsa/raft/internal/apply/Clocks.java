@@ -10,9 +10,10 @@ import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.spi.Timed;
 
 /**
- * Works out the time that the clocks of a majority have reached, and the time that they have not passed: the true date
- * lies between the two while most clocks are right. Followers tell the leader what their clocks show at each heartbeat
- * interval. A reading counts for an election timeout: an older one may be of a clock that was wrong.
+ * Computes two bounds of the true date from the members' wall clocks: the greatest time that a majority has reached,
+ * and the least time that a majority has not passed. The bounds hold while most clocks are right. Followers tell the
+ * leader what their clocks show at each heartbeat interval. A reading counts for an election timeout: an older one may
+ * be of a clock that was wrong.
  *
  * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
@@ -86,7 +87,11 @@ public final class Clocks implements Rows.Table {
         return cycleNs.getAsLong();
     }
 
-    /** Sends this follower's reading when it is due; to a new leader at once, since commands wait for it. */
+    /**
+     * Sends this follower's wall-clock time to its leader, at most once in a heartbeat interval. The leader of a new
+     * term gets it at once, since commands wait for it. Nothing is sent unless a leader was heard within an election
+     * timeout.
+     */
     void tellLeader() {
         final int leader = leaderRow();
         if (leader >= 0 && (sentTerm != core.currentTerm() || nowNs() - sentNs >= heartbeatNs)) {
@@ -156,7 +161,10 @@ public final class Clocks implements Rows.Table {
             : Math.max(previousMaxAheadMs[row], maxAheadMs[row]) + nowNs() / NS_PER_MS;
     }
 
-    /** Returns how far a peer's clock is ahead of this node's, or {@link #UNKNOWN}. */
+    /**
+     * Returns by how many milliseconds {@code maxEstimateMs} of a peer is ahead of this node's wall clock, or
+     * {@link #UNKNOWN} without an estimate.
+     */
     long aheadMs(int row) {
         final long maxEstimateMs = maxEstimateMs(row);
         return maxEstimateMs == UNKNOWN ? UNKNOWN : maxEstimateMs - ownMs();

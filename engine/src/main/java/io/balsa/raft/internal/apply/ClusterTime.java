@@ -23,7 +23,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>A new leader writes none before the entry that opens its term is applied: only then has it seen all times that its
  * predecessors wrote. Commands wait for that, since the last time in the log of an idle group may be days old. The
- * leader counts elapsed time from the moment at which it applied their last entry, so no span of time is counted twice.
+ * leader counts elapsed time from the moment at which it applied its predecessors' last entry, so no span of time is
+ * counted twice.
  *
  * <p>The agreed time, {@code agreedMs}, is the time that the wall clocks of a majority have reached. A state machine
  * counts lifetimes if it asks for timers that follow the monotonic clock. Its time may then fall behind the date, which
@@ -130,9 +131,10 @@ public final class ClusterTime {
     }
 
     /**
-     * Compares the clocks, and finds out whether timers need an entry although none seems due. The result goes to
-     * {@code isOverdue}, and the clocks' deviation to {@code watch}. {@code tellsTime} says whether this leader may
-     * write time entries yet.
+     * Sets {@code isOverdue}, passes the deviation of the group's date to {@code watch}, and schedules the next review.
+     * An entry is overdue if the log accounts for no time in the last {@code TIMEOUTS_UNWRITTEN} election timeouts, or
+     * if {@code dateHasLeapt} holds. {@code tellsTime} says whether this leader may write time entries yet; without it
+     * no entry is overdue.
      */
     private void review(boolean tellsTime) {
         nextReviewNs = clocks.nowNs() + heartbeatNs;
@@ -158,8 +160,8 @@ public final class ClusterTime {
      * Appends a time entry ahead of the commands that the leader is about to append, if the time has moved. Commands
      * wait for the predecessors' entries to be applied, for room in the log, and after a leap of the date for a
      * millisecond to elapse. They wait up to an election timeout for missing clock readings, or for a new group to
-     * reach the level of time entries. Otherwise they pass without a time below that level, as does a command that has
-     * to open the term.
+     * reach the level of time entries. Apart from that wait, commands pass without a time entry while the group is
+     * below that level. So does a command that has to open the term, because the log has no entry of that term yet.
      *
      * @return false if the commands must wait
      */
@@ -184,9 +186,10 @@ public final class ClusterTime {
     }
 
     /**
-     * Writes the time of the wall clocks before the entry that raises the level to {@link Levels#MONOTONIC_TIME}.
-     * Behind that entry the time no longer leaps, so what it lacks there would be added to every timer. It returns true
-     * at once for any other upgrade, below the level of time entries, and for a state machine that counts no lifetimes.
+     * Writes the time of the wall clocks before the entry that raises the level to {@link Levels#MONOTONIC_TIME}. After
+     * that entry the time no longer leaps to the date while a timer runs, so any lag that the time has there would
+     * delay every running timer. The method returns true at once for any other upgrade, below the level of time
+     * entries, and for a state machine that counts no lifetimes.
      *
      * @param waitedNs how long the upgrade has waited; missing clocks delay it by an election timeout at most
      * @return false if the upgrade is to wait

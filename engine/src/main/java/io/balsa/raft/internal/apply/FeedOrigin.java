@@ -62,7 +62,7 @@ public final class FeedOrigin {
         return ((Members) configurations.at(index)).membership();
     }
 
-    /** Returns whether this member's log holds an id that has yet to be committed. */
+    /** Returns whether this member's log holds a founding id that has yet to be committed. */
     boolean expectsId() {
         return founding() != membershipAt(Long.MAX_VALUE).founding();
     }
@@ -95,7 +95,10 @@ public final class FeedOrigin {
         return id == disproved ? Verdict.FOREIGN : Verdict.UNDECIDED;
     }
 
-    /** Says where a foreign position comes from. */
+    /**
+     * Returns the text that tells a consumer why a position with this {@code id} is foreign: the id may belong to
+     * another founding of this cluster, or else it belongs to another cluster.
+     */
     String describeForeign(long id) {
         return Foundings.mayBeOf(clusterId, id)
             ? "the position is of founding " + Long.toHexString(id) + ", and the group has been founded anew since"

@@ -63,8 +63,9 @@ public final class Feeds {
     /**
      * Requests the entries after the position {@code from}. Any thread may call this. The request waits up to
      * {@code timeout} for entries. {@code maxBytes} bounds the log entries that are read, each with an overhead, but
-     * the first may exceed it. A timeout gives a batch, which may be empty. The future fails if too many requests wait,
-     * if this member has stopped, or if it was removed and has nothing to deliver.
+     * the first may exceed it. A timeout gives a batch, which may be empty. A position from which this log cannot
+     * continue gives {@code Feed.Gone}. The future fails if too many requests wait, if this member has stopped, or if
+     * it was removed and has nothing to deliver.
      */
     public CompletableFuture<Feed<byte[]>> ask(Feed.Position from, int maxBytes, Duration timeout) {
         final FeedRequest request = new FeedRequest(from, maxBytes, timeout);
@@ -182,9 +183,10 @@ public final class Feeds {
     }
 
     /**
-     * Advances {@code served} over one log entry, and adds the entry if it is a time or a command that was not skipped.
-     * Returns false without advancing if the request is full or {@code bytesLeft} is spent. It does so too, and marks
-     * the request as gone, if no record says whether a session's command was applied.
+     * Advances {@code served} over one log entry, and adds the entry if it is a time entry or a command. It omits a
+     * command that was passed over, and a session's command that had no effect. Returns false without advancing if the
+     * request is full or {@code bytesLeft} is spent. It does so too, and marks the request as gone, if no record says
+     * whether a session's command was applied.
      */
     private boolean copy(long index, long term, byte kind, DirectBuffer buffer, int offset, int length) {
         final FeedRequest request = served;

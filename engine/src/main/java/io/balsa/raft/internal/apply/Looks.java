@@ -39,8 +39,9 @@ public final class Looks {
     }
 
     /**
-     * Requests a read of the kind {@code reading}, and queues {@code function} once that is confirmed. Any thread may
-     * call this.
+     * Requests a read of the kind {@code reading}, and queues {@code function} once the state is fresh enough for that
+     * read. The future holds the function's result, or {@code NotReadable} after a refusal, and fails if the function
+     * throws. Any thread may call this.
      */
     public <T> CompletableFuture<LookOutcome<T>> ask(Supplier<? extends T> function, Reading reading,
                                                      Proposals<?> proposals) {
@@ -95,8 +96,8 @@ public final class Looks {
     }
 
     /**
-     * Estimates a new look's wait: the usual time for each waiting look, plus the rest of it for the running one. The
-     * usual time also allows for the commands that run between two looks.
+     * Estimates a new look's wait: the usual time for each waiting look, plus what remains of the usual time for the
+     * running one. The usual time also allows for the commands that run between two looks.
      */
     private long expectedWaitNs() {
         final long usualNs = times.usualNs();

@@ -128,8 +128,9 @@ public final class MarkedState {
     }
 
     /**
-     * Returns the exception for a state that contradicts its mark. A rebuild never clears such a state by itself: a
-     * changed program would find the contradiction at every member, and lose all copies.
+     * Returns the exception for a state that contradicts its mark. Its message names the difference, {@code finding},
+     * and the advice, {@code cure}. A rebuild never clears such a state by itself: a changed program would find the
+     * contradiction at every member, and lose all copies.
      */
     private static LogCorruptException contradiction(StateMark mark, String finding, String cure) {
         return new LogCorruptException("the state on disk is not the one after entry " + mark.index() + " (" + finding

@@ -2,11 +2,12 @@ package io.balsa.raft.internal.apply;
 
 /**
  * Shares the state machine's time between looks and commands while both wait. After a look, commands run for as long as
- * it took, and the reverse. A side with nothing to run saves no time for later. Each call counts for a nanosecond at
- * least, so without a clock the two alternate. It belongs to the loop.
+ * the look took. If they run longer, looks are owed the excess. A side with nothing to run saves no time for later.
+ * Each call counts for a nanosecond at least, so without a clock the two alternate. It belongs to the loop.
  *
- * <p>A caller sends its next command only when the last one is answered, so none of its commands waits in between. If
- * commands follow a slow look, the next look therefore waits until a tenth of that look's time has passed.
+ * <p>A caller may send its next command only when the last one is answered. In that gap no command waits, and a look
+ * could take the turn. So if commands follow a slow look, looks <i>pause</i>: while no command waits, the next look is
+ * held back until a tenth of the slow look's time has passed.
  *
  * <p>A look is a caller's read-only function that runs on the state between two commands.
  */

@@ -16,7 +16,7 @@ final class AgedReads {
     private int mask;
     private long head;
     private long tail;
-    /** Null where the driver has no wall clock. */
+    /** This is null unless {@code compareWith} has set a wall clock. */
     private Standstill standstill;
 
     AgedReads(Freshness freshness, Callers callers) {
@@ -70,6 +70,7 @@ final class AgedReads {
         return ageNs + Math.min(missedNs, Long.MAX_VALUE - Math.max(0, ageNs));
     }
 
+    /** Refuses all queued reads as {@code STOPPED}. */
     void stop() {
         while (head != tail) {
             callers.notReadable(slot[(int) head++ & mask], Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);

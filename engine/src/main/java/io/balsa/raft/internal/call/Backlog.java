@@ -127,10 +127,11 @@ public final class Backlog {
     }
 
     /**
-     * Records the leader's last index, and updates {@code replay}. Only the lag beyond the sum of all members' windows
-     * can be a replay, which speeds up as it goes on. It is one if it exists at the start, or comes in one jump larger
-     * than that sum. A lag that grows step by step is overload: quicker members fill the log. While {@code entryNs} is
-     * 0, any lag counts as a replay.
+     * Records the leader's last index, and updates {@code replay}, the part of this member's lag that {@code waitNs}
+     * ignores. A replay is ignored because it speeds up as it goes on. Only the lag beyond the sum of all members'
+     * windows can be a replay. That excess counts as one if it existed before {@code entryNs} was measured, or if the
+     * leader's index jumps by more than that sum. A lag that grows step by step is overload: quicker members fill the
+     * log. While {@code entryNs} is 0, any lag counts as a replay.
      */
     public void follow(long newLeaderIndex) {
         final long windows = (long) members * window;
@@ -175,8 +176,8 @@ public final class Backlog {
      * covers the leader's entries that are unapplied here, except {@code replay}, and those that other members are
      * likely to add between the queued ones.
      *
-     * @param sent   its entries that are on their way
-     * @param queued its entries that are still to be sent
+     * @param sent   the number of this member's entries that are in flight
+     * @param queued the number of this member's entries that are still to be sent
      */
     public long waitNs(int sent, int queued) {
         if (entryNs == 0) {

@@ -34,7 +34,11 @@ import io.balsa.raft.wire.ChangeKind;
 
 /**
  * Queues membership changes and reports their outcomes. The leader goes on with a change whether or not its caller
- * still waits. A follower passes them on.
+ * still waits. A follower forwards the changes to its leader.
+ *
+ * <p>The <i>turn</i> is a counter that rises whenever this node, as leader, begins or answers a change. A <i>fence</i>
+ * holds the membership index, term and turn that a remote caller saw. A change with a fence is written only while all
+ * three are current, so a late request cannot undo a newer change.
  */
 public final class Changes {
     private static final ChangeOutcome CLOSED = new ChangeOutcome.Refused("this node is closed");
@@ -65,7 +69,7 @@ public final class Changes {
         private final ChangeFields change;
         private final long turn;
         private final CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
-        /** True once a configuration entry was written for this change. */
+        /** True once a configuration entry was written for this change, or it has joined one with the same goal. */
         private boolean begun;
         /** The round that must confirm this leader before it reports that nothing is left to do; 0 until requested. */
         private long ticket;
@@ -83,9 +87,11 @@ public final class Changes {
     }
 
     /**
-     * @param longestEntry   the greatest length of an entry that the log takes
-     * @param precedeUpgrade takes the nanoseconds that an upgrade has waited, and writes the time before its entry;
-     *                       false if it is to wait longer
+     * Creates an empty queue of changes.
+     *
+     * @param longestEntry the greatest length of an entry that the log takes
+     * @param precedeUpgrade takes the nanoseconds that an upgrade has waited, and writes the time entry that must
+     *     precede the upgrade's entry; it returns false if the upgrade is to wait longer
      */
     public Changes(RaftCore core, Configurations configurations, Registrar registrar, Upgrades upgrades,
                    Transport transport, int longestEntry, Duration electionTimeout, Reads reads,
@@ -143,7 +149,10 @@ public final class Changes {
         refusing = true;
     }
 
-    /** Returns whether a stop need not wait: all changes are answered, or a newcomer must catch up first. */
+    /**
+     * Returns whether an orderly stop may go ahead. That is so once all changes are answered. It is also so while the
+     * newest configuration has a future voter that does not vote yet, since that member may take long to catch up.
+     */
     public boolean areSettled() {
         if (unanswered.get() == 0 && waiting.isEmpty()) {
             return true;
@@ -167,7 +176,10 @@ public final class Changes {
             new ChangeFence(Math.min(status.members().index(), status.commitIndex()), status.term(), turn));
     }
 
-    /** Takes a peer's change. It ends as {@code NotLeader}, without effect, if the turn rises before it has begun. */
+    /**
+     * Queues a change that a peer has forwarded, and returns its future. Only the loop calls it. The change ends as
+     * {@code NotLeader}, without effect, if the turn rises before it has begun.
+     */
     CompletableFuture<ChangeOutcome> askInTurn(ChangeFields change) {
         final Asked one = new Asked(change, turn);
         waiting.add(one);
@@ -203,8 +215,8 @@ public final class Changes {
     }
 
     /**
-     * Forwards a local caller's change to the leader. A change that has begun, came from a peer or has a fence is
-     * answered instead.
+     * Forwards a local caller's change to the leader. A change that has begun or came from a peer is answered as
+     * {@code Unknown} instead, and any other with a fence as {@code NotLeader}.
      */
     private void passOn(Asked one) {
         if (one.begun || one.turn != ANY_TURN) {
@@ -217,8 +229,9 @@ public final class Changes {
     }
 
     /**
-     * Advances one change unless it has missed its turn, and raises {@code turn} if it begins or ends. Returns whether
-     * it is answered.
+     * Advances one change, and raises {@code turn} if it begins or ends. Returns whether it is answered. A peer's
+     * change that has not begun, and was queued in an earlier turn, is answered as {@code NotLeader} instead, and
+     * {@code turn} stays.
      */
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the loop writes the turn
     private boolean takeTurn(Asked one, long nowNs) {
@@ -281,12 +294,19 @@ public final class Changes {
             : change.isDone(newest.membership());
     }
 
-    /** Returns whether {@code newest} is committed and has no further step of a change ahead. */
+    /**
+     * Returns whether {@code newest}, the entry at {@code index}, is committed and has neither future nor outgoing
+     * voters.
+     */
     private boolean isOver(Members newest, long index) {
         return newest.next().length == 0 && newest.outgoing().length == 0 && index <= core.commitIndex();
     }
 
-    /** Writes the change's first entry, unless it has to wait. Throws {@code IllegalArgumentException} to refuse it. */
+    /**
+     * Writes the change's first entry, unless it has to wait, and then sets {@code one.begun}. If a change under way
+     * will also fulfil this one, it sets {@code one.begun} without writing. Throws {@code IllegalArgumentException} to
+     * refuse the change.
+     */
     private void begin(Asked one, Members newest, long nowNs) {
         if (one.change.kind() == ChangeKind.UPGRADE) {
             final List<String> reasons = upgrades.obstacles(newest.membership(), nowNs);
@@ -327,7 +347,9 @@ public final class Changes {
     }
 
     /**
-     * Returns whether the change should wait, because a new group leaves level 1 by itself once all founders answer.
+     * Returns whether a change at level 1 should wait for a new group to raise its level by itself. That is so if the
+     * group can do so now, or if it lacks only the answers of some {@code founders}. The wait for those answers ends
+     * {@code Upgrades.riseNs} after the first call, which sets {@code one.foundedNs}.
      */
     private boolean checkUpgradeDelay(Asked one, int[] founders, long nowNs) {
         one.foundedNs = Math.min(one.foundedNs, nowNs + upgrades.riseNs());
@@ -336,8 +358,9 @@ public final class Changes {
     }
 
     /**
-     * Takes the future vote from the learners that were members before the change under way, so that they stay. Where
-     * the log no longer shows who those were, all stay that have a directory: a removal could not be taken back.
+     * Returns {@code learning} with {@code willVote} cleared for the learners that were members before the change under
+     * way, so that cancelling that change keeps them. If the log no longer shows who those were, it does so for all
+     * learners whose storage id is listed, since a removal could not be taken back.
      */
     private Membership withLearnersAsBefore(Membership learning) {
         long index = configurations.newestIndex();
@@ -357,7 +380,12 @@ public final class Changes {
         return change.isDone(newest.joint().settled().membership());
     }
 
-    /** Validates {@code wanted} and proposes it to the core. Throws {@code IllegalArgumentException} to refuse it. */
+    /**
+     * Validates {@code wanted} and proposes it to the core. It sets {@code one.begun} if the core writes the entry, and
+     * gives new addresses to the transport before that. It throws {@code IllegalArgumentException} to refuse the
+     * change: for an outdated fence, an entry that is too long, an address that the transport refuses, or future voters
+     * of which no majority answers.
+     */
     private void write(Asked one, Members wanted, long nowNs) {
         final ChangeFence now = new ChangeFence(configurations.newestIndex(), core.currentTerm(), turn);
         refuseIf(one.fence != null && !one.fence.equals(now), ChangeFence.PASSED.reason());
@@ -382,7 +410,10 @@ public final class Changes {
         }
     }
 
-    /** Refuses new changes, and answers all callers. */
+    /**
+     * Refuses new changes, and answers all callers: as {@code Unknown} if the change may have begun, and otherwise as
+     * refused.
+     */
     public void stop() {
         asked.close();
         forwarded.stop(CLOSED);

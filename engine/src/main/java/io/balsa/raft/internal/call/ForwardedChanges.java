@@ -21,7 +21,10 @@ import io.balsa.raft.wire.ChangeVerdict;
 /**
  * Passes a follower's changes of members to the leader, and repeats each until it is answered; {@link PeerChanges} is
  * the other end. A request goes to one leader in one term. The next leader could not tell whether it was carried out
- * and undone since, so the caller is told instead. Only the loop thread uses it.
+ * and undone since, so the request ends when its leader does. Only the loop thread uses this class.
+ *
+ * <p>A <i>ticket</i> is the number of a request. The <i>turn</i> is the leader's counter of changes. The leader begins
+ * a request only if it names the current turn, and otherwise reports that turn.
  */
 public final class ForwardedChanges {
     static final String NEEDS_UPGRADE = "a lease and priorities need level " + Levels.LEADER_POLICY
@@ -61,7 +64,11 @@ public final class ForwardedChanges {
         this.repeatNs = repeatNs;
     }
 
-    /** Takes a change, or answers at once where no leader can be asked. */
+    /**
+     * Queues a change, which the next {@code poll} sends to the leader. It completes {@code outcome} at once as
+     * {@code NotLeader} if no leader is known that takes forwarded changes, or if this member is out of its group. It
+     * refuses an address that is too long, and a lease or priorities that the leader's version lacks.
+     */
     void ask(ChangeFields fields, CompletableFuture<ChangeOutcome> outcome) {
         final int row = leaderRow();
         if (row < 0 || !links.isKnown(row) || credentials.speaks(row) < Levels.FORWARDED_CHANGES
@@ -77,11 +84,15 @@ public final class ForwardedChanges {
         }
     }
 
+    /** Returns the leader's index in the tables of {@code links}, or -1 if no peer is known to lead. */
     private int leaderRow() {
         return core.leaderId() == Outcome.Rejected.NO_LEADER ? -1 : links.rowOf(core.leaderId());
     }
 
-    /** Sends what is due, and ends the requests whose leader is gone. */
+    /**
+     * Sends the new requests, and repeats those that are unanswered after {@code repeatNs} plus a round trip. It first
+     * forgets the completed requests, and ends those whose leader or term is no longer current.
+     */
     void poll(long nowNs) {
         if (open.isEmpty()) {
             return;
@@ -95,7 +106,10 @@ public final class ForwardedChanges {
         });
     }
 
-    /** Completes {@code request} and returns true if its leader or term is no longer current. */
+    /**
+     * Completes {@code request} and returns true if its leader or term is no longer current. The outcome is
+     * {@code NotLeader} while the request's {@code turn} is 0, and {@code Unknown} after that.
+     */
     private boolean endsWithItsLeader(Request request) {
         if (request.term == core.currentTerm() && request.leader == core.leaderId() && leaderRow() >= 0) {
             return false;
@@ -105,7 +119,11 @@ public final class ForwardedChanges {
         return true;
     }
 
-    /** Takes a peer's frame, which ends at {@code end}. Returns false if it is malformed. */
+    /**
+     * Handles one part of the leader's answer, in a frame that ends at {@code end}, and completes the request once all
+     * parts have arrived. {@code ASK_AGAIN} with a newer turn makes the request due again, with that turn. A late
+     * answer is ignored. Returns false if the frame or the answer is malformed.
+     */
     public boolean onAnswer(int row, ChangeAnswerDecoder frame, int end) {
         final int offset = frame.limit() + ChangeAnswerDecoder.partHeaderLength();
         final int length = offset <= end ? frame.partLength() : -1;
@@ -144,7 +162,10 @@ public final class ForwardedChanges {
         return true;
     }
 
-    /** Answers all callers. */
+    /**
+     * Completes all open requests: with {@code ifNothingBegan} if the leader has reported no turn for the request, and
+     * otherwise as {@code Unknown}.
+     */
     void stop(ChangeOutcome ifNothingBegan) {
         open.values().forEach(request -> request.outcome.complete(
             request.turn == 0 ? ifNothingBegan : new ChangeOutcome.Unknown(Outcome.Cause.STOPPED)));

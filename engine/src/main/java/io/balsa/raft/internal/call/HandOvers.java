@@ -39,7 +39,10 @@ public final class HandOvers {
             return outcome;
         }
 
-        /** Returns false after a success, and where no other member can lead. */
+        /**
+         * Returns whether a new request might succeed where this one has failed. It is false after a success, and if
+         * the request named no successor and no other member can lead.
+         */
         public boolean isWorthRepeating() {
             return worthRepeating;
         }
@@ -74,7 +77,10 @@ public final class HandOvers {
         waiting.removeIf(one -> one.outcome.isDone() || poll(one, nowNs));
     }
 
-    /** Begins or checks one transfer, and returns whether it is answered. */
+    /**
+     * Begins or checks one transfer, and returns whether it is answered. A transfer that has begun succeeds once this
+     * node no longer leads, whoever leads next. It fails if the core gives it up while this node still leads.
+     */
     private boolean poll(Request one, long nowNs) {
         if (core.role() != Role.LEADER) {
             one.worthRepeating = !one.begun;

@@ -7,6 +7,9 @@ import io.balsa.raft.core.RaftCore;
  * Queues a leader's reads, which wait first for a round that confirms that this node still leads, and then for the
  * state machine to reach the read index (thesis §6.4). Tickets and read indexes only grow, so one FIFO queue serves
  * both waits.
+ *
+ * <p>A <i>round</i> is the leader's timestamp on a heartbeat, which the followers echo. A read's <i>ticket</i> is the
+ * least round that confirms it. A slot is the number under which a waiting caller's completion is kept.
  */
 final class LeaderReads {
     private final RaftCore core;
@@ -49,6 +52,7 @@ final class LeaderReads {
         add(aSlot, confirmedRound);
     }
 
+    /** Queues the read in {@code aSlot} with the core's present read index, to wait for the round {@code aTicket}. */
     private void add(int aSlot, long aTicket) {
         final int at = (int) tail++ & mask;
         ticket[at] = aTicket;
@@ -56,6 +60,7 @@ final class LeaderReads {
         slot[at] = aSlot;
     }
 
+    /** Records that a majority has answered heartbeat {@code round}. The next {@code serve} completes the reads. */
     void confirm(long round) {
         confirmedRound = round;
     }
@@ -75,14 +80,17 @@ final class LeaderReads {
         return served;
     }
 
+    /** Refuses all queued reads, even confirmed ones, as {@code NOT_LEADER} with the hint {@code leaderId}. */
     void leadershipLost(int leaderId) {
         refuse(Outcome.Reason.NOT_LEADER, leaderId);
     }
 
+    /** Refuses all queued reads as {@code STOPPED}. */
     void stop() {
         refuse(Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
     }
 
+    /** Returns whether no read is queued. */
     boolean isIdle() {
         return head == tail;
     }

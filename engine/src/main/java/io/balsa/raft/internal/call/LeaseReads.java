@@ -10,7 +10,8 @@ import org.agrona.collections.IntArrayQueue;
 
 /**
  * Answers reads by the leader's read lease. A read can arrive after a long pause within a cycle, so it is judged by the
- * time of the next cycle. Where that time is no later, it may be from before the pause, and the read takes a round.
+ * time of the next cycle. If that cycle's time is no later than an earlier cycle's, it may be from before the pause.
+ * The read then waits for a round of heartbeats, as it does without a valid lease.
  */
 final class LeaseReads {
     private static final long MILLISECOND_NS = 1_000_000;
@@ -20,7 +21,7 @@ final class LeaseReads {
     private final IntArrayQueue asked = new IntArrayQueue();
     /** Reads that the lease has confirmed. They have their own queue, so they never wait behind a round. */
     private final LeaderReads confirmed;
-    /** Null where the driver has no wall clock. */
+    /** This is null unless {@code compareWith} has set a wall clock. */
     private LongSupplier wallMillis;
     /** The range of the wall clock's lead over the monotonic one, since the lease was last dropped. */
     private long leastLeadMs = Long.MAX_VALUE;
@@ -52,8 +53,9 @@ final class LeaseReads {
     }
 
     /**
-     * Confirms the queued reads if the lease is valid, and otherwise passes them to {@code byRound}. It is called at
-     * the start of a cycle.
+     * Confirms the queued reads if the lease is valid, and otherwise passes them to {@code byRound}. It then completes
+     * the confirmed reads whose read index is at most {@code appliedIndex}. It is called at the start of a cycle, and
+     * first lets {@code compareClocks} drop the lease.
      */
     void poll(long nowNs, long appliedIndex, LeaderReads byRound) {
         if (wallMillis != null && core.leaseNs() > 0) {
@@ -81,8 +83,8 @@ final class LeaseReads {
     }
 
     /**
-     * Drops the lease if the wall clock and the monotonic clock have drifted apart by more than a tenth of the lease,
-     * as they do when a computer was suspended.
+     * Drops the lease if the wall clock and the monotonic clock have drifted apart by more than a tenth of the lease
+     * and more than 2 ms, as they do when a computer was suspended.
      */
     private void compareClocks(long nowNs) {
         final long leadMs = wallMillis.getAsLong() - nowNs / MILLISECOND_NS;
@@ -96,6 +98,10 @@ final class LeaseReads {
         }
     }
 
+    /**
+     * Returns how many reads the lease has confirmed, how many found no valid lease at a leader, and how often a valid
+     * lease was dropped.
+     */
     RaftMetrics.Leases counts() {
         return new RaftMetrics.Leases(byLease, fellBack, drops);
     }
@@ -105,10 +111,15 @@ final class LeaseReads {
         return confirmed.serve(appliedIndex);
     }
 
+    /**
+     * Refuses the confirmed reads as {@code NOT_LEADER}, with the hint {@code leaderId}. The reads in {@code asked}
+     * stay for the next {@code poll}.
+     */
     void leadershipLost(int leaderId) {
         confirmed.leadershipLost(leaderId);
     }
 
+    /** Refuses all reads, confirmed or not, as {@code STOPPED}. */
     void stop() {
         while (!asked.isEmpty()) {
             callers.notReadable(asked.pollInt(), Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);

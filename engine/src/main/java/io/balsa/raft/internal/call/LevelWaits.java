@@ -22,12 +22,12 @@ import io.balsa.raft.spi.Levels;
  * Decides whether the group has a level, may be about to reach it, or stays below it. Belongs to the loop, except where
  * it says otherwise.
  *
- * <p>A member that lags knows too low a level, so a linearizable read precedes a refusal. At level 1 followers get no
- * read index, and a new group rises by itself. The group is taken to stay at level 1 once a wait has seen it there,
- * with a leader, for {@code Upgrades.riseNs}.
+ * <p>A member that lags may know too low a level, so above level 1 a linearizable read precedes the verdict
+ * {@code STAYS}. At level 1 followers get no read index, and a new group rises by itself. The group is taken to stay at
+ * level 1 once a wait has seen it there, with a leader, for {@code Upgrades.riseNs}.
  *
- * <p>A level is the group-wide version of the stored formats and features. The founders are the members with which the
- * group began.
+ * <p>A level is the group-wide version of the stored formats and features. A rise is the group's move to a higher
+ * level. The founders are the members with which the group began.
  */
 public final class LevelWaits {
     private static final long NEVER = Long.MAX_VALUE;
@@ -60,7 +60,8 @@ public final class LevelWaits {
      * Makes the waits of one member.
      *
      * @param isCaughtUp whether this member has reached the commit index that its leader has told it
-     * @param reads      each completes as seen once this member has applied all that was committed before
+     * @param reads      starts a linearizable read, whose future holds {@code Seen} once this member has applied all
+     *     that was committed before the call
      */
     public LevelWaits(RaftConfig config, RaftCore core, Configurations configurations, Upgrades upgrades,
                       Supplier<Leadership> leadership, BooleanSupplier isCaughtUp,
@@ -92,8 +93,9 @@ public final class LevelWaits {
 
     /**
      * Asks for a level, as {@link io.balsa.raft.RaftNode#awaitLevelAsync} does; the loop answers. Any thread may call
-     * it. The future's value is empty once {@code level} is committed, and otherwise the reason. With
-     * {@code awaitsFounders}, a group that stays at level 1 is given all of {@code timeoutNs}.
+     * it. The future's value is empty once {@code level} is committed, and otherwise the reason. A group that stays
+     * below the level gives {@code NOT_UPGRADED} without waiting for the timeout. With {@code awaitsFounders}, a group
+     * that stays at level 1 is given all of {@code timeoutNs} instead.
      */
     public CompletableFuture<Optional<Reason>> ask(int level, long timeoutNs, boolean awaitsFounders) {
         final Request request = new Request(new Wait(level), timeoutNs, awaitsFounders);

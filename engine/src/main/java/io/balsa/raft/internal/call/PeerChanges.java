@@ -54,7 +54,10 @@ public final class PeerChanges {
         this.changes = changes;
     }
 
-    /** Takes a peer's frame, which ends at {@code end}. Returns false if it is malformed. */
+    /**
+     * Handles a follower's request for a change, in a frame that ends at {@code end}. The request is ignored unless
+     * this node leads in the request's term. Returns false if the frame is malformed.
+     */
     public boolean onRequest(int row, ChangeRequestDecoder frame, int end) {
         final Optional<ChangeFields> change = ChangeFields.read(frame, end);
         if (change.isPresent() && leadsIn(frame.term())) { // else its sender learns of another term, and stops asking
@@ -68,8 +71,9 @@ public final class PeerChanges {
     }
 
     /**
-     * Queues a new request that names the current turn, or tells its sender that turn. A repeated request gets its
-     * outcome again.
+     * Queues a new request if it names the current turn, and otherwise tells its sender that turn. A repeated request
+     * gets its outcome again at the next {@code tell}. The method first drops the sender's requests of another term or
+     * incarnation, and those with a ticket below the frame's {@code firstOpen}, for which the sender no longer waits.
      */
     private void take(int row, ChangeRequestDecoder frame, ChangeFields change) {
         final int peer = links.id(row);
@@ -92,11 +96,15 @@ public final class PeerChanges {
         return true;
     }
 
+    /** Answers the request with the number {@code ticket} as {@code ASK_AGAIN}, with the current turn. */
     private void tellTurn(int row, long ticket) {
         outbox.changeAnswer(row, core.currentTerm(), ticket, ChangeVerdict.ASK_AGAIN, changes.turn(), NOTHING);
     }
 
-    /** Sends the known outcomes to their peers. It is called after {@link Changes#poll}. */
+    /**
+     * Sends the known outcomes to their peers, and drops the requests of a term in which this node no longer leads. It
+     * is called after {@link Changes#poll}.
+     */
     public void tell() {
         if (!requests.isEmpty()) {
             requests.removeIf(request -> leadsIn(request.term) ? tell(request) : drop(request));
@@ -104,8 +112,8 @@ public final class PeerChanges {
     }
 
     /**
-     * Sends the request's outcome, if it is known and unsent. Returns whether the request has missed its turn, and is
-     * to be forgotten.
+     * Sends the request's outcome, if it is known and unsent. Returns true if the request has missed its turn: its
+     * sender is then told the current turn, and the request is to be forgotten.
      */
     private boolean tell(Request request) {
         final int row = links.rowOf(request.peer);

@@ -60,6 +60,10 @@ final class ProposalRing {
     /** The initial ring, for {@link #shrink}. It is null unless the member has a host. */
     private @Nullable ManyToOneRingBuffer firstRing;
 
+    /**
+     * Creates a ring of {@code firstBytes}, or of {@code maxBytes} if that is less. No later ring exceeds
+     * {@code maxBytes}. {@code allocator} returns a buffer of a given size in bytes.
+     */
     ProposalRing(int firstBytes, int maxBytes, BufferGrowth growth, IntFunction<ByteBuffer> allocator) {
         this.maxBytes = maxBytes;
         this.growth = growth;

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries commands and reads from any thread to the loop thread, and the results back to their callers. The ring bounds
- * them in bytes, the slots in number; when either is full, the caller is refused at once. Both start small,
- * and grow to their limits as the load needs it.
+ * them in bytes, the slots in number; when either is full and cannot grow, the caller is refused. Both start small, and
+ * grow to their limits as the load needs it.
  *
  * <pre>
  *   ring record   type COMMAND | 0: slot (int) | 8: when it was offered (long)       | 16: command bytes
@@ -291,9 +291,9 @@ public class Proposals<R> {
     }
 
     /**
-     * Returns whether all commands from before {@link #refuseCommands} are answered. While its last result is true,
-     * {@code drain} rejects all commands, such as one whose offer raced with that call, so that the log gets no entry
-     * whose outcome would be unknown.
+     * Returns whether all commands from before {@link #refuseCommands} are answered. Before that call, only the
+     * appended commands count. While its last result is true, {@code drain} rejects all commands, such as one whose
+     * offer raced with that call, so that the log gets no entry whose outcome would be unknown.
      */
     public boolean finishCommands() {
         drained = head == tail && (!isRefusing || rings.consumerPosition() - refusedFrom >= 0);
@@ -412,7 +412,10 @@ public class Proposals<R> {
         }
     }
 
-    /** Answers the caller that proposed this entry, if that was here and in this leadership. */
+    /**
+     * Answers the caller of the entry at {@code index} as committed, with {@code reply}. It does nothing unless this
+     * node appended the entry for a local caller during its present leadership.
+     */
     public void applied(long index, R reply) {
         if (head != tail && pendingIndex[(int) head & mask] == index) {
             final int slot = pendingSlot[(int) head++ & mask];

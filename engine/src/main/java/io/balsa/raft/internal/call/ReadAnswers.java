@@ -9,6 +9,9 @@ import io.balsa.raft.internal.peer.Outbox;
  * Answers the followers' questions for a read index, as their leader (ReadIndex, thesis §6.4). A question is answered
  * once a majority has confirmed a round that began after it arrived, and the read index is committed. Before that,
  * another leader might put other entries there, or none, and the follower would wait for ever.
+ *
+ * <p>A <i>round</i> is the leader's timestamp on a heartbeat, which the followers echo. A question's <i>ticket</i> is
+ * the least round that confirms it. A row is a peer's index in this node's tables.
  */
 public final class ReadAnswers implements Rows.Table {
     private static final long DOES_NOT_LEAD = -1;
@@ -16,6 +19,7 @@ public final class ReadAnswers implements Rows.Table {
     private final RaftCore core;
     private final Links links;
     private final Outbox outbox;
+    /** The incarnation of each peer when its question arrived. */
     private final long[] run = new long[Rows.MAX];
     private final long[] number = new long[Rows.MAX];
     private final long[] ticket = new long[Rows.MAX];
@@ -31,6 +35,7 @@ public final class ReadAnswers implements Rows.Table {
         links.rows().register(this);
     }
 
+    /** Forgets the question of the peer in {@code row}, without an answer. */
     @Override
     public void clear(int row) {
         waiting &= ~(1L << row);
@@ -41,8 +46,9 @@ public final class ReadAnswers implements Rows.Table {
     }
 
     /**
-     * Records a peer's question, or refuses it at once if this node does not lead. A repeated question keeps its
-     * ticket, since its round may be under way.
+     * Records a peer's question, or refuses it at once if this node does not lead. {@code aNumber} is the peer's number
+     * for the question, which the answer echoes. A new question replaces the peer's earlier one. A repeated question
+     * keeps its ticket, since its round may be under way.
      */
     public void onQuestion(int row, long aNumber) {
         if ((waiting >>> row & 1) != 0 && number[row] == aNumber && run[row] == links.boot(row)) {
@@ -65,7 +71,10 @@ public final class ReadAnswers implements Rows.Table {
         confirmedRound = round;
     }
 
-    /** Sends the answers that are confirmed and committed. It is called after {@link RaftCore#onTime}. */
+    /**
+     * Sends the answers that are confirmed and committed, and forgets the question of a peer that has restarted since.
+     * It is called after {@link RaftCore#onTime}.
+     */
     void tell() {
         for (long rest = waiting; rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);

@@ -85,12 +85,18 @@ public final class ReadIndexRequests {
         askedNs[at] = nowNs;
     }
 
-    /** Asks the leader without a waiting read, to learn how old the state is. */
+    /**
+     * Makes {@code poll} open a further question even if no read waits, so that {@code freshness} learns the state's
+     * age.
+     */
     void refresh() {
         isWanted = true;
     }
 
-    /** Sends the question that is due, and refuses overdue reads. */
+    /**
+     * Refuses overdue reads, and opens and sends a new question if none is open and a read or a {@code refresh} waits.
+     * It repeats an open question if the answer is late or the leader has changed.
+     */
     void poll(long nowNs) {
         refuseOverdue(nowNs);
         if (!isOpen && (answered != tail || isWanted)) {
@@ -165,7 +171,11 @@ public final class ReadIndexRequests {
         return served;
     }
 
-    /** Refuses overdue reads: no leader has answered, or it fell silent before the state reached the index. */
+    /**
+     * Refuses as {@code NOT_LEADER} the oldest reads that have waited for {@code timeoutNs}. A read that already has
+     * its read index is refused only while this member lacks a leader. Otherwise it stays, and so do the reads behind
+     * it.
+     */
     private void refuseOverdue(long nowNs) {
         while (head != tail && nowNs - askedNs[(int) head & mask] >= timeoutNs
             && (head == answered || core.belonging().lacksLeader())) {
@@ -179,6 +189,7 @@ public final class ReadIndexRequests {
         ownTicket = 0;
     }
 
+    /** Refuses all queued reads as {@code STOPPED}. */
     void stop() {
         while (head != tail) {
             callers.notReadable(slot[(int) head++ & mask], Outcome.Reason.STOPPED, NOBODY);

@@ -88,8 +88,9 @@ public final class Reads {
     }
 
     /**
-     * Starts the read in {@code slot}, in the way that {@code maxAgeNs} selects (see {@link Reading}). At level 1
-     * followers serve only stale reads, since the leader may be an older version that answers no ReadIndex requests.
+     * Starts the read in {@code slot}, in the way that {@code maxAgeNs} selects: it is the {@link Reading#maxAgeNs} of
+     * the requested kind of read. A member that is out of its group refuses every kind. At level 1 followers serve only
+     * stale reads, since the leader may be an older version that answers no ReadIndex requests.
      */
     void ask(int slot, long maxAgeNs) {
         count++;
@@ -159,7 +160,8 @@ public final class Reads {
     }
 
     /**
-     * Requests a read index for the reads that need one. It is called in every cycle before {@link RaftCore#onTime}.
+     * Requests a read index for the reads that need one, and refuses those that have waited too long for a leader. It
+     * is called in every cycle before {@link RaftCore#onTime}.
      */
     public void poll() {
         requests.poll(nowNs);
@@ -185,6 +187,10 @@ public final class Reads {
         return served + atLeader.serve(anAppliedIndex) + requests.serve(anAppliedIndex);
     }
 
+    /**
+     * Refuses the reads that only a leader serves as {@code NOT_LEADER}, with the hint {@code leaderId}, and forgets
+     * the followers' ReadIndex requests. Reads that any member can serve go on waiting.
+     */
     public void leadershipLost(int leaderId) {
         atLeader.leadershipLost(leaderId);
         leased.leadershipLost(leaderId);
@@ -192,6 +198,7 @@ public final class Reads {
         answers.leadershipLost();
     }
 
+    /** Refuses all waiting reads as {@code STOPPED}. */
     void stop() {
         while (!early.isEmpty()) {
             callers.notReadable(early.pollInt(), Outcome.Reason.STOPPED, Outcome.Rejected.NO_LEADER);
@@ -202,7 +209,9 @@ public final class Reads {
         requests.stop();
     }
 
-    /** Returns the time at which {@link #poll} has work even if no message arrives. */
+    /**
+     * Returns the time at which {@link #poll} repeats its ReadIndex request, or {@code Long.MAX_VALUE} if none is open.
+     */
     public long dueNs() {
         return requests.dueNs();
     }

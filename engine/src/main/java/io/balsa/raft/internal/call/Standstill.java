@@ -5,7 +5,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Measures how long the monotonic clock may have stood still, as in a suspended computer, by what the wall clock has
- * gained on it. The wall clock is read only on demand, so the result may include earlier gains.
+ * gained on it. The wall clock is read only on demand, so the result may include earlier gains. The <i>lead</i> is the
+ * wall clock minus the monotonic clock.
  */
 final class Standstill {
     private static final long ROUNDING_MS = 2;
@@ -22,7 +23,7 @@ final class Standstill {
         this.wallMillis = wallMillis;
     }
 
-    /** Takes the first measure; later calls do nothing. */
+    /** Samples the first lead, with which {@code sinceNs} compares. Later calls do nothing. */
     void begin(long nowNs) {
         if (!hasBegun) {
             hasBegun = true;
@@ -32,7 +33,11 @@ final class Standstill {
         }
     }
 
-    /** Returns the time that the monotonic clock may have missed since it showed {@code thenNs}. */
+    /**
+     * Returns the time that the monotonic clock may have missed since it showed {@code thenNs}. That is the growth of
+     * the lead over {@code baseLeadMs}, or 0 if it has grown by {@code ROUNDING_MS} at most. The call also updates the
+     * samples.
+     */
     long sinceNs(long thenNs, long nowNs) {
         final long leadMs = leadMs(nowNs);
         if (thenNs >= nextNs) {

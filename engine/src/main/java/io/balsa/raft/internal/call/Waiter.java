@@ -23,7 +23,7 @@ public abstract class Waiter<T> implements OwnCompletion {
         return (Outcome<R>) UNKNOWN;
     }
 
-    /** Returns why the calling thread has stopped waiting without an answer. */
+    /** Returns {@code INTERRUPTED} if the calling thread's interrupt flag is set, and otherwise {@code TIMEOUT}. */
     public static Outcome.Cause whyUnanswered() {
         return Thread.currentThread().isInterrupted() ? Outcome.Cause.INTERRUPTED : Outcome.Cause.TIMEOUT;
     }
@@ -49,7 +49,10 @@ public abstract class Waiter<T> implements OwnCompletion {
 
     /** Waits for a commit. */
     public static final class ForCommit<R> extends Waiter<Outcome<R>> implements Completion<R> {
-        /** Waits for the outcome of an offer that returned {@code code}. */
+        /**
+         * Waits for the outcome of an offer that returned {@code code}. Any code but {@code Proposals.ACCEPTED} gives
+         * {@code Rejected} at once. A timeout or an interrupt gives {@code Indeterminate}.
+         */
         public Outcome<R> outcome(int code, Duration timeout) {
             if (code != Proposals.ACCEPTED) {
                 return new Outcome.Rejected<>(Proposals.reasonOf(code), Outcome.Rejected.NO_LEADER);
@@ -81,7 +84,10 @@ public abstract class Waiter<T> implements OwnCompletion {
 
     /** Waits until a read may run. */
     public static final class ForRead extends Waiter<ReadOutcome> implements ReadCompletion {
-        /** Waits for the outcome of an offer that returned {@code code}. */
+        /**
+         * Waits for the outcome of an offer that returned {@code code}. Any code but {@code Proposals.ACCEPTED} gives
+         * {@code NotReadable} at once. A timeout gives {@code TimedOut}, and so does an interrupt.
+         */
         public ReadOutcome outcome(int code, Duration timeout) {
             if (code != Proposals.ACCEPTED) {
                 return new ReadOutcome.NotReadable(Proposals.reasonOf(code), Outcome.Rejected.NO_LEADER);

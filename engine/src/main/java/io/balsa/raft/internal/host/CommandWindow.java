@@ -9,9 +9,10 @@ import java.util.function.LongSupplier;
  * and not heartbeats. A leader needs a {@link Place} to append commands, and keeps it until they are committed. The
  * others wait in line, while their commands gather in their own bounded queues. No timer of Raft changes.
  *
- * <p>The window halves after a period in which a visit came late, or many leaders missed the answers to their
- * heartbeats. The second sign shows that the followers' hosts are short of CPU. Otherwise it grows as needed. Only the
- * host's own threads take the monitor.
+ * <p>The window is the number of places that may be held at once. It halves after a period of {@code PERIOD_NS} in
+ * which a visit came late, or many leaders missed the answers to their heartbeats. The second sign shows that the
+ * followers' hosts are short of CPU. Otherwise the window grows as needed. Only the host's own threads take the
+ * monitor.
  *
  * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
  */
@@ -93,9 +94,10 @@ public final class CommandWindow {
         }
 
         /**
-         * Frees the place if its batch is committed or {@code canCommit} is false. Returns true, and frees nothing, if
-         * commands were refused in this cycle. Otherwise it returns false. The batch ends at the {@code lastIndex} of
-         * the first call that finds the place held and no commands refused, so later commands do not prolong the hold.
+         * Ends the member's cycle, and returns whether commands were refused in it. If none were, it frees a held place
+         * whose batch is committed, or any held place if {@code canCommit} is false. A waiting place stays in line. The
+         * batch ends at the {@code lastIndex} of the first call that finds the place held and no commands refused, so
+         * later commands do not prolong the hold.
          */
         public boolean endCycle(boolean canCommit, long lastIndex, long commitIndex) {
             if (wasRefused) { // a place that has come since then is for the next cycle
@@ -132,7 +134,10 @@ public final class CommandWindow {
         unanswered += wasAnswered ? 0 : 1;
     }
 
-    /** Notes how long a member that was due has waited for its visit. Only the loop calls it. */
+    /**
+     * Notes how long a member that was due has waited for its visit. A wait above {@code LATE_VISIT_NS} halves the
+     * window at the end of the period. Only the loop calls it.
+     */
     void onVisit(long waitedNs) {
         wasLate |= waitedNs > LATE_VISIT_NS;
     }

@@ -19,14 +19,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <ol>
  * <li>The receiver says that the id is unknown, once a second.
- * <li>The sender answers with the name and the generation that have this id.
+ * <li>The sender answers with the id of the group's name, and its generation.
  * <li>The receiver says what it has deleted or runs under that name. It stays silent if it knows no such name.
  * </ol>
  *
  * <p>Hosts that agree send none. A notice stops no member and deletes nothing.
  *
  * <p>A tick is a quarter of a second. A round is four ticks. A generation is a number that tells apart the successive
- * groups of one name.
+ * groups of one name. A member's ids are its cluster id, its generation, and the id of its group's name.
  */
 final class GroupNotices {
     /** A mismatch is forgotten when no notice has repeated it for so many ticks. */
@@ -70,8 +70,8 @@ final class GroupNotices {
     }
 
     /**
-     * Asks the sender of a dropped frame for the name of its group. It asks once a round for each host and id, up to
-     * {@code MAX_QUESTIONS_PER_ROUND} in all, and never while {@code ids} is empty.
+     * Asks the sender of a dropped frame which group has this {@code clusterId}. It asks once a round for each host and
+     * id, up to {@code MAX_QUESTIONS_PER_ROUND} in all, and never while {@code ids} is empty.
      */
     void onUnknownId(int from, long clusterId) {
         if (asked.size() < MAX_QUESTIONS_PER_ROUND && asked.add(clusterId + from) && !ids.isEmpty()) {

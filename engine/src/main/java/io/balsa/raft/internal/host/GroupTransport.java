@@ -104,7 +104,8 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
     /**
      * Queues a frame for the host's loop to send. Returns {@code NOT_CONNECTED} for an unknown host or after a close,
      * and otherwise the answer of the queue. While the host is short of memory, all queues but that of {@code CONTROL}
-     * push back early. A frame that is too long for {@code stream} causes an exception.
+     * return {@code BACK_PRESSURED} once they hold {@code FrameQueue.FIRST_BYTES}. A frame that is too long for
+     * {@code stream} causes an exception.
      */
     @Override
     public int offer(int to, int stream, DirectBuffer buffer, int offset, int length) {

@@ -13,8 +13,8 @@ import io.balsa.raft.spi.Transport;
 
 /**
  * Runs the turns of a host. A turn sends, receives, and then visits the members that are due. A visit does one member's
- * pending work. It begins no further visit after a millisecond, but cuts none short. The member that has been due
- * longest comes first, so all get their share.
+ * pending work. After a millisecond of visits a turn begins no further one, but it cuts none short. The member that has
+ * been due longest comes first, so all get their share.
  */
 public final class HostLoop<M extends HostedMember> {
     /** {@link #turn} returns this when another thread has taken the loop over. The caller must then leave the loop. */
@@ -44,15 +44,15 @@ public final class HostLoop<M extends HostedMember> {
      *
      * @param peers        the other hosts that the transport knows
      * @param addressCheck returns an address as the transport spells it, or throws what its {@code locate} would
-     * @param clock        never negative
-     * @param wakeLoop     has another turn follow; called on any thread
+     * @param clock        the monotonic clock in nanoseconds, which must never be negative
+     * @param wakeLoop     makes the loop run another turn; any thread may call it
      */
     public HostLoop(int selfId, Collection<Integer> peers, Transport transport, UnaryOperator<String> addressCheck,
                     LongSupplier clock, Runnable wakeLoop) {
         this(selfId, peers, transport, addressCheck, clock, wakeLoop, HostMemory.ofHeap());
     }
 
-    /** Makes such a loop with the given budgets, in place of those that suit the heap. */
+    /** Makes the loop of a host without members, with the budgets of {@code memory} in place of the defaults. */
     public HostLoop(int selfId, Collection<Integer> peers, Transport transport, UnaryOperator<String> addressCheck,
                     LongSupplier clock, Runnable wakeLoop, HostMemory memory) {
         this.clock = clock;
@@ -133,7 +133,8 @@ public final class HostLoop<M extends HostedMember> {
      * Runs one turn. Once in {@code TICK_NS} it first does the host's periodic work: it polls the other hosts, suspends
      * retired ones, spreads the leaderships, and attends to the notices about groups.
      *
-     * @param visitor runs a visit that has begun, or passes it on; returns whether the calling thread is still the loop
+     * @param visitor runs a visit that has begun, or passes it to another thread; returns whether the calling thread is
+     *     still the loop
      * @return how much was done, or {@link #LOOP_IS_GONE}. Another turn must follow unless it is 0
      */
     public int turn(Predicate<M> visitor) {

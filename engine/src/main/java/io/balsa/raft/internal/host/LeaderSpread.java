@@ -25,9 +25,12 @@ import io.balsa.raft.spi.Membership;
  * or a surplus reaches four. So one election among even counts moves no other group's leader. A move may give a surplus
  * to a host that rests, so the host that made it wakes all hosts.
  *
- * <p>A voter that is silent, or did not take a leadership, is <i>owed</i> that leadership. It counts for no surplus,
- * so a stopped or wiped member lets the spread rest. It is offered the leadership also at rest, while that would make
- * the counts more even.
+ * <p>A voter that is silent, or did not take a leadership, is <i>owed</i> that leadership. It counts for no surplus, so
+ * a stopped or wiped member lets the spread rest. It is offered the leadership also at rest, while that would make the
+ * counts more even.
+ *
+ * <p>A tick is a quarter of a second, and a round is four ticks. The spread is <i>awake</i> unless it rests. A group's
+ * <i>candidates</i> are the voters that {@code candidatesOf} returns. A member's id is also that of its host.
  */
 final class LeaderSpread {
     /** Lets a round's hand-overs show in the counts before the next round. */
@@ -111,8 +114,8 @@ final class LeaderSpread {
     }
 
     /**
-     * Returns this host's surplus. At rest, one below {@code WAKING_SURPLUS} counts as 0, since it would keep the other
-     * hosts awake for good. {@code others} maps a host's id to the number of groups that it leads.
+     * Returns this host's surplus. At rest, a surplus below {@code WAKING_SURPLUS} counts as 0, since it would keep the
+     * other hosts awake for good. {@code others} maps a host's id to the number of groups that it leads.
      */
     private int surplusOver(Map<Integer, Integer> others) {
         int surplus = 0;
@@ -149,7 +152,9 @@ final class LeaderSpread {
 
     /**
      * Updates the known groups and hosts and {@code evenRounds}, and returns whether this round should balance leaders.
-     * Call it once in each round.
+     * A new group with a leader, a change in {@code hosts}, or a {@code surplus} of at least {@code WAKING_SURPLUS}
+     * ends a rest. {@code hosts} are the ids of the hosts that may be given leaderships, and {@code surplus} is the
+     * largest of any host. Call it once in each round.
      */
     private boolean updateAwake(List<? extends HostedMember> members, Set<Integer> hosts, long surplus) {
         boolean hasNewGroup = false;
@@ -209,9 +214,10 @@ final class LeaderSpread {
     }
 
     /**
-     * Returns the voter that answers and whose host leads least, if a move there makes the counts more even. Voters
-     * that are owed the leadership come last, since they may be unable to take it. Unless {@code isAwake}, only they
-     * are considered. {@code own} is the number of groups that this host leads.
+     * Returns the candidate whose host leads the fewest groups, among those that were heard in this round and lead at
+     * least two fewer than {@code own}; empty if there is none. Voters that are owed the leadership come last, since
+     * they may be unable to take it. Unless {@code isAwake}, only they are considered. {@code own} is the number of
+     * groups that this host leads.
      */
     private static Optional<Integer> successorOf(HostedMember leader, Set<Integer> owed, Map<Integer, Integer> others,
                                                  int own, boolean isAwake) {

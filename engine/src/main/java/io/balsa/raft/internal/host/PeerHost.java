@@ -47,7 +47,7 @@ final class PeerHost {
         ownFrames = lanes[Transport.CONTROL].new Queue(() -> {});
     }
 
-    /** Returns whether the control lane is connected, unless the peer reports that it hears nothing from here. */
+    /** Returns whether the control lane is connected and {@code hearsNothing} is false. */
     boolean isReached() {
         return lanes[Transport.CONTROL].isConnected() && !hearsNothing;
     }

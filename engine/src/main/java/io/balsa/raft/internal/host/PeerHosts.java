@@ -16,8 +16,8 @@ import io.balsa.raft.spi.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides where the other hosts are. A group's membership may be stale, so no group moves or drops a host for the
- * others:
+ * Decides where the other hosts are. A group's membership may be stale, so these rules limit how one group can move or
+ * drop a host that all groups use:
  *
  * <ul>
  * <li>Any group may introduce a host. It stays while a group knows it.

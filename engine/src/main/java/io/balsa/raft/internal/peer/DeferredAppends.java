@@ -41,9 +41,9 @@ public final class DeferredAppends {
     }
 
     /**
-     * Makes an empty queue.
+     * Makes an empty queue that holds up to {@code maxBytes} of frames.
      *
-     * @param isBusy whether the log lacks room for so many bytes just now
+     * @param isBusy takes a number of bytes, and returns whether the log lacks room for them just now
      */
     public DeferredAppends(IntPredicate isBusy, long maxBytes, long electionTimeoutNs) {
         this.isBusy = isBusy;
@@ -82,6 +82,8 @@ public final class DeferredAppends {
      * it is a duplicate or exceeds the memory limit. Any frame counts as a duplicate unless it follows the last queued
      * one by {@code prevLogIndex}, and then by {@code partOffset}.
      *
+     * @param partOffset where the frame's part begins within an entry that is sent in parts; {@link #EMPTY} for a
+     *     message without entries
      * @param commandBytes the room that the frame needs in the log
      * @return true if the frame was queued or dropped; false if the caller must handle it now
      */
@@ -100,9 +102,9 @@ public final class DeferredAppends {
     }
 
     /**
-     * Keeps an empty message that {@link #defer} has taken, if it tells of a newer commit. It may have been dropped as
-     * a repeat, and the leader tells of a commit only once. It replaces {@code commitNotice}, and does nothing while
-     * the queue is empty.
+     * Copies an AppendEntries without entries into {@code commitNotice}, if its {@code commitIndex} exceeds
+     * {@code noticeCommitIndex}. {@link #defer} may have dropped that message as a duplicate, and the leader tells of a
+     * commit only once. The method does nothing while the queue is empty.
      */
     public void keepWordOf(long commitIndex, DirectBuffer buffer, int offset, int length) {
         if (areWaiting() && commitIndex > noticeCommitIndex) {

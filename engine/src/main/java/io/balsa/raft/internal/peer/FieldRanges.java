@@ -31,8 +31,8 @@ public final class FieldRanges {
     }
 
     /**
-     * Checks the flags, enums, terms and indexes that the sender's version has. The recovered term and index need only
-     * be non-negative, since they may be {@code Links.NO_CLAIM}.
+     * Checks the flags, enums, terms and indexes that the sender's version has. {@code keptTerm} and {@code keptIndex}
+     * need only be non-negative, since they may be {@code Links.NO_CLAIM}.
      */
     public static boolean hold(HelloDecoder hello) {
         return areFlags(hello.answerRaw() | hello.olderCopyRaw() | hello.votesRaw() | hello.recoversRaw())
