@@ -52,12 +52,12 @@ public sealed interface Change {
     record Upgrade() implements Change {
     }
 
-    /** Returns a change that makes this server a voter. */
+    /** Returns a change that makes the server {@code id} a voter, whether it is new or a learner. */
     static Change add(int id, String address) {
         return new Add(id, address);
     }
 
-    /** Returns a change that adds this server without a vote. */
+    /** Returns a change that adds the server {@code id} as a learner, which has no vote. */
     static Change addLearner(int id, String address) {
         return new AddLearner(id, address);
     }
@@ -67,12 +67,12 @@ public sealed interface Change {
         return new Replace(leaving, id, address);
     }
 
-    /** Returns a change that removes this member. */
+    /** Returns a change that removes the member {@code id}. */
     static Change remove(int id) {
         return new Remove(id);
     }
 
-    /** Returns a change that gives this member a new address. */
+    /** Returns a change that gives the member {@code id} a new address. */
     static Change move(int id, String address) {
         return new Move(id, address);
     }
@@ -155,6 +155,7 @@ public sealed interface Change {
         }
     }
 
+    /** Returns the member {@code id} of {@code now}, or throws {@code IllegalArgumentException} if there is none. */
     private static Member requireMember(Membership now, int id) {
         return now.find(id).orElseThrow(() -> new IllegalArgumentException("node " + id + " is no member: those are "
             + now.members().stream().map(Member::id).toList()));

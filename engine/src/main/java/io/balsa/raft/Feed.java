@@ -108,10 +108,12 @@ public sealed interface Feed<C> {
      * A time that a {@link Timed} state machine was told. Where the group {@linkplain Timed#countsLifetimes counts
      * lifetimes}, the time also depends on the state machine's timers, and only {@link #tell} gives it exactly.
      *
-     * @param millis since 1970, what the wall clocks of a majority had reached. It is the time that was told, unless
-     *     the group counts lifetimes; there it is {@link Long#MIN_VALUE} while the clocks are unknown
-     * @param elapsedMs since the time before, by the leader's monotonic clock; -1 unless the group counts lifetimes
-     * @param latestMs what the wall clocks of a majority had not passed, or {@link Long#MAX_VALUE}
+     * @param millis the time, in milliseconds since 1970, that the wall clocks of a majority had reached. The state
+     *     machine was told this time, unless the group counts lifetimes; in such a group it is {@link Long#MIN_VALUE}
+     *     while the clocks are unknown
+     * @param elapsedMs the milliseconds since the previous time entry, by the leader's monotonic clock; -1 unless the
+     *     group counts lifetimes
+     * @param latestMs a time that the wall clocks of a majority had not passed, or {@link Long#MAX_VALUE}
      */
     record Time<C>(long index, long term, long millis, long elapsedMs, long latestMs) implements Entry<C> {
         /**

@@ -10,8 +10,8 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Holds a member's snapshot open. It stays readable to its end, however many newer ones are taken.
  *
- * @param members as of the snapshot's last entry
- * @param state   what the state machine wrote, with the sessions; for one thread
+ * @param members the membership as of the snapshot's last entry
+ * @param state   the bytes that the state machine wrote, with the sessions; the stream is not thread-safe
  */
 @NullMarked
 public record OpenSnapshot(long clusterId, Snapshot snapshot, Membership.Entry members, InputStream state)

@@ -5,10 +5,10 @@ package io.balsa.raft;
  * it. The first three components are those of the whole port. Counts include each copy of a repeated request.
  *
  * @param clients       the clients that the port has answered lately, and that have not left
- * @param queuedBytes   the answers that wait to be sent
+ * @param queuedBytes   the bytes of the answers that wait to be sent
  * @param strayRequests the requests that were unreadable, or named a group that the port lacks
  * @param requests      the requests for this group since the port took its member
- * @param requestBytes  the memory of those that are under way
+ * @param requestBytes  the memory of the group's requests that are under way
  * @param overloaded    those that were refused for overload
  * @param forbidden     those whose key lacked the right
  * @param invalid       those that the member cannot serve, such as an unreadable command, a query that is unknown or

@@ -345,8 +345,7 @@ public final class RaftAgent<R> {
      * Transfers leadership without the pause of an election. See {@link RaftNode#handOver}. Any thread; the future
      * completes within {@link #doWork} or {@link #close}, or at once when the agent is closed.
      *
-     * @param to the id of the next leader, or {@link Outcome.Rejected#NO_LEADER} for the member with the most complete
-     *     log
+     * @param to the id of the next leader, or {@link Outcome.Rejected#NO_LEADER} to let the leader choose
      * @return a future that is empty once another member leads, or says why the transfer did not happen
      */
     public CompletableFuture<Optional<String>> handOver(int to) {

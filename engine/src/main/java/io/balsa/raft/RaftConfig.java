@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  *                          10 min, 300 ms by default; keep it above the longest pause of collector and network
  * @param heartbeatInterval how often an idle leader sends heartbeats; 1 ms to a third of T, 50 ms by
  *                          default, so that two may be lost
- * @param preVote           ask before campaigning (thesis §9.6); off only in tests
+ * @param preVote           whether a member asks for pre-votes before it campaigns (thesis §9.6); off only in tests
  * @param checkQuorum       a leader that hears no majority for T steps down (thesis §6.2); off only in tests
  * @param noOpPerTerm       a new leader opens its term with a no-op, so that earlier entries commit at once and reads
  *                          can be served; off only where a test fixes the indexes of commands
@@ -54,9 +54,10 @@ import org.jspecify.annotations.NullMarked;
  * @param diskStallTimeout  a leader whose own disk has made nothing durable for this long steps down; until then
  *                          commits go on through the followers; 10 ms to under a day, 5 s by default
  * @param advertise         a short text shown to peers in their {@link RaftStatus}, such as this node's client address
- * @param unsafeRecovery    all members were told to go on with the longest log that is left, though entries that were
- *                          acknowledged may be lost; only under {@link io.balsa.raft.spi.Durability#MEMORY_QUORUM},
- *                          where a majority ended without a clean stop
+ * @param unsafeRecovery    whether the group may go on with the longest log that is left, though acknowledged entries
+ *                          may be lost. Set it on all members, and only under
+ *                          {@link io.balsa.raft.spi.Durability#MEMORY_QUORUM} after a majority has ended without a
+ *                          clean stop
  * @param thrifty           where the transport or the log cannot wake the node, it polls for work less often: that
  *                          leaves the processor to others, and a commit takes some milliseconds more
  * @param passedOver        the entries whose commands the state machine is never given; equal on all members, or their

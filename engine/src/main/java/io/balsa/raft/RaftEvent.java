@@ -48,7 +48,7 @@ public sealed interface RaftEvent {
     /**
      * The committed members have changed: their ids, roles, addresses or feature level.
      *
-     * @param index of the entry that names them; 0 for the founders
+     * @param index the index of the entry that holds {@code members}; 0 for the founders
      */
     record MembersChanged(long index, Membership members) implements RaftEvent {
         @Override

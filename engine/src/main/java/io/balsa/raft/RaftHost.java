@@ -132,7 +132,7 @@ public final class RaftHost {
      * snapshots is fixed, even after {@code setDefaultSnapshotDistance}.
      *
      * @param storage its log must report progress: see {@link io.balsa.raft.spi.RaftLog#onProgress}
-     * @param addresses of the members, for those whose hosts are unknown here
+     * @param addresses the members' addresses by id, which are used for members whose hosts are unknown here
      */
     public <R> RaftNode<R> start(RaftConfig config, Storage storage, Map<Integer, String> addresses,
                                  StateMachine<R> stateMachine) {

@@ -50,8 +50,8 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
     /**
      * Says how far other clocks are ahead of this node's wall clock; negative where they are behind.
      *
-     * @param dateMs  the group's date; empty while too few clocks are known
-     * @param peersMs the clocks of the members that answer, by node id
+     * @param dateMs  the offset of the group's date, in milliseconds; empty while too few clocks are known
+     * @param peersMs the offsets of the members that answer, in milliseconds and by node id
      */
     public record ClockOffsets(OptionalLong dateMs, Map<Integer, Long> peersMs) {
         /** Nothing is known. */
@@ -97,7 +97,7 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
      * @param pending           commands and reads that wait for their outcome
      * @param reads             the reads that were served, which excludes {@code readsRefused}
      * @param linearizableReads the durations of sampled reads that needed the leader's confirmation
-     * @param boundedReads      the same of reads with {@link Reading#atMost}
+     * @param boundedReads      the durations of sampled reads with {@link Reading#atMost}
      */
     public record Calls(int pending, long committed, Map<Outcome.Reason, Long> rejected, long indeterminate,
                         long reads, long readsRefused, Durations linearizableReads, Durations boundedReads) {
@@ -106,8 +106,8 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
     /**
      * Describes the work of this node's disk.
      *
-     * @param snapshotsWritten  each from the frozen state to the durable file
-     * @param snapshotsRestored each from the file to the state machine
+     * @param snapshotsWritten  how long snapshots took from the frozen state to the durable file
+     * @param snapshotsRestored how long snapshots took from the file into the state machine
      */
     public record Disk(boolean full, Durations forces, Durations snapshotsWritten, Durations snapshotsRestored) {
     }
@@ -116,8 +116,8 @@ public record RaftMetrics(RaftStatus status, long clockNs, long leaderContactNs,
      * Describes a follower as its leader sees it.
      *
      * @param backtracks     how often it rejected entries because they did not continue its log
-     * @param roundTrips     from a message to its first answer, which may wait for the follower's disk
-     * @param snapshotSent   the bytes that it has of the snapshot on its way
+     * @param roundTrips     the times from a message to its first answer, which may wait for the follower's disk
+     * @param snapshotSent   how many bytes the follower has of the snapshot that it is being sent
      * @param snapshotLength the length of that snapshot; 0 without a transfer
      */
     public record Follower(RaftStatus.Peer peer, boolean diskFull, long backtracks, Durations roundTrips,

@@ -11,17 +11,18 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Holds the recent state of one node.
  *
- * @param role           {@link Role#FOLLOWER} once the node has ended, whatever it was
- * @param leaderId       who leads as far as this node knows, or {@link Outcome.Rejected#NO_LEADER}; that also once the
- *                       node has ended
+ * @param role           this node's role; {@link Role#FOLLOWER} once the node has ended, whatever it was
+ * @param leaderId       the leader's id as far as this node knows; {@link Outcome.Rejected#NO_LEADER} if it knows none
+ *                       or has ended
  * @param durableIndex   the last index forced to this node's disk
  * @param voter          false while this node neither votes nor counts towards a quorum
  * @param durability     when an entry is acknowledged
  * @param quorumTrouble  why no quorum can be formed as far as this node knows, and what an operator must do
  * @param elections      how many elections this node has won since it started
  * @param peers          the other members; progress fields are 0 unless this node leads
- * @param framesDropped  received frames that did not fit: other cluster, other node, former incarnation, malformed
- * @param sendsRefused   frames the transport did not take
+ * @param framesDropped  how many received frames were dropped because they were malformed, or belonged to another
+ *                       cluster, another node or a former incarnation
+ * @param sendsRefused   how many frames the transport did not take
  * @param snapshots      the snapshots and the start of the log
  * @param stateCheck     how the members' states compare
  * @param slowApplies    how often the state machine kept the node waiting
@@ -55,7 +56,8 @@ public record RaftStatus(int nodeId, Role role, long term, int leaderId, long la
      * @param matchIndex the last entry that the peer acknowledged, see {@link Durability}
      * @param nextIndex  the next entry to send
      * @param streaming  true while entries flow without waiting, false while one probe at a time looks for the match
-     * @param connected  whether a frame of its present incarnation has been heard; on a leader, lately
+     * @param connected  whether a frame of the peer's present incarnation has arrived; on a leader, whether one has
+     *                   arrived lately
      * @param advertised what the peer says of itself, see {@link RaftConfig#advertise()}; empty until heard
      */
     public record Peer(int nodeId, long matchIndex, long nextIndex, boolean streaming, boolean connected,

@@ -483,6 +483,7 @@ public final class StreamAgent<R extends @Nullable Object> {
         return taken;
     }
 
+    /** Returns the index in the ring buffer {@code numbered} at which {@code sequence} belongs. */
     private int slotOf(long sequence) {
         return (int) sequence & (numbered.length - 1);
     }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class StreamSession {
+    /** The value of {@code id} while the stream has no session. */
     static final long NONE = 0;
 
     private static final long IDLE_NS = 1_000_000_000;
@@ -41,16 +42,23 @@ final class StreamSession {
     private boolean isDoubtful;
     /** The one request that is under way for the session itself. */
     private @Nullable CompletableFuture<? extends SubmitOutcome<?>> request;
+    /** The last command that was applied in this session, under {@code lastSequence}; null if there is none. */
     private byte @Nullable [] lastApplied;
     private long lastSequence;
     /** The first unanswered sequence of the last attempt: the group keeps the replies from there on. */
     private long keptFrom;
     private boolean isClosing;
     private boolean hasEnded;
+    /** When the idle session is to be closed; {@code NEVER} while the idle timer is not running. */
     private long idleDueNs = NEVER;
+    /** When {@code request} is to be cancelled; {@code NEVER} unless the session is being released. */
     private long giveUpNs = NEVER;
 
-    /** Takes the three requests of the stream's route. */
+    /**
+     * Takes the calls of the stream's route that open a session, submit a command and close a session.
+     *
+     * @param id an open session to begin with, or {@code NONE}
+     */
     StreamSession(Supplier<CompletableFuture<? extends SubmitOutcome<?>>> opener,
                   BiFunction<CommandId, byte[], CompletableFuture<? extends SubmitOutcome<?>>> submitter,
                   LongFunction<CompletableFuture<? extends SubmitOutcome<?>>> closer, long id) {
@@ -60,11 +68,15 @@ final class StreamSession {
         this.id = id;
     }
 
-    /** Returns whether commands can be sent. */
+    /**
+     * Returns whether commands can be sent: there is a session, it needs no confirmation, and no {@code request} is
+     * under way.
+     */
     boolean isReady() {
         return id != NONE && !isDoubtful && request == null;
     }
 
+    /** Returns whether a request to open, confirm or release the session is under way. */
     boolean isBusy() {
         return request != null;
     }
@@ -75,24 +87,38 @@ final class StreamSession {
         return new CommandId(id, sequence, firstUnanswered);
     }
 
-    /** Notes that this command and all before it are applied. */
+    /**
+     * Records that {@code command} and all before it are applied, and resets the idle timer. It keeps the array,
+     * without a copy, to repeat the command later.
+     */
     void onApplied(long sequence, byte[] command) {
         lastSequence = sequence;
         lastApplied = command;
         idleDueNs = NEVER;
     }
 
-    /** Begins to open or to confirm a session. The caller passes the outcome to {@link #onPrepared}. */
+    /**
+     * Asks for a new session, or confirms the present one by repeating {@code lastApplied} if that is set. The caller
+     * passes the outcome to {@link #onPrepared}.
+     */
     CompletableFuture<? extends SubmitOutcome<?>> prepare() {
         request = lastApplied == null ? opener.get() : repeat(lastApplied);
         return request;
     }
 
+    /**
+     * Submits the applied {@code command} again under {@code lastSequence}. The group does not apply it again, but may
+     * drop the replies of all earlier sequences.
+     */
     private CompletableFuture<? extends SubmitOutcome<?>> repeat(byte[] command) {
         return submitter.apply(name(lastSequence, lastSequence), command);
     }
 
-    /** Handles the outcome of {@link #prepare}. Returns false if the request must be retried after a pause. */
+    /**
+     * Handles the outcome of {@link #prepare}, and returns false if the request must be retried after a pause. A
+     * confirmation that ends as {@code SESSION_EXPIRED} or {@code TOO_LARGE} drops the session and returns true, so
+     * true does not imply {@link #isReady}: the next {@code prepare} then opens a new session.
+     */
     boolean onPrepared(SubmitOutcome<?> outcome) {
         request = null;
         if (id == NONE) {
@@ -118,7 +144,8 @@ final class StreamSession {
     }
 
     /**
-     * Closes an idle session, and gives up a request that takes too long. Returns how much was done.
+     * Begins to close a session that has been idle for {@code IDLE_NS}, or cancels a request that is still under way at
+     * {@code giveUpNs}. Returns 1 if it did either, and otherwise 0.
      *
      * @param isAnswered whether all commands that the stream has numbered are applied
      */
@@ -140,11 +167,15 @@ final class StreamSession {
         return 0;
     }
 
+    /** Returns when {@link #doWork} is next due, to close the idle session or to cancel a request; or {@code NEVER}. */
     long dueNs() {
         return request == null ? idleDueNs : giveUpNs;
     }
 
-    /** Releases the session permanently, even one that is still being opened. */
+    /**
+     * Begins to release the session permanently, even one that is still being opened. It does not block:
+     * {@link #isBusy} stays true until the release is answered, or {@code doWork} gives up after {@code GIVE_BACK_NS}.
+     */
     void end(long nowNs) {
         hasEnded = true;
         idleDueNs = NEVER;
@@ -162,6 +193,12 @@ final class StreamSession {
         }
     }
 
+    /**
+     * Asks the group to close the session, if there is one, and forgets the session on any outcome, with one exception.
+     * After {@code NOT_UPGRADED}, a running stream that has had a command applied in the session keeps it, and sets
+     * {@code isDoubtful}. An ended stream instead repeats its last command, if that lets the group drop earlier
+     * replies.
+     */
     private void close() {
         if (id == NONE) {
             return;

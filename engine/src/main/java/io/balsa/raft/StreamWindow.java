@@ -9,11 +9,13 @@ import org.jspecify.annotations.NullMarked;
  * permit of the window, and {@code room} is the adaptive limit on places for callers that may block.
  *
  * <ul>
- * <li>It takes commands while it has places. A caller that may wait gets only as many places as the stream has lately
- * completed within its horizon, so the backlog of all streams is what the group does in that time. The horizon is 200
- * ms, and longer on a long round trip. While answers come in time, a timeout below 200 ms gets any free place.
- * <li>It sends as many as have replies of 4 MiB together, judged by the latest ones; four before the first reply of a
- * session. After a failed attempt it sends one, and one more for each answer.
+ * <li>The stream accepts commands while places are free. A caller that may wait gets only as many places as the stream
+ * has completed within its <em>horizon</em>, so the backlog of all streams is what the group does in that time. The
+ * horizon is the last 200 ms, and up to 750 ms on a long round trip. An answer is <em>late</em> if it took longer than
+ * the horizon. While answers come in time, a caller with a timeout below 200 ms gets any free place.
+ * <li>The stream keeps as many commands in flight as would have 4 MiB of replies together, judged by the latest
+ * replies, and four before the first reply of a session. After a failed attempt it sends one, and one more for each
+ * answer.
  * </ul>
  *
  * <p>Only the stream's owner calls a method, unless its comment says "Any thread".
@@ -22,6 +24,7 @@ import org.jspecify.annotations.NullMarked;
 final class StreamWindow {
     /** A command takes one place, plus one for each {@code PLACE_BYTES} of its length. */
     private static final int PLACE_BYTES = 16 << 10;
+    /** The budget for the expected replies of all commands in flight. */
     private static final int REPLY_BYTES = 4 << 20;
     private static final int SENT_BEFORE_A_REPLY = 4;
     /** The latest reply has a weight of {@code 1 / REPLIES_WEIGHED} in the moving average {@code replyBytes}. */
@@ -41,12 +44,17 @@ final class StreamWindow {
 
     private final int size;
     private final Places places = new Places();
-    /** The places for callers that may wait. */
+    /** The limit on taken places for callers that may wait. */
     private volatile int room;
-    /** The time that a command needs while the group is the bottleneck; otherwise 0. */
+    /**
+     * The part of its timeout that a waiting caller keeps for the command itself: three horizons if an answer was late
+     * within {@code CALM_NS} before the last measurement, and otherwise 0.
+     */
     private volatile long reserveNs;
 
+    /** The limit on commands in flight, whatever their replies: 1 after a failure, and 1 more for each reply. */
     private int maxSent;
+    /** The moving average of the replies' lengths; {@code UNKNOWN} before the first reply of a session. */
     private long replyBytes = UNKNOWN;
     /** The places that the next {@link #adjust} gives to the callers who wait for room. */
     private int freed;
@@ -59,11 +67,14 @@ final class StreamWindow {
     private double completed;
     private long firstAnswerNs = Long.MAX_VALUE;
     private long adjustedNs;
+    /** The time from which the stream is calm, which is {@code CALM_NS} after its last late answer. */
     private long calmFromNs;
+    /** The estimate of the round trip: the shortest delay of an answer, unless {@code noteLate} has raised it. */
     private long roundTripNs = Long.MAX_VALUE;
     /** The late answers since {@link #steadyFromNs} have had about this delay; 0 after an answer in time. */
     private long steadyDelayNs;
     private long steadyFromNs;
+    /** The value of {@code room} at {@code steadyFromNs}. */
     private int steadyRoom;
 
     /** Counts the places that are taken. Only callers that may wait use the queue. */
@@ -82,11 +93,13 @@ final class StreamWindow {
             return false;
         }
 
+        /** Takes {@code needed} places under the limit {@code room}. Returns 1 on success, and otherwise -1. */
         @Override
         protected int tryAcquireShared(int needed) {
             return take(needed, room) ? 1 : -1;
         }
 
+        /** Frees {@code given} places. It always returns true, so that a waiting caller tries again. */
         @Override
         protected boolean tryReleaseShared(int given) {
             int taken = getState();
@@ -97,36 +110,52 @@ final class StreamWindow {
         }
     }
 
+    /**
+     * Creates a window of {@code size} places, whose {@code room} starts at {@code CALM_PLACES} or {@code size},
+     * whichever is less.
+     */
     StreamWindow(int size) {
         this.size = size;
         maxSent = size;
         room = Math.min(size, CALM_PLACES);
     }
 
-    /** Returns the places of a command of this length. Any thread. */
+    /** Returns how many places a command of this length takes, at most the whole window. Any thread. */
     int placesFor(int commandBytes) {
         return Math.min(size, 1 + commandBytes / PLACE_BYTES);
     }
 
-    /** Takes places if they are free now, in the room or in the whole window. Any thread. */
+    /**
+     * Takes {@code needed} places without waiting, and returns whether it did. They must fit in the window; with
+     * {@code isWithinRoom}, fewer than {@code room} places must be taken before the call as well. Any thread.
+     */
     boolean take(int needed, boolean isWithinRoom) {
         return places.take(needed, isWithinRoom ? room : size);
     }
 
     /**
-     * Returns whether a caller with this timeout is held to the room. One whose time is too short to see the room grow
-     * is held to it only once answers are late: a group that keeps up refuses no burst. Any thread.
+     * Returns whether {@code room} limits a caller with this timeout. A timeout below {@code MIN_HORIZON_NS} is too
+     * short to wait for {@code room} to grow, so such a caller is limited only after late answers, while
+     * {@code reserveNs} is set. A group that keeps up thus refuses no burst that fits in the window. Any thread.
      */
     boolean holdsToRoom(long itsTimeoutNs) {
         return itsTimeoutNs >= MIN_HORIZON_NS || reserveNs != 0;
     }
 
-    /** Waits for places, while enough of the caller's time is left to complete the command. Any thread. */
+    /**
+     * Blocks until it has taken {@code needed} places under the limit {@code room}, and returns true. Returns false
+     * after {@code waitLimitNs(leftNs)}. Any thread.
+     *
+     * @param leftNs what remains of the caller's timeout
+     */
     boolean await(int needed, long leftNs) throws InterruptedException {
         return places.tryAcquireSharedNanos(needed, waitLimitNs(leftNs));
     }
 
-    /** Returns how much of its time a caller waits for places. Any thread. */
+    /**
+     * Returns how long a caller may wait for places: {@code leftNs} less {@code reserveNs}, but at least a quarter of
+     * {@code leftNs}. Any thread.
+     */
     long waitLimitNs(long leftNs) {
         return leftNs - Math.min(leftNs - leftNs / 4, reserveNs);
     }
@@ -136,13 +165,23 @@ final class StreamWindow {
         places.releaseShared(given);
     }
 
-    /** Returns how many commands may be sent, from the first unanswered one on. */
+    /**
+     * Returns how many commands may be in flight, from the first unanswered one on. That is as many as have average
+     * replies of {@code REPLY_BYTES} together, or {@code SENT_BEFORE_A_REPLY} while the average is unknown. The result
+     * is at least 1, and at most the field {@code maxSent}.
+     */
     int maxSent() {
         return replyBytes == UNKNOWN ? Math.min(maxSent, SENT_BEFORE_A_REPLY)
             : Math.clamp(REPLY_BYTES / (replyBytes + 1), 1, maxSent);
     }
 
-    /** Notes a reply of this length. A lost one never widens the window. */
+    /**
+     * Adds a reply's length to the average {@code replyBytes}, and raises the field {@code maxSent} by one, up to
+     * {@code size}.
+     *
+     * @param isLost whether the command was applied but its reply is gone. Such a reply never lowers an existing
+     *     average, but it sets the first one
+     */
     void onReply(int bytes, boolean isLost) {
         maxSent = Math.min(size, maxSent + 1);
         if (replyBytes == UNKNOWN) {
@@ -152,6 +191,7 @@ final class StreamWindow {
         }
     }
 
+    /** Limits the stream to one command in flight after a failed attempt. Each reply then allows one more. */
     void onFailure() {
         maxSent = 1;
     }
@@ -161,7 +201,13 @@ final class StreamWindow {
         replyBytes = UNKNOWN;
     }
 
-    /** Frees the places of the first unanswered command, which the stream took at {@code takenNs}. */
+    /**
+     * Records the answer to the first unanswered command for the next {@link #adjust}, and frees the command's places.
+     * If callers are waiting, the places stay taken until that call, which wakes the callers once for the whole batch.
+     *
+     * @param takenNs when the command got its sequence
+     * @param itsTimeoutNs the whole timeout of the command's caller
+     */
     void onAnswered(int itsPlaces, long takenNs, long itsTimeoutNs) {
         if (answeredPlaces == 0) {
             firstTakenNs = takenNs;
@@ -175,7 +221,10 @@ final class StreamWindow {
         }
     }
 
-    /** Sets the room by the answers since the last call, and wakes the callers. Returns the places that it freed. */
+    /**
+     * Recomputes {@code room} from the answers since the last call, releases the {@code freed} places, and wakes the
+     * callers that now fit. Returns how many places it released. Without new answers it changes nothing.
+     */
     int adjust(long nowNs) {
         final int answered = answeredPlaces;
         final int released = freed;
@@ -187,6 +236,14 @@ final class StreamWindow {
         return released;
     }
 
+    /**
+     * Updates {@code completed}, {@code roundTripNs}, {@code room} and {@code reserveNs} for a batch of answers.
+     * {@code room} becomes about {@code completed}, at least 1 and at most {@code size}. A late batch counts for less,
+     * in proportion to its delay. While the stream is calm, {@code room} is multiplied by {@link #gain}, and its
+     * minimum is {@code CALM_PLACES}.
+     *
+     * @param answered the places of the commands in the batch
+     */
     private void measure(int answered, long nowNs) {
         final long quickestNs = nowNs - lastTakenNs;
         final long delayNs = quickestNs + (lastTakenNs - firstTakenNs) / 2;
@@ -217,8 +274,11 @@ final class StreamWindow {
     }
 
     /**
-     * Returns the factor that extends a new stream's answers to a whole horizon; it falls to 1 as the stream ages. The
-     * room would otherwise take eight round trips to open. The delay bounds it, since it may grow with the room.
+     * Returns the factor by which a young stream's {@code completed} is extrapolated to a whole horizon; it falls to 1
+     * as the stream ages. Without it, {@code room} would take eight round trips to open. The factor is at most
+     * {@code MAX_GAIN}, and at most {@code horizonNs / delayNs}, since the delay may grow with {@code room}.
+     *
+     * @param ageNs the time since the stream's first answer
      */
     private static double gain(long ageNs, long delayNs, long horizonNs) {
         final double seenShare = 1 - Math.exp((double) -ageNs / horizonNs);

@@ -84,7 +84,7 @@ public final class Admin {
     /**
      * Transfers leadership as {@link RaftNode#handOver} does, and waits until the next leader is confirmed.
      *
-     * @param to the id of the next leader; empty for the member with the most complete log
+     * @param to the id of the next leader; empty to let the leader choose another voter
      * @return empty once that member leads; otherwise one line that says why the transfer did not happen
      */
     public Optional<String> handOver(OptionalInt to, Duration timeout) {

@@ -19,7 +19,11 @@ final class Elections {
     private Elections() {
     }
 
-    /** Returns the id of the leader, once all these members follow it and a new group has left level 1. */
+    /**
+     * Blocks until one of {@code nodes} leads and each of them {@link #follows} it, and returns the leader's id.
+     *
+     * @throws RaftException after {@code TIMEOUT} or an interrupt, or when a node has stopped by itself
+     */
     static int awaitLeader(Collection<RaftNode<?>> nodes) {
         final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
@@ -43,6 +47,11 @@ final class Elections {
         }
     }
 
+    /**
+     * Returns whether {@code member} was removed, or else meets three conditions: it knows {@code leader} as the leader
+     * of the same term, has at least the level {@code Levels.MEMBERS}, and knows that its newest membership is
+     * committed.
+     */
     private static boolean follows(RaftStatus member, RaftStatus leader) {
         return member.removed() || member.leaderId() == leader.nodeId() && member.term() == leader.term()
             && member.members().membership().level() >= Levels.MEMBERS

@@ -11,21 +11,30 @@ import io.balsa.raft.RaftHost;
 import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.Threads;
 
-/** Opens and deletes the members of a host, one call at a time for each name. Any thread. */
+/**
+ * Opens and deletes the members of a host, one call at a time for each group name. A generation is a number that tells
+ * a group from deleted groups of the same name. Any thread may call it.
+ */
 final class Generations {
     private final RaftHost host;
     private final GroupDirectories directories;
-    /** Has the end of the call that is under way for each name. */
+    /** Maps a group's name to a future that completes when the last queued call for that name ends. */
     private final Map<String, CompletableFuture<Void>> calls = new ConcurrentHashMap<>();
 
-    /** Finishes the deletions that a crash has cut short. */
+    /**
+     * Finishes the deletions in {@code dir} that a crash has interrupted, and reports deleted groups to {@code host}.
+     */
     Generations(RaftHost host, int hostId, Path dir) {
         this.host = host;
         directories = new GroupDirectories(dir, hostId, host::addDeleted);
         directories.recover();
     }
 
-    /** Runs {@code opening} if this generation may start here. */
+    /**
+     * Records the generation of {@code id} in the group's directory, runs {@code opening}, and returns its result. It
+     * throws instead if the name or the cluster id is in use on the host, the host has stopped, the generation is
+     * deleted, or the directory holds another generation.
+     */
     OpenNode open(GroupId id, Supplier<OpenNode> opening) {
         return inTurn(id.name(), () -> {
             host.requirePlaceFor(id.name(), id.clusterId());
@@ -34,6 +43,10 @@ final class Generations {
         });
     }
 
+    /**
+     * Stops the group's member and durably deletes its directory, if they have the generation of {@code id} or an
+     * earlier one. Those generations cannot start here again. The call blocks until it is done.
+     */
     void delete(GroupId id) {
         Threads.uninterrupted(() -> inTurn(id.name(), () -> {
             host.endForDeletion(id);
@@ -42,6 +55,10 @@ final class Generations {
         }));
     }
 
+    /**
+     * Waits until all earlier calls for {@code name} have ended, then runs {@code call} on this thread and returns its
+     * result. The wait has no timeout, and ignores interrupts.
+     */
     private <T> T inTurn(String name, Supplier<T> call) {
         final CompletableFuture<Void> end = new CompletableFuture<>();
         final CompletableFuture<Void> earlier = calls.put(name, end);

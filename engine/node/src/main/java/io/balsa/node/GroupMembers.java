@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * Describes a group's members as one node knows them. The components are the fields of {@code member list --json}.
  *
  * @param leader       the id of the leader, negative where none is known
- * @param clusterId    in hexadecimal
+ * @param clusterId    the cluster id, in hexadecimal
  * @param level        the group's {@linkplain io.balsa.raft.spi.Levels level}
  * @param membersIndex the entry that set the members; 0 for the founders
  * @param changing     whether a change of members is under way
@@ -57,7 +57,7 @@ public record GroupMembers(int leader, long term, String clusterId, Durability d
      * One member.
      *
      * @param address where its peers reach it; empty at level 1
-     * @param store   the first digits of its directory's id; empty while that is unknown
+     * @param store   the first six hexadecimal digits of its storage id; empty while that is unknown
      */
     public record Member(int id, Role role, String address, String store) {
     }

@@ -9,7 +9,10 @@ import java.util.TreeSet;
 import io.balsa.aeron.Endpoint;
 import io.balsa.raft.RaftHost;
 
-/** Shows a program the hosts with its own among them, and checks its changes to them. Any thread may call it. */
+/**
+ * Adds this host to the lists of a {@link RaftHost}, which hold only the other hosts, and validates a program's changes
+ * to those lists. Any thread may call it.
+ */
 final class HostList {
     private final int selfId;
     private final Endpoint self;
@@ -21,25 +24,33 @@ final class HostList {
         this.engine = engine;
     }
 
+    /** Returns the addresses of this host and of the hosts that the program has registered, by id, in a new map. */
     SortedMap<Integer, String> named() {
         return withSelf(engine.namedHosts());
     }
 
+    /**
+     * Returns the addresses of {@link #named} and of the hosts that groups have introduced, in a new map. Retired hosts
+     * are left out.
+     */
     SortedMap<Integer, String> known() {
         return withSelf(engine.knownHosts());
     }
 
+    /** Puts this host's address into {@code others}, and returns that same map. */
     private SortedMap<Integer, String> withSelf(SortedMap<Integer, String> others) {
         others.put(selfId, self.toString());
         return others;
     }
 
+    /** Returns the ids of this host and of the registered hosts from which messages currently arrive. */
     SortedSet<Integer> heard() {
         final SortedSet<Integer> heard = new TreeSet<>(engine.heardHosts());
         heard.add(selfId);
         return heard;
     }
 
+    /** Registers {@code host} at {@code address}, after {@link #checkPlace}. For this host it only checks. */
     synchronized void add(int host, String address) {
         checkPlace("addHost", host, address);
         if (host != selfId) {
@@ -47,6 +58,7 @@ final class HostList {
         }
     }
 
+    /** Gives the known {@code host} a new address, after {@link #checkPlace}. For this host it only checks. */
     synchronized void move(int host, String address) {
         checkPlace("moveHost", host, address);
         if (host != selfId) {
@@ -54,6 +66,7 @@ final class HostList {
         }
     }
 
+    /** Unregisters {@code host}. Throws {@code IllegalArgumentException} if it is this host. */
     void retire(int host) {
         if (host == selfId) {
             throw new IllegalArgumentException("retireHost: host " + host + " is this one; remove its members from"
@@ -62,7 +75,13 @@ final class HostList {
         engine.retireHost(host);
     }
 
-    /** This host passes with its own address, so that a program can make the same call on all hosts. */
+    /**
+     * Throws {@code IllegalArgumentException} if the id {@code host} is outside 0 to 65,535, or {@code address} is
+     * malformed or shares a port with another host in {@link #named}. This host is accepted only with its present
+     * address, so that a program can make the same call on all hosts.
+     *
+     * @param call the name of the public method, which begins the message
+     */
     private void checkPlace(String call, int host, String address) {
         final String subject = call + ": host " + host;
         if (host < 0 || host > Character.MAX_VALUE) {
@@ -86,7 +105,11 @@ final class HostList {
         });
     }
 
-    /** Returns a check that throws unless a new member can have these {@code members} among the {@code known} hosts. */
+    /**
+     * Returns a check that throws {@code IllegalArgumentException} unless {@code members} includes this host and is a
+     * subset of {@code known}. The sets are compared now, not when the check runs. {@code group} only serves the
+     * message.
+     */
     Runnable checkOf(String group, Set<Integer> members, Set<Integer> known) {
         if (members.contains(selfId) && known.containsAll(members)) {
             return () -> {};

@@ -9,13 +9,18 @@ import io.balsa.raft.RaftHost;
 
 /** Holds what a hosted member shares with the others, and gives it its defaults. */
 record Hosting(RaftHost host, AeronTransport transport, Generations generations) {
+    /** The default log of a hosted member, with segments and a tail of 2 MiB each. */
     static final MmapConfig LOG = new MmapConfig(2 << 20, 2 << 20);
 
-    /** Idle groups cost their heartbeats, so those are rarer than a single member's. */
+    /** The interval is longer than a standalone member's, since each idle group on a host still sends heartbeats. */
     private static final Duration HEARTBEAT = Duration.ofMillis(250);
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Sets the timeouts, and sizes in proportion to the log's. The default log gives a single member's sizes. */
+    /**
+     * Sets a hosted member's election timeout and heartbeat interval in {@code raft}, and scales its limits, its kept
+     * log and its distance between snapshots to the sizes in {@code log}. {@code MmapConfig.defaults()} gives the sizes
+     * of a standalone member.
+     */
     static void setDefaults(RaftConfig.Builder raft, MmapConfig log) {
         final RaftConfig single = raft.build();
         raft.electionTimeout(ELECTION_TIMEOUT).heartbeatInterval(HEARTBEAT)

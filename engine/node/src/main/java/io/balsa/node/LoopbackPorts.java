@@ -12,10 +12,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import io.balsa.raft.spi.RaftException;
 
 /**
- * Finds free UDP ports for members on this host, below those that Linux gives to any socket by itself.
+ * Finds free UDP ports on loopback, below Linux's range of ephemeral ports.
  *
  * <p>A member's ports are unbound until it starts, and while it is stopped. So a JVM claims a block of ports by binding
- * the block's guard port, and hands out each pair of it once.
+ * the block's guard port, which serves as a lock between JVMs, and hands out each pair of ports in the block once.
  */
 final class LoopbackPorts {
     private static final String HOST = "127.0.0.1";
@@ -28,13 +28,16 @@ final class LoopbackPorts {
 
     private static final Deque<DatagramSocket> GUARDS = new ArrayDeque<>();
     private static int block = ThreadLocalRandom.current().nextInt(BLOCKS);
-    /** How many ports of the block are not to be had. */
+    /** How many ports of {@code block} were handed out or skipped; {@code BLOCK} if another block must be claimed. */
     private static int used = BLOCK;
 
     private LoopbackPorts() {
     }
 
-    /** Returns addresses for members 0 to {@code count - 1}, each with a free next port. */
+    /**
+     * Returns {@code host:port} for members 0 to {@code count - 1}. Each port and the one after it were free when
+     * checked, and stay unbound. Throws {@code RaftException} if all blocks were tried without finding enough.
+     */
     static synchronized Map<Integer, String> addresses(int count) {
         final Map<Integer, String> addresses = new TreeMap<>();
         int blocksTried = 0;
@@ -55,7 +58,10 @@ final class LoopbackPorts {
         return addresses;
     }
 
-    /** Returns false if a JVM holds the block. */
+    /**
+     * Binds the guard port of the block {@code wanted}, and returns whether that succeeded. It fails if a JVM, even
+     * this one, holds the block. Beyond {@code HELD_BLOCKS}, a success releases the oldest block.
+     */
     private static boolean claim(int wanted) {
         try {
             GUARDS.addLast(new DatagramSocket(new InetSocketAddress(HOST, LOWEST_GUARD + wanted)));
@@ -68,6 +74,7 @@ final class LoopbackPorts {
         return true;
     }
 
+    /** Returns whether {@code port} can be bound now. It leaves the port unbound. */
     private static boolean isFree(int port) {
         try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(HOST, port))) {
             return socket.isBound();

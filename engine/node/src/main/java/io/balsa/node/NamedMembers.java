@@ -14,13 +14,18 @@ import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StateMark;
 
 /**
- * What a directory says of the group's members and of where they are.
+ * Holds the members and their addresses as a directory stores them.
  *
- * @param configurations the members' addresses by id, as the newest snapshot or mark and the log say them, oldest
- *                       first; in a directory that was emptied, as it said before. None where the group still goes by
- *                       the members it was founded with
+ * @param configurations the addresses by member id for each stored membership, oldest first. An unknown address is an
+ *     empty string. The list is empty if the directory stores no membership, so that the group still consists of its
+ *     founders
  */
 record NamedMembers(List<SortedMap<Integer, String>> configurations) {
+    /**
+     * Reads the membership of the newest snapshot, or of {@code mark} if that is at least as new, and then the later
+     * memberships in the log. If there are none, it takes the addresses that the directory kept when a rebuild emptied
+     * it.
+     */
     static NamedMembers in(MmapStorage storage, Optional<StateMark> mark) {
         final List<SortedMap<Integer, String>> configurations = new ArrayList<>();
         final long[] newest = {0};
@@ -55,12 +60,15 @@ record NamedMembers(List<SortedMap<Integer, String>> configurations) {
     }
 
     /**
-     * Adds what is known here to the addresses that a start was given, which are looked at first.
+     * Returns a copy of {@code given}, completed with the addresses of the newest membership. A stored address is left
+     * out if its member is in the result already, or it shares a port with an address that is.
      *
-     * @param self  the member that starts; its own address may be that of a configuration before the newest, if it was
-     *              removed since
-     * @param given is left as it is
-     * @return without {@code self} where nothing says its address
+     * <p>If {@code given} lacks {@code self}, the last stored address of {@code self} is added first, even from an
+     * older membership, since that member may have been removed. It displaces each given address with which it shares a
+     * port. The result lacks {@code self} if its address is neither given nor stored.
+     *
+     * @param given the addresses by member id that the start was configured with
+     * @param self the id of the member that starts
      */
     SortedMap<Integer, Endpoint> addTo(SortedMap<Integer, Endpoint> given, int self) {
         final SortedMap<Integer, Endpoint> places = new TreeMap<>(given);
@@ -80,16 +88,21 @@ record NamedMembers(List<SortedMap<Integer, String>> configurations) {
         return places;
     }
 
+    /** Returns the address of {@code id} in the newest membership that has one for it, or empty if none has. */
     private Optional<Endpoint> lastAddressOf(int id) {
         return configurations.reversed().stream().flatMap(one -> endpoint(one.getOrDefault(id, "")).stream())
             .findFirst();
     }
 
+    /** Parses {@code address}, or returns empty for an empty string. */
     private static Optional<Endpoint> endpoint(String address) {
         return Optional.of(address).filter(known -> !known.isEmpty()).map(Endpoint::parse);
     }
 
-    /** Each member takes its port and the next one. */
+    /**
+     * Returns whether two members at these addresses would bind the same port; each binds its port and the next one.
+     * Hosts are compared as text, without resolving them.
+     */
     static boolean shareAPort(Endpoint one, Endpoint other) {
         return one.host().equals(other.host()) && Math.abs(one.port() - other.port()) <= 1;
     }

@@ -29,24 +29,27 @@ import io.balsa.raft.spi.Trees;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Directories that come to be together: each is filled under another name beside its own, and all get theirs once all
- * are whole. A half one would pass for a new node's. Where it fails, what was made is gone again.
+ * Creates the directories of a restore, all or none. The caller fills an <em>unfinished</em> directory for each target
+ * directory, and {@link #publish()} then moves them into place, since a half-filled target would pass for a new node's.
+ * The unfinished directory lies beside its target, or inside it if the target exists. Without a successful
+ * {@code publish}, {@link #close} deletes what was created.
  *
  * <p>A {@link DataFolder} that exists already may be on another volume. Its files are written to a hidden folder within
- * it, through a link in the unfinished directory, so that no rename leaves a volume. A directory that exists gets
- * its files one by one, so it has a {@link RestoreJournal}, by which the next restore undoes one that was killed.
+ * it, through a link in the unfinished directory, so that no rename leaves a volume. A target that exists gets its
+ * files one by one, so it has a {@link RestoreJournal}, by which the next restore undoes one that was killed.
  */
 final class NewDirectories implements AutoCloseable {
     private static final String UNFINISHED = ".restoring";
     private static final Pattern UNFINISHED_SUFFIX = Pattern.compile("\\.[0-9a-f]{16}" + Pattern.quote(UNFINISHED));
     private static final String VOTE = "vote";
 
-    /** What is filled, by the name it will get. */
+    /** Maps the absolute path of each target to its unfinished directory. */
     private final Map<Path, Path> unfinished = new TreeMap<>();
-    /** The hidden folders on other volumes, by the links that lead to them. */
+    /** Maps each link in an unfinished directory to the hidden folder that it leads to. */
     private final Map<Path, Path> linked = new TreeMap<>();
-    /** The innermost first. */
+    /** The parents of targets that were created here, the innermost first. */
     private final Deque<Path> parentsMade = new ArrayDeque<>();
+    /** The files and folders that have their final names already, the latest first. */
     private final Deque<Path> published = new ArrayDeque<>();
     /** The locked journals, by their unfinished directories. */
     private final Map<Path, RestoreJournal> journals = new TreeMap<>();
@@ -58,17 +61,21 @@ final class NewDirectories implements AutoCloseable {
     }
 
     /**
-     * Looks at all of them before anything is made.
+     * Creates an unfinished directory for each target, and any missing parents. Before that it checks all targets, and
+     * then deletes what killed restores have left inside them.
      *
-     * @param directories must not exist, or hold nothing but what systems and tools leave in any directory, and
-     *                    folders for log and snapshots that are as empty. What a killed restore left is deleted
-     * @throws RaftException when one does
+     * @param directories the targets. Each must be absent or empty. Files that {@link Strangers} recognizes, such as
+     *     {@code Thumbs.db}, do not count, nor do folders for log and snapshots that are empty in the same sense
+     * @throws RaftException when a target is not empty, or another restore is using it
      */
     static NewDirectories begin(Collection<Path> directories) throws IOException {
         return begin(directories, () -> {});
     }
 
-    /** Lets a test see each state that a crash can leave. */
+    /**
+     * Begins as {@link #begin(Collection)} does. {@code afterStep} runs after each durable step, also those of
+     * {@code publish}, so that a test can see each state that a crash can leave.
+     */
     static NewDirectories begin(Collection<Path> directories, Runnable afterStep) throws IOException {
         final NewDirectories made = new NewDirectories(afterStep);
         final String suffix = "." + HexFormat.of().toHexDigits(new SecureRandom().nextLong()) + UNFINISHED;
@@ -98,7 +105,14 @@ final class NewDirectories implements AutoCloseable {
         }
     }
 
-    /** Returns what killed restores have left, their journals last, and refuses a directory that holds more. */
+    /**
+     * Returns the paths that killed restores have left in {@code dir}, in the order in which to delete them: the
+     * unfinished directories, which hold the journals, come last. It locks those journals, and adds them to
+     * {@code journals}.
+     *
+     * @throws RaftException when {@code dir} holds a vote, or any file that is neither a leftover nor recognized by
+     *     {@link Strangers}; also when a journal is in use, or the volume of a {@link DataFolder} is missing
+     */
     private List<Path> leftoversIn(Path dir) throws IOException {
         DataFolder.requireVolumes(dir);
         final List<Path> files = contentsOf(dir);
@@ -128,6 +142,7 @@ final class NewDirectories implements AutoCloseable {
         return leftovers;
     }
 
+    /** Returns whether one of the locked journals lists {@code file} in its present state. */
     private boolean isInAJournal(Path file) throws IOException {
         for (final RestoreJournal journal : journals.values()) {
             if (journal.lists(file)) {
@@ -137,6 +152,10 @@ final class NewDirectories implements AutoCloseable {
         return false;
     }
 
+    /**
+     * Returns the entries of {@code dir} in a mutable list, or none if it is absent. Throws {@code RaftException} if it
+     * exists and is no directory.
+     */
     private static List<Path> contentsOf(Path dir) throws IOException {
         if (Files.isDirectory(dir)) {
             return filesIn(dir);
@@ -151,24 +170,32 @@ final class NewDirectories implements AutoCloseable {
         return new RaftException("directory " + dir + " is not empty; choose another for the new member");
     }
 
+    /** Returns the path of the hidden folder within {@code folder}, such as {@code log/.log} plus {@code suffix}. */
     private static Path hiddenIn(Path folder, String suffix) {
         return folder.resolve("." + folder.getFileName() + suffix);
     }
 
+    /** Creates and locks the journal in the unfinished directory {@code whole}, and makes both names durable. */
     private void beginJournal(Path whole) throws IOException {
         forceName(whole);
         journals.put(whole, RestoreJournal.lock(whole));
         forceName(whole.resolve(RestoreJournal.NAME));
     }
 
-    /** Deletes durably, since a journal on another volume must outlast what it lists. */
+    /**
+     * Deletes {@code tree} recursively, after unlocking its journal if it has one. The deletion is durable, since a
+     * journal on another volume must outlast what it lists.
+     */
     private void delete(Path tree) throws IOException {
         unlock(tree);
         Trees.delete(tree);
         forceName(tree);
     }
 
-    /** Comes before a deletion, since NFS keeps the folder of an open file. */
+    /**
+     * Closes the journal of the unfinished directory {@code whole}, if one is locked. Call it before deleting that
+     * directory, since NFS keeps the folder of an open file.
+     */
     private void unlock(Path whole) throws IOException {
         final RestoreJournal journal = journals.remove(whole);
         if (journal != null) {
@@ -184,6 +211,10 @@ final class NewDirectories implements AutoCloseable {
         return found;
     }
 
+    /**
+     * Creates a hidden folder within each {@link DataFolder} that exists in the target {@code dir}. A symbolic link to
+     * the hidden folder takes that data folder's place in the unfinished directory.
+     */
     private void linkFolders(Path dir, String suffix) throws IOException {
         for (final DataFolder folder : DataFolder.values()) {
             if (Files.isDirectory(folder.of(dir))) {
@@ -195,7 +226,10 @@ final class NewDirectories implements AutoCloseable {
         }
     }
 
-    /** From the outermost in, each durable in the one around it. */
+    /**
+     * Creates {@code dir} and its missing ancestors durably, the outermost first, and records them in
+     * {@code parentsMade}. It does nothing if {@code dir} is null or is a directory already.
+     */
     private void makeParents(@Nullable Path dir) throws IOException {
         if (dir == null || Files.isDirectory(dir)) {
             return;
@@ -206,12 +240,15 @@ final class NewDirectories implements AutoCloseable {
         forceName(dir);
     }
 
-    /** Where to put what belongs into {@code dir}. */
+    /** Returns the unfinished directory to fill for {@code dir}, which must be one of the targets. */
     Path unfinished(Path dir) {
         return Objects.requireNonNull(unfinished.get(dir.toAbsolutePath().normalize()));
     }
 
-    /** Gives all of them their names, durably. */
+    /**
+     * Moves each unfinished directory to its target, durably: by one rename if the target was absent, and otherwise
+     * entry by entry. Once this has returned, {@code close} deletes nothing.
+     */
     void publish() throws IOException {
         for (final Map.Entry<Path, Path> one : unfinished.entrySet()) {
             if (one.getValue().startsWith(one.getKey())) {
@@ -223,7 +260,13 @@ final class NewDirectories implements AutoCloseable {
         done = true;
     }
 
-    /** The vote at the end: without it the directory is not taken for a member's. */
+    /**
+     * Moves the entries of {@code whole} into the existing {@code dir}, each after adding it to {@code journal}, and
+     * then deletes {@code whole}. For a link in {@code linked}, it moves the entries of the hidden folder in the same
+     * way. The vote file moves last, since a directory without it is not taken for a member's.
+     *
+     * @param whole an unfinished directory or a hidden folder, completely filled
+     */
     private void publishIn(Path dir, Path whole, RestoreJournal journal) throws IOException {
         final List<Path> parts = filesIn(whole);
         parts.remove(whole.resolve(RestoreJournal.NAME));
@@ -243,14 +286,20 @@ final class NewDirectories implements AutoCloseable {
         delete(whole);
     }
 
-    /** Forces each name at once, since the vote's volume could otherwise be ahead of the others. */
+    /**
+     * Renames {@code from} to {@code to} atomically, and records {@code to} in {@code published}. It forces the new
+     * name at once, since the vote's volume could otherwise be ahead of the others.
+     */
     private void publish(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         published.push(to);
         forceName(to);
     }
 
-    /** Makes the name of {@code dir} durable in the directory around it. */
+    /**
+     * Forces the parent of {@code dir}, so that the creation, renaming or deletion of {@code dir} is durable, and runs
+     * {@code afterStep}. {@code dir} may also be a file.
+     */
     private void forceName(Path dir) throws IOException {
         try (FileChannel directory = FileChannel.open(dir.resolveSibling("."), StandardOpenOption.READ)) {
             directory.force(true);
@@ -258,7 +307,10 @@ final class NewDirectories implements AutoCloseable {
         afterStep.run();
     }
 
-    /** Deletes what was made, unless it was published. */
+    /**
+     * Deletes all that was created, even what has its final name, unless {@code publish} has succeeded. It always
+     * unlocks the journals.
+     */
     @Override
     public void close() throws IOException {
         try {
@@ -272,6 +324,10 @@ final class NewDirectories implements AutoCloseable {
         }
     }
 
+    /**
+     * Deletes the published paths, the hidden folders, the unfinished directories and the created parents, in that
+     * order.
+     */
     private void undo() throws IOException {
         for (final Path dir : published) {
             Trees.delete(dir);

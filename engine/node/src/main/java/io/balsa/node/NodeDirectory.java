@@ -12,18 +12,19 @@ import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
 
 /**
- * Makes a member's directory ready to be opened.
+ * Prepares a member's directory to be opened, by formatting or emptying it where necessary.
  *
- * @param clusterId  the group that the directory was formatted for, or is to be
- * @param durability likewise
+ * @param clusterId the cluster id that the directory has, or will be formatted with
+ * @param durability the durability that the directory has, or will be formatted with
  */
 record NodeDirectory(Path path, int nodeId, long clusterId, Durability durability) {
     /**
-     * Looks at a directory without changing it.
+     * Reads and checks the identity of the directory at {@code path}, without changing it. For a directory without an
+     * identity the result has the given values, by default {@code BalsaNode.DEFAULT_CLUSTER} and {@code FORCED}.
      *
-     * @param clusterId  the group it must belong to; empty for any
-     * @param durability what it must have been formatted for; empty for any
-     * @throws RaftException when it is another member's, or was formatted for something else
+     * @param clusterId the cluster id that the directory must have; empty for any
+     * @param durability the durability that the directory must have; empty for any
+     * @throws RaftException when the directory has another node id, cluster id or durability
      */
     static NodeDirectory look(Path path, int nodeId, OptionalLong clusterId, Optional<Durability> durability) {
         final Optional<Storage.Identity> found = MmapStorage.identityOf(path);
@@ -50,7 +51,10 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
         return new NodeDirectory(path, nodeId, owner.clusterId(), owner.durability());
     }
 
-    /** Refuses an unsafe recovery where every acknowledged entry is on disk. */
+    /**
+     * Throws {@code RaftException} if the durability is {@code FORCED}. Every acknowledged entry is then on disk, so an
+     * unsafe recovery is refused.
+     */
     void requireNeedOfRecovery() {
         if (durability == Durability.FORCED) {
             throw new RaftException("directory " + path + " is of durability " + durability + ", which needs no unsafe "
@@ -59,10 +63,13 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
     }
 
     /**
-     * Formats the directory if it holds nothing.
+     * Formats an empty directory under a random storage id and returns {@code FORMATTED}. For any other directory it
+     * returns {@code NONE}.
      *
-     * @param standing of the member whose directory it becomes
-     * @param mark     of the member's state on disk
+     * @param standing whether the member of a newly formatted directory votes, joins or only follows
+     * @param mark the checkpoint mark of the member's state on disk, if there is one
+     * @throws RaftException when {@code mark} belongs to another group or node, or there is a mark and the directory is
+     *     empty
      */
     OpenNode.Preparation formatIfEmpty(Storage.Standing standing, Optional<StateMark> mark) {
         mark.ifPresent(found -> found.requireOwner(clusterId, nodeId));
@@ -79,7 +86,13 @@ record NodeDirectory(Path path, int nodeId, long clusterId, Durability durabilit
         return OpenNode.Preparation.FORMATTED;
     }
 
-    /** Empties the directory if it is damaged, so that the peers fill it again. */
+    /**
+     * Empties a damaged or wiped directory, so that the peers fill it again, and returns {@code EMPTIED}. For a sound
+     * directory it returns {@code NONE}.
+     *
+     * @param isOnDisk whether the state machine keeps its state on disk; otherwise {@code mark} is ignored
+     * @param mark the checkpoint mark of that state, if it has one
+     */
     OpenNode.Preparation rebuild(boolean isOnDisk, Optional<StateMark> mark) {
         final Optional<Storage.Standing> emptied =
             isOnDisk ? MmapStorage.rebuildIfDamaged(path, clusterId, nodeId, durability, mark)

@@ -22,12 +22,15 @@ import io.balsa.raft.spi.RaftException;
 
 /**
  * Lists the files that a restore is about to move out of its unfinished directory, so that the next restore can delete
- * them after a crash. A file is known by name, length and time, so one that a node has written never matches. The
- * journal is locked while its restore runs.
+ * them after a crash. A file is identified by its name, length and modification time, so one that a node has written
+ * never matches. The journal is locked while its restore runs.
  */
 final class RestoreJournal implements AutoCloseable {
     static final String NAME = ".journal";
-    /** Closing any descriptor of a file drops the process's lock, so a second open must not get that far. */
+    /**
+     * The journals that this process has locked. It must not open one of them again, since closing any descriptor of a
+     * file drops the process's lock.
+     */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
     private final Path file;
@@ -38,7 +41,10 @@ final class RestoreJournal implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Opens or makes the journal of an unfinished directory, and throws {@link RaftException} if it is in use. */
+    /**
+     * Opens or creates the journal in the directory {@code unfinished}, and locks it until {@code close}. Throws
+     * {@link RaftException} at once if this or another process holds the lock.
+     */
     static RestoreJournal lock(Path unfinished) throws IOException {
         final Path file = unfinished.toRealPath().resolve(NAME);
         if (HELD.add(file)) {
@@ -62,7 +68,7 @@ final class RestoreJournal implements AutoCloseable {
         throw new RaftException("directory " + unfinished.getParent() + " is in use by another restore; wait for it");
     }
 
-    /** Adds a file, or a folder with all that is in it, durably. */
+    /** Forces the file {@code tree}, or the folder and all that is in it, and durably appends a line for each. */
     void add(Path tree) throws IOException {
         for (final Path entry : entriesOf(tree)) {
             try (FileChannel written = FileChannel.open(entry, READ)) {
@@ -73,7 +79,10 @@ final class RestoreJournal implements AutoCloseable {
         channel.force(true);
     }
 
-    /** Returns whether a file, or a folder and all that is left in it, is as it was added. */
+    /**
+     * Returns whether the journal has a matching line for {@code tree} and, if that is a folder, for all that is in it
+     * now. Files that were deleted from the folder since {@code add} do not matter.
+     */
     boolean lists(Path tree) throws IOException {
         final List<String> lines =
             new String(Channels.newInputStream(channel.position(0)).readAllBytes(), UTF_8).lines().toList();
@@ -88,6 +97,7 @@ final class RestoreJournal implements AutoCloseable {
         return true;
     }
 
+    /** Returns {@code tree} itself and all paths below it, without following links. */
     private static List<Path> entriesOf(Path tree) throws IOException {
         try (Stream<Path> entries = Files.walk(tree)) {
             return entries.toList();
@@ -96,11 +106,16 @@ final class RestoreJournal implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns the journal's line for {@code entry}: the name, length and modification time of a regular file, and
+     * otherwise the name and a slash. The name excludes the parent's path, so the line still matches after a move.
+     */
     private static String lineOf(Path entry) throws IOException {
         return entry.getFileName() + (Files.isRegularFile(entry, NOFOLLOW_LINKS)
             ? " " + Files.size(entry) + " " + Files.getLastModifiedTime(entry).toMillis() : "/");
     }
 
+    /** Releases the lock, and leaves the journal's file in place. */
     @Override
     public void close() throws IOException {
         try {

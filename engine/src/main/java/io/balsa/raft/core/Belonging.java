@@ -45,8 +45,8 @@ public final class Belonging {
     }
 
     /**
-     * Stops campaigning: a member reports a committed removal of this server that its log lacks. The notice lapses when
-     * a leader replicates to this server, or the configuration changes.
+     * Stops this server from campaigning, since a member has reported a committed removal of it that this server's log
+     * lacks. The notice lapses when a leader replicates to this server, or the configuration changes.
      */
     public void onRemoved() {
         group.onRemoved();

@@ -60,7 +60,7 @@ public interface Effects {
     default void configured(long index, Configuration configuration) {
     }
 
-    /** Removes {@code index} and all after it. */
+    /** Removes the entry at {@code index} and all later entries from the log. */
     void truncateFrom(long index);
 
     /** Discards the whole log, which goes on after the durable snapshot that ends at {@code (index, term)}. */
@@ -137,7 +137,7 @@ public interface Effects {
     /**
      * Answers an AppendEntries RPC with a rejection.
      *
-     * @param prevLogIndex what did not match
+     * @param prevLogIndex the {@code prevLogIndex} of the rejected request
      * @param lastLogIndex where this log ends
      * @param runs         this log's newest runs of entries with equal terms, up to {@code prevLogIndex}; empty when
      *     only the term was refused
