@@ -28,8 +28,9 @@ public interface Codec<T> {
     T decode(byte[] bytes);
 
     /**
-     * Decodes bytes from another process, and throws unless a version of {@link #encode} can have written them. Ports
-     * call it for commands and questions, and clients for replies and answers. By default it calls {@link #decode}.
+     * Decodes bytes from another process, and throws unless a version of {@link #encode} can have written them. A
+     * client port calls it for the commands and queries that it receives, and a remote client for their results. By
+     * default it calls {@link #decode}.
      */
     default T decodeStrictly(byte[] bytes) {
         return decode(bytes);

@@ -9,8 +9,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts a task on a thread of the program's factory, and sees that it arrives there. A factory that pins wraps the
- * task, and its wrapper may fail on the new thread: the member would then wait for a thread that is gone.
+ * Starts a task on a thread of the program's {@code ThreadFactory}, and checks that the thread begins the task. A
+ * factory may wrap the task, for example to pin the thread to a CPU, and that wrapper may fail on the new thread.
+ * Without the check, the member would then wait for a thread that is gone.
  */
 @NullMarked
 final class FactoryThread {
@@ -18,7 +19,9 @@ final class FactoryThread {
 
     private final String name;
     private final Runnable task;
-    /** Taken by the thread as it begins the task, or by the starter as it gives up: never both. */
+    /**
+     * Is set by the new thread as it begins the task, or by {@code start} as it gives up. Only one of them succeeds.
+     */
     private final AtomicBoolean taken = new AtomicBoolean();
     private volatile @Nullable Thread made;
     private volatile @Nullable Throwable thrown;
@@ -28,7 +31,13 @@ final class FactoryThread {
         this.task = task;
     }
 
-    /** Returns the thread once it runs the task. After an exception the task never runs. */
+    /**
+     * Starts a thread of {@code factory} under {@code name}, waits until it begins the task, and returns it. An
+     * exception that ends the thread during the wait becomes the cause of the refusal.
+     *
+     * @throws RaftException if {@code make} fails, or the thread ends or {@code timeoutNs} passes before the task
+     *     begins; the task then never runs
+     */
     Thread start(ThreadFactory factory, long timeoutNs) {
         final Thread thread = make(factory);
         final Thread.UncaughtExceptionHandler programs = thread.getUncaughtExceptionHandler();
@@ -55,6 +64,11 @@ final class FactoryThread {
             cause);
     }
 
+    /**
+     * Returns an unstarted platform thread of {@code factory} for {@link #run}. Throws a {@code RaftException} if the
+     * factory throws, or returns null, a virtual thread or a started one. A {@code VirtualMachineError} propagates
+     * unchanged.
+     */
     private Thread make(ThreadFactory factory) {
         final Thread thread;
         try {
@@ -76,6 +90,10 @@ final class FactoryThread {
         return thread;
     }
 
+    /**
+     * Clears the interrupt flag and runs the task, at most once. Does nothing on another thread than {@code made}, or
+     * after {@code start} has given up.
+     */
     private void run() {
         if (Thread.currentThread() == made && taken.compareAndSet(false, true)) {
             Thread.interrupted(); // a flag that the wrapper left set would close the first file that is used
@@ -83,12 +101,14 @@ final class FactoryThread {
         }
     }
 
+    /** Returns the exception for a thread that cannot start. {@code what} continues the words "its ThreadFactory". */
     private RaftException refusal(String what, @Nullable Throwable cause) {
         final String message = "thread " + name + " cannot start: its ThreadFactory " + what
             + "; let the factory return a new platform thread that runs the task, or leave it out";
         return cause == null ? new RaftException(message) : new RaftException(message, cause);
     }
 
+    /** Returns the first line of {@code thrown.toString()}. */
     static String firstLine(Throwable thrown) {
         return thrown.toString().lines().findFirst().orElse("");
     }

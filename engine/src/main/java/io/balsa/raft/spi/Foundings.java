@@ -32,10 +32,10 @@ public final class Foundings {
     /**
      * Returns what a restore adds to the index of its backup.
      *
-     * <p>A session's id derives from the index of the entry that opened it. The backed-up group may have gone on and
-     * opened sessions since, and so may others restored from the same file: their clients must not meet a session of
-     * other clients under their own number. So each restored group continues at an index far above those that the
-     * others will reach.
+     * <p>A session's id derives from the index of the entry that opened it. The backed-up group may have opened more
+     * sessions since the backup, and so may other groups that were restored from it. The restored group must not give
+     * the same ids to other clients. So it continues at an index far from those that the other groups are likely to
+     * use.
      *
      * <p>The shift is 1 to 1,000 times 10^12, chosen by {@code clusterId}, so two clusters may get the same one.
      *

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * Tells a client port whether a member belongs to a group that was deleted, or whose name another group uses. It
- * outlives the member without keeping it in memory. Any thread.
+ * outlives the member without keeping it in memory. Any thread may call it.
  *
  * @hidden
  */

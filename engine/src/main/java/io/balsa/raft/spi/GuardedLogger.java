@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Logs for threads that must go on whatever the program's log handlers do. All these loggers share one queue, whose
- * thread calls the handlers. Behind a handler that blocks, 1,000 lines wait; further ones are dropped and counted. What
- * a handler throws goes to standard error, with the message, and an interrupt flag that it leaves is cleared.
+ * thread calls the handlers. Behind a handler that blocks, 1,000 lines wait; further ones are dropped and counted. Only
+ * if there is no memory to queue a line does the caller's thread run the handlers. What a handler throws goes to
+ * standard error, with the message, and an interrupt flag that it leaves is cleared.
  *
  * @hidden
  */
@@ -39,7 +40,7 @@ public final class GuardedLogger implements System.Logger {
         return "java.logging".equals(finder.getName()) ? new JdkLogger(name) : System.getLogger(name);
     }
 
-    /** Waits until the handlers have received all lines, and a second at most. A node's close calls it. */
+    /** Waits until the handlers have received all queued lines, but at most for a second. A node's close calls it. */
     public static void flush() {
         QUEUE.flush();
     }

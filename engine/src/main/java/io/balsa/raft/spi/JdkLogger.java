@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class JdkLogger implements System.Logger {
     private static final String FORMAT = "java.util.logging.SimpleFormatter.format";
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
-    /** The JDK's console also keeps the stream of its first use. */
+    /**
+     * Standard error as of this class's initialization. The JDK's {@code ConsoleHandler} ignores a later
+     * {@code System.setErr} too.
+     */
     private static final PrintStream STDERR = System.err;
 
     private final Logger logger;
@@ -59,6 +62,11 @@ final class JdkLogger implements System.Logger {
         publish(record, bundle);
     }
 
+    /**
+     * Passes {@code record} to {@code logger}, with the logger's name and no source method. If {@link #defaultConsole}
+     * finds a handler, it instead prints one line and any stack trace to {@code STDERR}, provided that both the logger
+     * and that handler accept the record.
+     */
     private void publish(LogRecord record, @Nullable ResourceBundle bundle) {
         record.setResourceBundle(bundle);
         record.setLoggerName(logger.getName());
@@ -76,7 +84,11 @@ final class JdkLogger implements System.Logger {
         }
     }
 
-    /** Returns the JDK's default handler; null if the program has chosen a handler, a format or a filter. */
+    /**
+     * Returns the root logger's {@code ConsoleHandler} if it is the only handler that records of {@code logger} reach,
+     * and has the default format. Returns null if the program has chosen a configuration, a handler or a format, or a
+     * filter or subclass for {@code logger}.
+     */
     private @Nullable Handler defaultConsole() {
         if (System.getProperty("java.util.logging.config.file") != null
             || System.getProperty("java.util.logging.config.class") != null || System.getProperty(FORMAT) != null

@@ -21,7 +21,7 @@ public final class Levels {
     public static final int MONOTONIC_TIME = 4;
     /** The store's streams. */
     public static final int STREAMS = 4;
-    /** Scripts of the store that build on entries under way. */
+    /** Scripts of the store that read the predicted effects of entries which are not applied yet. */
     public static final int PIPELINED_SCRIPTS = 4;
     /** Entries of the store that count their work as they do it, and name the memory that they may take. */
     public static final int COUNTED_WORK = 4;
@@ -39,17 +39,26 @@ public final class Levels {
     public static final int FEED = 5;
     /** Priorities and the lease's length in the membership. */
     public static final int LEADER_POLICY = 5;
-    /** Log documents that hold a run of entries, and segment files that are used again. */
+    /**
+     * Records of the log files that hold several entries, and segment files that are used again. A leader that knows
+     * this level also accepts several forwarded entries in one frame.
+     */
     public static final int BATCHES = 6;
     /** Commands of sessions whose header takes only the bytes that its numbers need. */
     public static final int SHORT_HEADERS = 6;
-    /** MapReduce jobs that follow Hadoop's rules for commands and packed files, and claims that name a level. */
+    /**
+     * MapReduce jobs that follow Hadoop's rules for commands and packed files, and workers that name their level when
+     * they claim a task.
+     */
     public static final int HADOOP_RULES = 7;
     /** Sessions that their callers close. */
     public static final int CLOSED_SESSIONS = 8;
     /** The random id of a group's founding, which positions of the feed carry. */
     public static final int FOUNDING = 8;
-    /** Members that answer a command from any entry with its id. Nothing is stored, so they only have to know it. */
+    /**
+     * Members that answer a submitted command from any log entry with the same command id, so that the leader need not
+     * append a duplicate. Nothing is stored, so the submitting member only has to know this level.
+     */
     public static final int JOINED_COPIES = 8;
 
     private static final int NEWEST = CLOSED_SESSIONS;

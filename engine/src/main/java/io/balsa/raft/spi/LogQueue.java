@@ -9,33 +9,45 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes log lines in order, on a thread of its own: the program's log handlers may block, or call a node. The thread
- * lives while there is something to write. Any thread.
+ * Writes log lines in order, on a thread of its own, since the program's log handlers may block or call a node. The
+ * thread lives while there is something to write. Any thread may call the methods. A <i>line</i> is a task that writes
+ * one log message.
  */
 @NullMarked
 final class LogQueue {
-    /** So many lines wait only behind a handler that blocks. */
+    /** Further lines are dropped while this many wait, which is expected only behind a handler that blocks. */
     static final int MAX_LINES = 1_000;
     private static final long FLUSH_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final LongConsumer gaps;
     private final Queue<Runnable> lines = new ArrayDeque<>();
+    /** The number of dropped lines for which no report is queued yet. */
     private long dropped;
     private @Nullable Thread writer;
 
-    /** @param gaps writes how many lines were dropped, and throws nothing */
+    /**
+     * Makes an empty queue, and starts no thread yet.
+     *
+     * @param gaps logs the number of lines that were dropped; it runs on the writer thread, and must not throw
+     */
     LogQueue(LongConsumer gaps) {
         this.gaps = gaps;
     }
 
-    /** Queues a task that writes a line and throws nothing. */
+    /**
+     * Queues {@code line}, which must not throw, or drops and counts it if {@code MAX_LINES} wait. If there is no
+     * memory to queue it, the line runs on the calling thread, since it may report that very shortage.
+     */
     void add(Runnable line) {
         if (!offer(line)) {
             line.run();
         }
     }
 
-    /** Returns false when there is no memory for the queue or its thread: the line may be the one that says so. */
+    /**
+     * Starts the writer thread if there is none, and queues {@code line} or counts it as dropped. Returns true in both
+     * cases, and false only if there is no memory for the queue or the thread.
+     */
     private synchronized boolean offer(Runnable line) {
         try {
             if (writer == null) {
@@ -53,6 +65,7 @@ final class LogQueue {
         }
     }
 
+    /** Queues a line that passes {@code dropped} to {@code gaps}, and resets that count. Does nothing if it is 0. */
     private void queueGap() {
         final long count = dropped;
         if (count > 0) {
@@ -61,7 +74,10 @@ final class LogQueue {
         }
     }
 
-    /** A hook lets the JVM's exit wait for the last lines. It goes with the thread, so it keeps no class loader. */
+    /**
+     * Starts and returns the writer thread, and adds a shutdown hook that calls {@link #flush}. The writer removes the
+     * hook when it ends, so that the hook keeps no class loader alive.
+     */
     private Thread startWriter() {
         final Thread atExit = thread("balsa-logging-exit", this::flush);
         final Thread started = thread("balsa-logging", () -> write(atExit));
@@ -74,10 +90,12 @@ final class LogQueue {
         return started;
     }
 
+    /** Returns an unstarted daemon thread that inherits no thread-local values. */
     private static Thread thread(String name, Runnable task) {
         return Thread.ofPlatform().name(name).daemon().inheritInheritableThreadLocals(false).unstarted(task);
     }
 
+    /** Runs the queued lines until none is left, and then removes the shutdown hook {@code atExit}. */
     private void write(Thread atExit) {
         for (Runnable line = next(); line != null; line = next()) {
             line.run();
@@ -89,6 +107,10 @@ final class LogQueue {
         }
     }
 
+    /**
+     * Removes and returns the next line, which is the report of dropped lines if no other waits. If there is neither,
+     * it returns null and clears {@code writer}, so the calling thread must end.
+     */
     private synchronized @Nullable Runnable next() {
         try {
             if (lines.isEmpty()) {
@@ -103,7 +125,10 @@ final class LogQueue {
         return lines.poll();
     }
 
-    /** Waits until all is written, and a second at most. */
+    /**
+     * Waits until the writer thread has written all lines and ended, but at most for a second. Returns at once if there
+     * is no writer, or if the writer itself calls.
+     */
     void flush() {
         final Thread last;
         synchronized (this) {

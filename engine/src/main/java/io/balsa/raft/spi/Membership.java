@@ -37,7 +37,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public record Membership(int level, List<Member> members, Duration lease, long founding) {
     /**
-     * Level 2, the highest of the versions that had no other name for it.
+     * Level 2, which was the newest level when this constant was introduced. It does not follow later levels.
      *
      * @deprecated use {@link Levels#newest()}, or the constant of {@link Levels} that names the feature
      */

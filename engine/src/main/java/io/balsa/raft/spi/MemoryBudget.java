@@ -59,7 +59,8 @@ public final class MemoryBudget {
         /**
          * Shrinks the log to its initial buffer if all entries are durable, and returns whether it did.
          *
-         * @param drains whether the log otherwise answers {@code BUSY} until the next call, so that they become durable
+         * @param drains whether a log that cannot shrink yet answers {@code BUSY} until the next call, so that all its
+         *     entries become durable
          */
         boolean giveBack(boolean drains);
     }

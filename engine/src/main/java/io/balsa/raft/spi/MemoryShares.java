@@ -23,7 +23,10 @@ import org.jspecify.annotations.NullMarked;
 @SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on a type
 public record MemoryShares(Share replies, Share tail, Share proposals, Share copies, Share received, Share unsent,
                            Share deferred, Share forwarded) {
-    /** Is a transport that belongs to a host. As a {@link Shrinkable} it stands for its queues of unsent frames. */
+    /**
+     * Is implemented by a transport that belongs to a host. The methods of {@link Shrinkable} apply to its queues of
+     * unsent frames.
+     */
     public interface Source extends Shrinkable {
         /** Returns the shares of the member that uses this transport. */
         MemoryShares shares();

@@ -1,7 +1,8 @@
 package io.balsa.raft.spi;
 
 /**
- * Has buffers that grow by themselves, and that a host can take back. Only the member's loop calls it.
+ * Is implemented by a part of a member whose buffers grow on demand, so that a host can take that memory back. Only the
+ * member's loop calls it.
  *
  * @hidden
  */

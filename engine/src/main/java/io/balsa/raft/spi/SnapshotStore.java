@@ -8,8 +8,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Stores the snapshots of one node, which allow the log to be compacted (§7). The newest two are kept, whole and
- * durable; a snapshot that is being written or received is not one of them yet.
+ * Stores the snapshots of one node, which allow the log to be compacted (Raft paper, §7). The newest two are kept,
+ * whole and durable; a snapshot that is being written or received is not one of them yet.
  *
  * <p>Every method but {@code newest} and {@code isNewestMissing} may wait for a disk. Of those that may wait, only
  * {@link #open} is called on the loop thread once the node runs: it is part of a call of the state machine, which the
@@ -75,7 +75,7 @@ public interface SnapshotStore {
      * Opens the bytes that {@link StateMachine.View#writeTo} wrote for a snapshot. Reading it throws
      * {@link LogCorruptException} where a checksum fails.
      *
-     * @return for one thread; it stays readable to its end when the snapshot is gone from here
+     * @return a stream for one thread, which stays readable to its end even if this store deletes the snapshot
      * @throws StorageException when the snapshot is gone, or cannot be read
      */
     InputStream open(Snapshot snapshot);

@@ -13,10 +13,11 @@ import io.balsa.raft.core.Rows;
  * before a wipe would look like a newer incarnation.
  *
  * <p>It also tracks each peer's promises: its highest term, and the durable index that it reported in that term. A
- * later incarnation that recovered less runs on an older copy of the directory, and has forgotten votes or entries. Its
- * frames are dropped, and it is told. There are no false alarms, since terms never fall and acknowledged entries stay
- * within their term. A member that missed those promises, or has restarted since, cannot detect the copy; votes that
- * the copy grants before its detection count.
+ * later incarnation that recovered less runs on an older copy of the directory, and has forgotten votes or entries.
+ * This member drops the frames of such an <i>older copy</i>, and marks it as one in the handshakes that it sends there.
+ * There are no false alarms, since terms never fall and acknowledged entries stay within their term. A member that
+ * missed those promises, or has restarted since, cannot detect the copy; votes that the copy grants before its
+ * detection count.
  *
  * <p>An incarnation, also called a run or boot, lasts from one start of a node to its stop. The upper 32 bits of its id
  * count the starts. A storage id identifies a node's directory. A row is a peer's index in this node's tables.
@@ -92,6 +93,7 @@ public final class Links implements Rows.Table {
         return rows.id(row);
     }
 
+    /** Returns whether no peer occupies {@code row}. */
     public boolean isFree(int row) {
         return rows.isFree(row);
     }

@@ -44,8 +44,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * that send entries or snapshots report a refusal, so that their callers can retry.
  *
  * <p>A row is a peer's index in this node's tables. An incarnation, also called a run or boot, lasts from one start of
- * a node to its stop. A {@code ticket} identifies a request among those of its sender. A {@code round} is a number of
- * the leader that answers echo.
+ * a node to its stop. A {@code ticket} identifies a request among those of its sender. A {@code round} is a timestamp
+ * of the leader, which followers echo in their answers.
  */
 public final class Outbox implements Rows.Table, Shrinkable {
     /** Writes what this member says of itself in a handshake. */
@@ -192,8 +192,9 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Answers the incarnation {@code itsBoot} with a handshake that says it is removed. This is for a peer whose
-     * storage id {@code itsStore} differs from the row's. {@code flags} are added to this handshake only.
+     * Sends a handshake that tells the peer's incarnation {@code itsBoot} that it is removed from the group. This is
+     * for a peer whose storage id {@code itsStore} differs from the row's. {@code flags} are added to this handshake
+     * only.
      */
     public void refusal(int row, long itsBoot, long itsStore, long flags) {
         address(hello.wrapAndApplyHeader(frame, 0, header).envelope(), row).toBoot(itsBoot)
@@ -451,9 +452,9 @@ public final class Outbox implements Rows.Table, Shrinkable {
     }
 
     /**
-     * Returns the reserved field of an AppendResult: the flag {@link #READY_TO_LEAD}, and the number of unapplied
-     * entries up to {@code heldIndex} plus one, since older versions send 0. The field has 32 bits, too few for an
-     * index.
+     * Returns the reserved field of an AppendResult: {@link #READY_TO_LEAD} if {@code readyToLead} is set, plus
+     * {@code 1 + heldIndex - appliedIndex}, clamped to be positive and to stay below that flag. The 1 tells an empty
+     * backlog from the 0 that older versions send. The field has 32 bits, too few for an index.
      */
     private long backlog(long heldIndex) {
         return 1 + Math.clamp(heldIndex - appliedIndex, 0, READY_TO_LEAD - 2) + (readyToLead ? READY_TO_LEAD : 0);

@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
 import io.balsa.raft.internal.thread.NodeLog;
 
 /**
- * Logs a silent host once, in place of each group that misses its member there. The groups report the members that are
- * still missing a minute after their host's return. It is thread-safe.
+ * Logs one warning when another host stops answering, so that the groups with a member there need not log one each. A
+ * group reports its missing member itself only if no outage {@link #explains} it, as when the member is still missing a
+ * minute after its host's return. This class is thread-safe.
  */
 public final class SilentHosts {
     /** A group waits at least this long for a follower, since only then a dead host is known to be silent. */

@@ -4,8 +4,9 @@ import java.util.Arrays;
 
 /**
  * Limits the bytes in flight to one follower, which are the entries sent and not yet acknowledged as durable. The
- * window is full once those that the transport has delivered reach the limit, so one message of any length can always
- * go. The transport's congestion control bounds the undelivered bytes, so the window grows with the path.
+ * window is full once the bytes in flight that the transport has delivered reach {@code limitBytes}, so one message of
+ * any length can always go. The transport's congestion control bounds the undelivered bytes, so the window grows with
+ * the path.
  */
 public final class Window {
     /** At most this many undelivered bytes are exempt from the limit: three times what 1 Gbit/s carries in 80 ms. */

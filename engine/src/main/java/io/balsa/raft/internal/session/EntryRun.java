@@ -30,7 +30,11 @@ final class EntryRun {
         return run;
     }
 
-    /** Returns the number of entries in these bytes; 0 if one is cut off, malformed or longer than {@code longest}. */
+    /**
+     * Returns the number of length-prefixed entries between the offsets {@code offset} and {@code end}, or 0 if one is
+     * cut off, malformed or longer than {@code longest} bytes. It parses them with {@code reader}, whose state is
+     * overwritten.
+     */
     static int count(DirectBuffer source, int offset, int end, int longest, SessionEntry reader) {
         int count = 0;
         for (int at = offset; at < end; count++) {

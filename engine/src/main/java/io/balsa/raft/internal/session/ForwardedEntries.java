@@ -70,6 +70,10 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
     /** Is notified when a leader's log lacks the memory for an entry of this member. */
     @FunctionalInterface
     public interface Refusals {
+        /**
+         * Reports that node {@code leaderId}, which may be this member, has not appended the entry with this
+         * {@code origin} and {@code ticket}.
+         */
         void refused(long origin, long ticket, int leaderId);
     }
 
@@ -135,6 +139,7 @@ public final class ForwardedEntries implements Rows.Table, Shrinkable {
         }
     }
 
+    /** Sets the only listener for the refusals of this member's entries. Refusals before this call are ignored. */
     public void tellRefusalsTo(Refusals listener) {
         refusals = listener;
     }

@@ -65,7 +65,8 @@ final class PendingSubmissions {
 
     /**
      * Returns whether an earlier submission of the same command is still in {@code named} and was claimed for sending,
-     * so that it may take effect. {@code sent()} plays no part.
+     * so that it may take effect. {@code sent()} plays no part. Call it after {@link #add}, which links
+     * {@code submission} to the earlier ones.
      */
     static boolean hasSentCopy(Submission<?> submission) {
         Submission<?> copy = submission.nextCopy;

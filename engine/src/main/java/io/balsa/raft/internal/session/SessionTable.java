@@ -27,8 +27,8 @@ import io.balsa.raft.spi.StateMachine;
  *  reply     | sequence 8 | index 8 | length 4, -1 for null, -2 for lost | bytes |
  * </pre>
  *
- * The version begins at 1. Once the feed is enabled it is 1 higher, and the {@link SkippedCommands} follow the
- * sessions. From the first ordered command on it is 2 higher, and sessions expire by the rule of {@link #nextToExpire}
+ * The version begins at 1. Enabling the feed adds 1, and the {@link SkippedCommands} then follow the sessions. The
+ * first ordered command adds 2, with or without the feed, and sessions then expire by the rule of {@link #nextToExpire}
  * for streams. The digest leaves out the bytes of replies: a newer version of a program may encode more in them, and
  * each member keeps as many as it has room for.
  *
@@ -139,8 +139,8 @@ final class SessionTable {
     }
 
     /**
-     * Returns whether the table is empty and has the default limits, so that a snapshot can omit it. Other limits may
-     * enter the digest later.
+     * Returns whether the table is empty and has the default limits, so that a snapshot can omit it. A snapshot must
+     * keep any other limits, since the digest covers them once the table is no longer empty.
      */
     boolean isAsNew() {
         return isEmpty() && limits.sessions() == SessionLimits.DEFAULT.sessions()
@@ -148,8 +148,8 @@ final class SessionTable {
     }
 
     /**
-     * Resets {@code limits} to the default if there is no session, since members that restored an older version's
-     * snapshot lack them.
+     * Resets {@code limits} to the default if there is no session. A member that restored an empty table from an older
+     * version's snapshot has the default limits, and all members must agree.
      */
     void forgetUnusedLimits() {
         if (sessions.isEmpty()) {
@@ -358,6 +358,7 @@ final class SessionTable {
         };
     }
 
+    /** Writes {@code session} and its replies in the snapshot format of the class comment. */
     private static void write(Session session, DataOutputStream out) throws IOException {
         out.writeLong(session.id);
         out.writeLong(session.opener);

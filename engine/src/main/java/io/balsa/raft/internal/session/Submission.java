@@ -163,8 +163,9 @@ public final class Submission<T> implements StreamAgent.Attempt {
 
     /**
      * Loads a command into this empty attempt, which reports its outcome to {@code itsReceiver}. The array
-     * {@code unnamed} holds the command after room for its header. Each attempt writes a header of its own, so all but
-     * the first copy the array.
+     * {@code unnamed} holds the command after room for its header. {@code isFirst} says that this is the stream's first
+     * attempt at the sequence of {@code itsId}. That attempt writes its header into {@code unnamed}, and the others
+     * copy the array.
      */
     void carry(CommandId itsId, byte[] unnamed, boolean isFirst, StreamAgent.Receiver<T> itsReceiver) {
         id = itsId;

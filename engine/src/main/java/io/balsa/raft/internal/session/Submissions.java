@@ -262,7 +262,8 @@ public final class Submissions {
 
     /**
      * Returns whether the backlog's window lets {@code next} be sent. A partly sent entry may always continue, so that
-     * the leader can reassemble it.
+     * the leader can reassemble it. After a refusal {@code backlog} remembers that its window was full, which lets the
+     * window grow.
      */
     private boolean requestRoomFor(Submission<?> next) {
         return next.sentBytes > 0 || backlog.requestRoom(sentCount());

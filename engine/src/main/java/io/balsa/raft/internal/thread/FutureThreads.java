@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Runs tasks, such as completing futures, on platform threads. A virtual thread would need a free carrier, and callers
  * that wait for the answer may hold them all: under a monitor on JDK 21, under a native frame on any JDK.
  *
- * <p>What is chained to a future may block, and then keeps its platform thread. So while tasks wait, one thread is
- * always on its way to the queue. Once a thread is busy for each processor, that one stands by until the queue stops
- * moving. There is no lock, since a virtual thread without a carrier could be first in line for it.
+ * <p>Code that is chained to a future may block, and then keeps its platform thread. So while tasks wait, one more
+ * thread is always <i>called</i>: woken or started, and on its way to the queue. Once {@code processors} threads are
+ * busy, the called thread stands by until one of them is free or the queue stops moving. There is no lock, since a
+ * virtual thread without a carrier could be first in line for it.
  *
  * <p>While tasks are quick, the guard of {@link QuickRuns} may stand in for the thread that is on its way. The guard is
  * a spare thread of the pool that wakes on a timer, in case a task blocks.
@@ -75,7 +76,10 @@ public final class FutureThreads implements Executor {
         this.quickRuns = quickRuns;
     }
 
-    /** Returns a pool that wakes one thread for a run of tasks, as long as they are quick. */
+    /**
+     * Returns a pool for the available processors that may use a guard. While tasks are quick, one thread then empties
+     * the queue without waking a second one; see {@link QuickRuns}.
+     */
     public static FutureThreads forRuns(ThreadFactory factory) {
         return new FutureThreads(factory, Runtime.getRuntime().availableProcessors(), STALL_NS,
             new QuickRuns(GUARD_TICK_NS, System::nanoTime));

@@ -25,6 +25,7 @@ public final class HostPools {
     public final FutureThreads forces;
     /** Prepares segments and checks files. */
     public final FutureThreads chores;
+    /** Runs the members' disk work on snapshots. */
     public final FutureThreads snapshots;
     /** Completes futures and calls listeners. */
     public final FutureThreads futures;

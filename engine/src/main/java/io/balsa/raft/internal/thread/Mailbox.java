@@ -41,6 +41,7 @@ public final class Mailbox<T> {
         return queue.poll();
     }
 
+    /** Moves all queued requests to {@code taken}, oldest first. */
     public void drainTo(Collection<T> taken) {
         for (T request = queue.poll(); request != null; request = queue.poll()) {
             taken.add(request);

@@ -40,6 +40,7 @@ public final class NodeThread {
         thread = new Own();
     }
 
+    /** Runs the task on the thread that the constructor made. Call only one of the two {@code start} methods. */
     public void start() {
         thread.start();
     }

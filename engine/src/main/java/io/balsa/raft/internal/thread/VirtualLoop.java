@@ -2,16 +2,20 @@ package io.balsa.raft.internal.thread;
 
 import io.balsa.raft.spi.VirtualStandby;
 
-/** Takes the standby thread's steps at a {@link LoopOwner} for a simulation, which has only one thread. */
+/**
+ * Plays the watcher of a {@link LoopOwner} in a simulation, which has only one thread. The <i>watcher</i> is the thread
+ * that takes over the node's loop during a slow call of the state machine.
+ */
 public final class VirtualLoop implements VirtualStandby.Loop {
     private final LoopOwner loopOwner;
 
-    /** Begins to watch the loop. */
+    /** Tells {@code loopOwner} that it has a watcher. */
     public VirtualLoop(LoopOwner loopOwner) {
         this.loopOwner = loopOwner;
         loopOwner.watch();
     }
 
+    /** Takes the loop from the running call of the state machine. Returns false if the loop's owner is in no call. */
     @Override
     public boolean take() {
         final long call = loopOwner.call();
@@ -26,6 +30,7 @@ public final class VirtualLoop implements VirtualStandby.Loop {
         take();
     }
 
+    /** Marks the call that {@link #holdResult} has held as returned, so that the next cycle finds its result. */
     @Override
     public void releaseResult() {
         loopOwner.leave();
