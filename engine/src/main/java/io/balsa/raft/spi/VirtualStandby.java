@@ -19,12 +19,18 @@ public interface VirtualStandby extends Executor {
     /** Returns the time by which calls are measured, on the clock of the cycles. */
     long nowNs();
 
-    /** The steps of a slow call, in their order. */
+    /** Lets a simulation take the steps of a slow call of the state machine. The methods are in the order of use. */
     interface Loop {
-        /** Takes the loop from the call that runs now. Returns false if there is none. */
+        /**
+         * Takes the loop from the state machine's current call, as the standby thread would. Returns false if no call
+         * holds the loop.
+         */
         boolean take();
 
-        /** Hides from the next cycles that this call has returned. Called after its cycle. */
+        /**
+         * Makes the call that lost the loop appear to be still running, until {@link #releaseResult}. Call this after
+         * the cycle in which that call has returned.
+         */
         void holdResult();
 
         /** Lets the next cycle find the call's result. */

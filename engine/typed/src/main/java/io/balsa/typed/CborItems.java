@@ -1,16 +1,19 @@
 package io.balsa.typed;
 
 /**
- * Checks that bytes are one well-formed item of CBOR, before Jackson reads them. Its parser ignores some trailing
- * bytes, and what it makes of deep nesting and false lengths depends on its release.
+ * Checks that bytes are exactly one complete CBOR item, before Jackson reads them. Jackson's parser ignores some
+ * trailing bytes, and its handling of deep nesting and false lengths depends on its release. The check covers heads,
+ * lengths and depth, and accepts any items inside a map or string of indefinite length.
  */
 final class CborItems {
     /** The former form may add levels to those of the exact one, for tags and by annotations. */
     private static final int MAX_DEPTH = 2 * Cbor.MAX_DEPTH;
+    /** Masks the major type in an item's first byte. */
     private static final int KIND = 0xE0;
     private static final int ARRAY = 0x80;
     private static final int MAP = 0xA0;
     private static final int TAG = 0xC0;
+    /** Masks the low five bits of an item's first byte. As their value, it means an indefinite length. */
     private static final int OPEN = 0x1F;
 
     private final byte[] bytes;
@@ -22,9 +25,9 @@ final class CborItems {
     }
 
     /**
-     * Returns how deep the item is nested.
+     * Returns the depth of the most deeply nested item, where the outermost has depth 0. A tag counts as a level.
      *
-     * @throws IllegalArgumentException when the bytes are anything but one item
+     * @throws IllegalArgumentException when the bytes are anything but one item, or nest deeper than {@code MAX_DEPTH}
      */
     static int depthOf(byte[] bytes) {
         final CborItems items = new CborItems(bytes);
@@ -33,6 +36,7 @@ final class CborItems {
         return items.deepest;
     }
 
+    /** Consumes one item at nesting level {@code depth} with all that it contains, and updates {@code deepest}. */
     private void skip(int depth) {
         require(depth <= MAX_DEPTH, "its values are nested more than " + MAX_DEPTH + " deep");
         deepest = Math.max(deepest, depth);
@@ -59,6 +63,10 @@ final class CborItems {
         }
     }
 
+    /**
+     * Returns the number or length in an item's head, and consumes its bytes. {@code small} is the low five bits of the
+     * item's first byte; a value above 27 throws.
+     */
     private long argument(int small) {
         if (small < Cbor.ONE_BYTE) {
             return small;
@@ -71,16 +79,19 @@ final class CborItems {
         return argument;
     }
 
+    /** Returns {@code declared}, or throws if it is negative or exceeds the number of unread bytes. */
     private int length(long declared) {
         require(declared >= 0 && declared <= bytes.length - at, "the bytes end within a value");
         return (int) declared;
     }
 
+    /** Consumes one byte and returns it unsigned. Throws at the end of the input. */
     private int next() {
         require(at < bytes.length, "the bytes end within a value");
         return Byte.toUnsignedInt(bytes[at++]);
     }
 
+    /** Throws {@code IllegalArgumentException} with the message {@code damage} unless {@code holds}. */
     private static void require(boolean holds, String damage) {
         if (!holds) {
             throw new IllegalArgumentException(damage);

@@ -17,14 +17,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a collection as an array, in its order. Where the declared type is {@code Collection}, a first boolean says
- * whether it is a set, since a set equals no list.
+ * Stores a collection as an array, in iteration order. Where the declared type is {@code Collection}, a first boolean
+ * says whether it is a set, since a set equals no list.
  *
+ * @param place names the component in error messages, as in {@code Account.tags}
  * @param factory makes the empty collection that reading fills
  */
 record CollectionShape(String place, Class<?> declared, Shape element, Supplier<Collection<@Nullable Object>> factory)
     implements Shape {
-    /** Refuses an order that reading could not bring back. */
+    /** Throws unless {@code order} is null or the natural order, since a comparator cannot be stored. */
     static void requireNaturalOrder(String place, @Nullable Comparator<?> order) {
         if (order != null && !order.equals(Comparator.naturalOrder())) {
             throw new IllegalArgumentException(place + " has a comparator, which cannot be stored; use the natural"
@@ -52,7 +53,7 @@ record CollectionShape(String place, Class<?> declared, Shape element, Supplier<
         return readElements(in, false);
     }
 
-    /** Reads the collection; if {@code keepsAll}, refuses an element that a set would drop. */
+    /** Reads the collection. An element that a set already holds throws if {@code keepsAll}, and else is dropped. */
     Object readElements(CborInput in, boolean keepsAll) {
         in.begin(Cbor.OPEN_ARRAY);
         final Collection<@Nullable Object> all = empty(declared == Collection.class && in.readBoolean());
@@ -95,6 +96,7 @@ record CollectionShape(String place, Class<?> declared, Shape element, Supplier<
         return all;
     }
 
+    /** Returns a new {@code LinkedHashSet} if {@code set} is true, and otherwise a collection from {@code factory}. */
     private Collection<@Nullable Object> empty(boolean set) {
         return set ? new LinkedHashSet<>() : factory.get();
     }

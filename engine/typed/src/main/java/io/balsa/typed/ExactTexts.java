@@ -15,8 +15,9 @@ import com.fasterxml.jackson.databind.deser.std.StringDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 
 /**
- * Stores texts that UTF-8 cannot hold: those with half of a surrogate pair, as {@code substring} may leave them. Such a
- * text is written as U+FFFF and its chars in hex, and so is a text that begins with U+FFFF. A char is its number.
+ * Lets Jackson store strings with an unpaired surrogate, which UTF-8 cannot hold and {@code substring} may leave. Such
+ * a string is written as U+FFFF followed by its chars in hex, and so is a string that begins with U+FFFF. A single
+ * {@code char} is written as a number.
  */
 final class ExactTexts {
     private static final String ESCAPE = Character.toString(0xFFFF);
@@ -28,6 +29,7 @@ final class ExactTexts {
     private ExactTexts() {
     }
 
+    /** Returns a Jackson module that applies this encoding to chars, strings and the string keys of maps. */
     static SimpleModule module() {
         final JsonSerializer<Character> chars = serializer((value, out) -> out.writeNumber((int) value.charValue()));
         final JsonSerializer<String> values = serializer((text, out) -> out.writeString(escape(text)));
@@ -56,6 +58,7 @@ final class ExactTexts {
         };
     }
 
+    /** Returns {@code text} itself, or its escaped form if it has an unpaired surrogate or begins with U+FFFF. */
     private static String escape(String text) {
         if (!text.startsWith(ESCAPE) && text.codePoints().allMatch(c -> Character.getType(c) != Character.SURROGATE)) {
             return text;

@@ -50,17 +50,22 @@ final class FormerCodec {
     private final ObjectWriter writer;
     private final ObjectReader reader;
 
+    /** Is mixed into a sealed interface, so that each of its values is wrapped in a map under its record's name. */
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
     private interface Named {}
 
-    /** Keeps a component that is declared as one record free of a name, wherever else its interface is used. */
+    /**
+     * Is mixed into the records of a sealed interface, so that a component declared as the record itself is written
+     * without the wrapper of {@code Named}.
+     */
     @JsonTypeInfo(use = JsonTypeInfo.Id.NONE)
     private interface Unnamed {}
 
     /**
      * Makes the codec of a type.
      *
-     * @param closesGaps whether to add {@link FormerGaps}
+     * @param sealed each sealed interface within {@code type}, with its records and enums by their stored names
+     * @param closesGaps whether to add {@link FormerGaps}, which also leaves computed properties out when writing
      */
     FormerCodec(JavaType type, Map<Class<?>, Map<String, Class<?>>> sealed, boolean closesGaps) {
         final ObjectMapper mapper = closesGaps ? mapper().registerModule(new FormerGaps()) : mapper();
@@ -74,6 +79,10 @@ final class FormerCodec {
         reader = mapper.readerFor(type);
     }
 
+    /**
+     * Returns a new mapper with the settings of the former form. It stores fields and ignores unannotated getters,
+     * omits null, empty optionals and primitive zeros, writes times as text, and refuses trailing items.
+     */
     private static ObjectMapper mapper() {
         final CBORFactory factory = ofAnyLength()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // its table throws when keys of maps collide
@@ -96,7 +105,10 @@ final class FormerCodec {
         return mapper;
     }
 
-    /** What was written must be readable, however long: the log and the snapshots have limits of their own. */
+    /**
+     * Returns a factory builder without Jackson's limits on the length of strings, numbers and names. Every written
+     * value must be readable, and the log and the snapshots have limits of their own.
+     */
     private static CBORFactoryBuilder ofAnyLength() {
         if (!Jackson.parsersAreAtLeast(15)) { // which brought the limits
             return CBORFactory.builder();
@@ -109,10 +121,12 @@ final class FormerCodec {
         return CBORFactory.builder().streamReadConstraints(limits.build());
     }
 
+    /** Returns a rule that filters a record's components by {@code components}, and keeps all entries of a map. */
     private static JsonInclude.Value only(JsonInclude.Include components) {
         return JsonInclude.Value.construct(components, JsonInclude.Include.ALWAYS);
     }
 
+    /** Encodes {@code value} without checking for losses. Throws {@code IllegalArgumentException} if Jackson fails. */
     byte[] encode(@Nullable Object value) {
         try {
             return writer.writeValueAsBytes(value);
@@ -121,6 +135,7 @@ final class FormerCodec {
         }
     }
 
+    /** Decodes a range of {@code bytes}, or throws {@code IllegalArgumentException}. A stored null gives null. */
     @Nullable
     Object decode(byte[] bytes, int offset, int length) {
         try {
@@ -130,10 +145,16 @@ final class FormerCodec {
         }
     }
 
+    /**
+     * Writes {@code value} and leaves {@code out} open. Unlike in {@code encode}, Jackson's exceptions pass unchanged.
+     */
     void write(@Nullable Object value, OutputStream out) throws IOException {
         writer.writeValue(out, value);
     }
 
+    /**
+     * Reads one value and leaves {@code in} open. Bytes that Jackson refuses throw {@code IllegalArgumentException}.
+     */
     @Nullable
     Object read(InputStream in) throws IOException {
         try {
@@ -143,6 +164,7 @@ final class FormerCodec {
         }
     }
 
+    /** Returns the exception for a failed read. Its message names the unknown or unreadable record or component. */
     private IllegalArgumentException unreadable(IOException cause) {
         final String advice = "; run the version of the program that wrote it";
         return new IllegalArgumentException(switch (cause) {
@@ -155,7 +177,7 @@ final class FormerCodec {
         }, cause);
     }
 
-    /** Returns the innermost component that Jackson was at. */
+    /** Returns the innermost component at which Jackson failed, as in {@code Account.pin}, or else the type's name. */
     private String placeOf(JsonProcessingException failure) {
         if (failure instanceof JsonMappingException mapping) {
             for (final JsonMappingException.Reference step : mapping.getPath().reversed()) {
@@ -169,6 +191,7 @@ final class FormerCodec {
         return name;
     }
 
+    /** Returns the first line of Jackson's message, without its location. */
     private static String words(JsonProcessingException failure) {
         return String.valueOf(failure.getOriginalMessage()).lines().findFirst().orElse("");
     }

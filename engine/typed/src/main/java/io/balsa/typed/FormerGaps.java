@@ -25,9 +25,10 @@ import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets Jackson read old bytes that it would refuse: those with a computed property, such as
- * {@code @JsonProperty boolean overdrawn()}, and those of a record that has since gained a map with a new kind of key
- * or a persistent collection.
+ * Lets Jackson read stored bytes of the former form that it would otherwise refuse. These are bytes with a computed
+ * property, such as {@code @JsonProperty boolean overdrawn()}, and those of a record that has since gained a persistent
+ * collection, or a map with keys that Jackson cannot read. Computed properties are skipped when reading, and left out
+ * when writing.
  */
 final class FormerGaps extends SimpleModule {
     private static final long serialVersionUID = 1L;
@@ -61,7 +62,10 @@ final class FormerGaps extends SimpleModule {
         });
     }
 
-    /** Returns the properties of a record that are no components, and that Jackson writes and then refuses. */
+    /**
+     * Returns the names of a record's properties that are not components, and that Jackson writes but refuses to read.
+     * The set is empty for any other type, and for a record that accepts unknown properties.
+     */
     private static Set<String> computed(ObjectMapper mapper, JavaType type) {
         if (!type.isRecordType()) {
             return Set.of();
@@ -83,6 +87,11 @@ final class FormerGaps extends SimpleModule {
             .map(BeanPropertyDefinition::getName).collect(Collectors.toSet());
     }
 
+    /**
+     * Returns a deserializer that refuses every map key, if {@code type} is a record, interface, array or reference
+     * type such as {@code Optional}. A record with such a map is then readable as long as the bytes hold no entry of
+     * it. Returns null for other types, which leaves them to Jackson.
+     */
     private static @Nullable KeyDeserializer newKeys(JavaType type, DeserializationConfig config, BeanDescription key) {
         if (!type.isRecordType() && !type.isInterface() && !type.isArrayType() && !type.isReferenceType()) {
             return null;

@@ -28,7 +28,10 @@ final class LossyAnnotations {
     private LossyAnnotations() {
     }
 
-    /** Returns those of a record, each as in {@code Account.pin (@JsonIgnore)}. */
+    /**
+     * Returns such annotations of the record {@code type} and of its interfaces, each with the affected component, as
+     * in {@code Account.pin (@JsonIgnore)}. A {@code JsonValue} method counts if there are several components.
+     */
     static List<String> on(Class<?> type) {
         final List<String> found = new ArrayList<>();
         final RecordParts parts = RecordParts.of(type);
@@ -56,19 +59,25 @@ final class LossyAnnotations {
         return found;
     }
 
+    /** Returns {@code type} and all its direct and indirect interfaces. */
     private static Stream<Class<?>> withInterfaces(Class<?> type) {
         return Stream.concat(Stream.of(type),
             Stream.of(type.getInterfaces()).flatMap(LossyAnnotations::withInterfaces));
     }
 
-    /** Includes those within a bundle. */
+    /** Returns the annotations on {@code carrier}, with each Jackson bundle replaced by the annotations in it. */
     private static Stream<Annotation> annotationsOf(AnnotatedElement carrier) {
         return Stream.of(carrier.getAnnotations())
             .flatMap(annotation -> annotation.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class)
                 ? Stream.of(annotation.annotationType().getAnnotations()) : Stream.of(annotation));
     }
 
-    /** Judges an annotation of the component with these names, or of its record. */
+    /**
+     * Tells whether {@code annotation} can drop or alter one component of a record.
+     *
+     * @param isOnType whether the annotation stands on the record or one of its interfaces, instead of the component
+     * @param names the component's declared and stored name
+     */
     private static boolean loses(Annotation annotation, boolean isOnType, List<String> names) {
         return switch (annotation) {
             case JsonProperty property -> property.access() == JsonProperty.Access.READ_ONLY
@@ -91,11 +100,13 @@ final class LossyAnnotations {
         };
     }
 
+    /** Tells whether {@code rule} can omit a value other than null or an empty optional. */
     private static boolean omitsValues(JsonInclude.Include rule) {
         return rule == JsonInclude.Include.NON_EMPTY || rule == JsonInclude.Include.NON_DEFAULT
             || rule == JsonInclude.Include.CUSTOM;
     }
 
+    /** Tells whether {@code rule} makes Jackson skip a stored null, or read it as an empty value. */
     private static boolean replacesNull(Nulls rule) {
         return rule == Nulls.AS_EMPTY || rule == Nulls.SKIP;
     }

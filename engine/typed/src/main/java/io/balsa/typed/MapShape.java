@@ -11,8 +11,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a map in its order. A key is written as any other value is.
+ * Stores a map in iteration order. A key is written as any other value is. Writing throws for a null key, and for a
+ * custom comparator where the declared type is sorted.
  *
+ * @param place names the component in error messages, as in {@code Bank.accounts}
  * @param factory makes the empty map that reading fills
  */
 record MapShape(String place, Class<?> declared, Shape keys, Shape values,
@@ -39,7 +41,7 @@ record MapShape(String place, Class<?> declared, Shape keys, Shape values,
         return readEntries(in, false);
     }
 
-    /** Reads the map; if {@code keepsAll}, refuses a key that would replace another. */
+    /** Reads the map. A key that the map already holds throws if {@code keepsAll}, and otherwise replaces the value. */
     Object readEntries(CborInput in, boolean keepsAll) {
         in.begin(Cbor.OPEN_MAP);
         final Map<Object, @Nullable Object> all = factory.get();

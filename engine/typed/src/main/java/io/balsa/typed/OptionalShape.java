@@ -10,14 +10,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores an optional value as an array of at most one element, which keeps nested ones apart. Null is stored as an
- * empty one, as in the former form.
+ * Stores an optional as an array of at most one element, which keeps nested optionals apart. Null is stored as an empty
+ * optional, as in the former form.
  *
- * @param wrap   makes one that is present
- * @param unwrap returns the content of one that is present
+ * @param absent the empty optional of the declared type
+ * @param wrap makes an optional that holds the given content
+ * @param unwrap returns the content of an optional that is present
  */
 record OptionalShape(Shape content, Object absent, UnaryOperator<Object> wrap, UnaryOperator<Object> unwrap)
     implements Shape {
+    /** Returns the shape of {@code type}, which is {@code Optional} or one of its three primitive variants. */
     static OptionalShape of(Class<?> type, Shape content) {
         if (type == OptionalInt.class) {
             return new OptionalShape(content, OptionalInt.empty(), value -> OptionalInt.of((Integer) value),

@@ -33,7 +33,7 @@ enum Persistent {
         this.plain = plain;
     }
 
-    /** Returns the kind of a declared type, or null for any other type. */
+    /** Returns the kind whose class or interface of PCollections is exactly {@code type}, or null if there is none. */
     static @Nullable Persistent of(JavaType type) {
         for (final Persistent kind : values()) {
             if (type.hasRawClass(kind.tree) || type.hasRawClass(kind.contract)) {
@@ -50,13 +50,19 @@ enum Persistent {
             : types.constructParametricType(plain, declared.getContentType());
     }
 
-    /** Returns the refusal of stored keys or elements that a sorted kind would merge. */
+    /**
+     * Returns the exception for two stored keys or elements that compare as equal, so that a sorted collection would
+     * lose one. {@code place} names the collection in the message.
+     */
     static IllegalArgumentException collision(String place) {
         return new IllegalArgumentException(place + " holds two keys or elements that compare as equal, so one would be"
             + " lost; let compareTo tell them apart, or keep the former collection");
     }
 
-    /** Converts a value of the {@link #plain} type, in linear time. */
+    /**
+     * Returns the persistent collection with the content of {@code value}, which is of the {@link #plain} type. It
+     * takes linear time.
+     */
     Object from(Object value) {
         return switch (this) {
             case MAP -> TreePMap.fromSortedMap((SortedMap<?, ?>) value);

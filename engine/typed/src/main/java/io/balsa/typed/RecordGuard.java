@@ -24,6 +24,13 @@ final class RecordGuard<C> implements CommandGuard {
         this.machine = machine.getSimpleName().isEmpty() ? machine.getName() : machine.getSimpleName();
     }
 
+    /**
+     * Returns the bytes to log for a command. Below {@code Levels.EXACT_RECORDS}, the exact form of {@link RecordCodec}
+     * is converted to the former form, which is Jackson's. From that level on, the former form is re-encoded by
+     * {@code encodeExact} if it nests deeper than {@code MAX_FORMER_DEPTH}. Otherwise {@code bytes} is returned.
+     *
+     * @throws IllegalArgumentException if the bytes are not a command, or the conversion would lose a value
+     */
     @Override
     public byte[] admit(byte[] bytes, int level) {
         final C command = read(bytes);
@@ -34,6 +41,7 @@ final class RecordGuard<C> implements CommandGuard {
             : bytes;
     }
 
+    /** Decodes a command strictly. Throws {@code IllegalArgumentException} if that fails or gives null. */
     private C read(byte[] bytes) {
         final C command;
         try {
@@ -47,6 +55,10 @@ final class RecordGuard<C> implements CommandGuard {
         return command;
     }
 
+    /**
+     * Returns the one-line error message for bytes that are not a command. It quotes {@code reason}, shortened and
+     * without the codec's own advice.
+     */
     private String refusal(String reason) {
         final String line = reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH))
             .replaceFirst("; run the version .*", "").replaceAll("\\R|\\p{Cntrl}", " ");

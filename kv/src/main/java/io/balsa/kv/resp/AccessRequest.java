@@ -19,20 +19,20 @@ public sealed interface AccessRequest extends Request {
         }
     }
 
-    /** {@code HELLO} with its options; without a protocol, that stays as it is. */
+    /** {@code HELLO} with its options. If {@code protocol} is empty, the connection keeps its RESP version. */
     record Hello(OptionalInt protocol, Optional<Auth> auth, Optional<Request.OfConnection.Rename> rename)
         implements AccessRequest {
     }
 
-    /** {@code BALSA.KEY}: asks for a challenge. */
+    /** {@code BALSA.KEY}: asks for a random challenge, the first step of a login with the cluster key. */
     record Challenge() implements AccessRequest {
     }
 
-    /** {@code BALSA.KEY proof}: answers it, see {@link KeyProof}. */
+    /** {@code BALSA.KEY proof}: answers the last challenge; see {@link KeyProof}. */
     record Proof(String proof) implements AccessRequest {
     }
 
-    /** {@code BALSA.AS}: a node passes the next requests on for one of its clients. */
+    /** {@code BALSA.AS}: says that the sending node forwards the next requests on behalf of {@code caller}. */
     record ActAs(Caller caller) implements AccessRequest {
     }
 

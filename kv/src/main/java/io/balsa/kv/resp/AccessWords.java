@@ -22,11 +22,16 @@ final class AccessWords {
     private AccessWords() {
     }
 
+    /** Parses the arguments of {@code AUTH [user] password}. The caller must have checked their number. */
     static Request auth(TextWords words) {
         return new AccessRequest.Auth(words.size() == 2 ? Optional.of(words.get(0)) : Optional.empty(),
             words.words().getLast());
     }
 
+    /**
+     * Parses the arguments of {@code HELLO [2|3 [AUTH user password] [SETNAME name]]}. Any other version gives an
+     * {@code Immediate} with the error, and a wrong option throws.
+     */
     static Request hello(List<String> words) {
         if (!words.isEmpty() && !words.getFirst().matches("[23]")) {
             return new Request.Immediate(Decimal.isNumber(words.getFirst().getBytes(ISO_8859_1))
@@ -51,6 +56,10 @@ final class AccessWords {
         return new AccessRequest.Hello(words.stream().mapToInt(Integer::parseInt).findFirst(), auth, rename);
     }
 
+    /**
+     * Parses the arguments of {@code ACL}, the subcommand first. CAT gives an {@code Immediate} with the categories.
+     * GENPASS takes 1 to {@code MAX_BITS} bits, and {@code PASSWORD_BITS} by default.
+     */
     static Request acl(TextWords words) {
         final TextWords rest = words.subcommand();
         return switch (words.option(0)) {

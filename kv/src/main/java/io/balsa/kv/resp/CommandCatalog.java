@@ -17,8 +17,10 @@ import io.balsa.kv.data.KvReply;
 final class CommandCatalog {
     private static final KvReply NONE = new KvReply.Many(KvReply.Shape.SET, List.of());
 
+    /** The reply that describes each command, by the command's name in lower case. */
     private final SortedMap<String, KvReply> descriptions = new TreeMap<>();
 
+    /** Describes all commands of the {@code CommandTable}, and those of {@code others} that are {@code LISTED}. */
     CommandCatalog(Collection<RequestSpec> others) {
         others.stream().filter(spec -> spec.traits().contains(RequestSpec.Trait.LISTED))
             .forEach(spec -> describe(spec.name(), spec.arity(), List.of(), 0, 0, 0));
@@ -26,6 +28,10 @@ final class CommandCatalog {
             spec -> describe(spec.name(), spec.arity(), flags(spec), spec.firstKey(), spec.lastKey(), spec.keyStep()));
     }
 
+    /**
+     * Answers {@code COMMAND} alone, or with INFO, COUNT, LIST, DOCS or GETKEYS; DOCS gives an empty map. Throws
+     * {@code IllegalArgumentException} for wrong arguments, and for GETKEYS of a command without keys.
+     */
     KvReply answer(TextWords words) {
         if (words.size() == 0) {
             return described(descriptions.keySet());
@@ -51,11 +57,16 @@ final class CommandCatalog {
         };
     }
 
+    /** Returns an array with the description of each lower-case name, and RESP's null for an unknown name. */
     private KvReply described(Collection<String> names) {
         return new KvReply.Many(KvReply.Shape.ARRAY,
             names.stream().map(name -> descriptions.getOrDefault(name, KvReply.Bulk.ABSENT)).toList());
     }
 
+    /**
+     * Returns the arguments that are keys, of a {@code command} whose first word is its name. Throws if the command is
+     * unknown, or if a script or a command of the {@code CommandTable} has the wrong number of arguments.
+     */
     private List<byte[]> keys(TextWords command) {
         final String name = command.option(0);
         TextWords.require(descriptions.containsKey(name), "Invalid command specified");
@@ -73,6 +84,7 @@ final class CommandCatalog {
         return spec.keys(arguments);
     }
 
+    /** Returns Redis' flags for a command: "write" or "readonly", and "denyoom" and "blocking" where they apply. */
     private static List<KvReply> flags(CommandSpec spec) {
         final List<KvReply> flags = new ArrayList<>();
         flags.add(new KvReply.Text(spec.has(CommandSpec.Trait.WRITES) ? "write" : "readonly"));
@@ -85,7 +97,10 @@ final class CommandCatalog {
         return flags;
     }
 
-    /** Adds the ten fields of Redis 7; categories, tips, key specifications and subcommands are empty. */
+    /**
+     * Adds a command to {@code descriptions}, with the ten fields of Redis 7; categories, tips, key specifications and
+     * subcommands are empty. {@code first}, {@code last} and {@code step} give the positions of its keys.
+     */
     private void describe(String command, int arity, List<KvReply> flags, int first, int last, int step) {
         final String name = command.toLowerCase(Locale.ROOT);
         descriptions.put(name, KvReply.Many.array(new KvReply.Bulk(name.getBytes(ISO_8859_1)), new KvReply.Int(arity),

@@ -16,6 +16,7 @@ import io.balsa.kv.data.KvReply;
 
 /** Opens connections to nodes: with or without TLS, and logs in. For any thread. */
 public record Connector(Optional<TlsContext> tls, Login login) {
+    /** Connects without TLS, as the default user. */
     public static final Connector PLAIN = new Connector(Optional.empty(), new Login.None());
     /** What a node with TLS answers, in the clear, to a client without. */
     public static final String TLS_ONLY = "this port speaks TLS only; connect with TLS (--tls)";
@@ -40,21 +41,25 @@ public record Connector(Optional<TlsContext> tls, Login login) {
         }
     }
 
+    /** Connects and logs in, with {@code deadlineNs} as both deadlines of {@link #open(HostPort, long, long)}. */
     public RespConnection open(HostPort address, long deadlineNs) throws IOException {
         return open(address, deadlineNs, deadlineNs);
     }
 
     /**
-     * Connects and logs in.
+     * Connects, switches to direct mode and logs in. The deadlines are values of {@code System.nanoTime()}.
      *
-     * @param answerByNs when the node must have given a first answer; each further round trip may take as long again
-     * @param loginByNs  when all must be done, including the check of a password, which is slow on purpose
-     * @throws DeniedException when a certificate, the password or the key is refused
+     * @param answerByNs the deadline for connecting. The time from this call until then is also the timeout of each
+     *     later round trip, except the check of a password
+     * @param loginByNs the deadline for all those round trips. The check of a password, which is slow on purpose, may
+     *     last until then, but at most 15 seconds beyond {@code answerByNs}
+     * @throws DeniedException when a certificate, the password or the key is refused, or the node requires TLS
      */
     public RespConnection open(HostPort address, long answerByNs, long loginByNs) throws IOException {
         return open(address, answerByNs, loginByNs, false);
     }
 
+    /** Connects and logs in, as {@code openAtLeader} does if {@code wantsLeader}, and otherwise as {@code open}. */
     private RespConnection open(HostPort address, long answerByNs, long loginByNs, boolean wantsLeader)
         throws IOException {
         final long timeoutNs = answerByNs - System.nanoTime();
@@ -86,15 +91,20 @@ public record Connector(Optional<TlsContext> tls, Login login) {
     }
 
     /**
-     * Connects and logs in for a request that only the leader answers.
+     * Connects and logs in as {@link #open(HostPort, long, long)} does, for a request that only the leader answers.
+     * Before it sends a password, it asks who leads, which saves a slow check at a follower. The connection may still
+     * be to a follower: with any other login, or if the node knows no leader.
      *
-     * @throws NotLeaderException where a follower would check a password, only to send the client on to a second check
+     * @throws NotLeaderException if the login is by password, and the node names another as the leader
      */
     public RespConnection openAtLeader(HostPort address, long answerByNs, long loginByNs) throws IOException {
         return open(address, answerByNs, loginByNs, true);
     }
 
-    /** Asks the one question for the leader that needs no login. */
+    /**
+     * Throws {@code NotLeaderException} if the node names another as the leader, and accepts any other reply. It sends
+     * {@code BALSA.USERS}, the one request for the leader that needs no login.
+     */
     private static void requireLeader(RespConnection connection, long deadlineNs) throws IOException {
         if (connection.ask(deadlineNs, "BALSA.USERS") instanceof KvReply.Failure(KvReply.Code code, String leader)
             && code == KvReply.Code.NOTLEADER && !leader.equals("?")) {
@@ -102,6 +112,10 @@ public record Connector(Optional<TlsContext> tls, Login login) {
         }
     }
 
+    /**
+     * Logs in with the cluster key: asks for a challenge, and sends its {@link KeyProof}. If the node gives no
+     * challenge, the connection stays with the default user. {@code answerByNs} supplies each round trip's deadline.
+     */
     private static void prove(ClusterKey key, RespConnection connection, HostPort address, LongSupplier answerByNs)
         throws IOException {
         if (connection.ask(answerByNs.getAsLong(), "BALSA.KEY") instanceof KvReply.Bulk(byte[] challenge)
@@ -112,6 +126,11 @@ public record Connector(Optional<TlsContext> tls, Login login) {
         }
     }
 
+    /**
+     * Throws unless {@code reply} is OK. WRONGPASS and {@code TLS_ONLY} give a {@code DeniedException}. "Unknown
+     * command" and a reply that is no error give a {@code ProtocolException}, since the server is not a Balsa node. Any
+     * other error gives a plain {@code IOException}.
+     */
     private static void requireOk(HostPort address, KvReply reply) throws IOException {
         if (reply instanceof KvReply.Failure(KvReply.Code code, String message)) {
             if (code == KvReply.Code.WRONGPASS || message.equals(TLS_ONLY)) {
@@ -126,7 +145,10 @@ public record Connector(Optional<TlsContext> tls, Login login) {
         }
     }
 
-    /** Tells a refused certificate from a connection that broke during the handshake. */
+    /**
+     * Returns an exception with advice for a TLS failure. It is a {@code DeniedException} if this client distrusts the
+     * node's certificate or the node sent a fatal alert, and otherwise a plain {@code IOException}.
+     */
     private static IOException explained(SSLException e) {
         if (e.getCause() instanceof CertificateException) {
             Throwable root = e;

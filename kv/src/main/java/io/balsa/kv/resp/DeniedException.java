@@ -2,7 +2,10 @@ package io.balsa.kv.resp;
 
 import java.io.IOException;
 
-/** Says that a node and its client do not accept each other. No request was sent. */
+/**
+ * Reports that a login or a TLS handshake was refused, or that the node requires TLS. The caller's request was not
+ * sent.
+ */
 public final class DeniedException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +16,10 @@ public final class DeniedException extends IOException {
         this.everywhere = everywhere;
     }
 
-    /** Tells whether the other nodes would say the same: they share the users, but each has its own certificate. */
+    /**
+     * Tells whether the other nodes would refuse too. That is true for a wrong password or cluster key, and false for
+     * TLS, since each node has its own certificate.
+     */
     public boolean isEverywhere() {
         return everywhere;
     }

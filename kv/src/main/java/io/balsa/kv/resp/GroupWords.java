@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import io.balsa.admin.ChangeWords;
 import io.balsa.raft.Change;
 
-/** The requests about a group's members and its leader as words, in both directions. */
+/** Writes and parses the words of {@code BALSA.MEMBER} and {@code BALSA.LEADER}, the requests about a group. */
 public final class GroupWords {
     private static final String MEMBER = "BALSA.MEMBER";
     private static final String LEADER = "BALSA.LEADER";
@@ -18,17 +18,17 @@ public final class GroupWords {
     private GroupWords() {
     }
 
-    /** Asks who the members are. */
+    /** Returns the request {@code BALSA.MEMBER LIST}, which asks for the members. */
     public static List<byte[]> list() {
         return words(MEMBER, "LIST");
     }
 
-    /** Asks for other members. */
+    /** Returns the {@code BALSA.MEMBER} request that makes {@code change}. */
     public static List<byte[]> of(Change change) {
         return words(CHANGES.write(change).toArray());
     }
 
-    /** Asks for another leader. */
+    /** Returns the request that hands the leadership to member {@code to}, or to any other if {@code to} is empty. */
     public static List<byte[]> moveLeader(OptionalInt to) {
         return to.isPresent() ? words(LEADER, "MOVE", to.getAsInt()) : words(LEADER, "MOVE");
     }
@@ -38,9 +38,9 @@ public final class GroupWords {
     }
 
     /**
-     * Reads {@code BALSA.MEMBER ...}.
+     * Parses {@code BALSA.MEMBER ...}, name first, into {@code Members} for LIST and otherwise into {@code Alter}.
      *
-     * @throws IllegalArgumentException when it is none
+     * @throws IllegalArgumentException when the request is malformed
      */
     static Request.OfGroup member(List<byte[]> request) {
         return CHANGES.read(texts(request)).<Request.OfGroup>map(Request.OfGroup.Alter::new)
@@ -48,9 +48,9 @@ public final class GroupWords {
     }
 
     /**
-     * Reads {@code BALSA.LEADER ...}.
+     * Parses {@code BALSA.LEADER MOVE [id]}, name first.
      *
-     * @throws IllegalArgumentException when it is none
+     * @throws IllegalArgumentException when the request is malformed
      */
     static Request.OfGroup leader(List<byte[]> request) {
         final List<String> words = texts(request);

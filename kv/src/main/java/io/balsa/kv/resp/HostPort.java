@@ -4,6 +4,11 @@ import java.net.InetSocketAddress;
 
 /** An address as people write it: {@code host:port}, an IPv6 host in brackets. */
 public record HostPort(String host, int port) {
+    /**
+     * Parses {@code host:port} without resolving the host, and removes the brackets of an IPv6 host.
+     *
+     * @throws IllegalArgumentException for a URL, a blank host, or a port that is not a number from 0 to 65535
+     */
     public static HostPort parse(String text) {
         if (text.contains("://") || text.contains("@")) { // not quoted, since it may hold a password
             throw new IllegalArgumentException("an address is host:port, such as 127.0.0.1:7400, and no URL");
@@ -22,7 +27,7 @@ public record HostPort(String host, int port) {
         throw new IllegalArgumentException("'" + text + "' is not host:port, such as 127.0.0.1:7400");
     }
 
-    /** Looked up now: an address may change while a process lives. */
+    /** Resolves the host at each call, since its address may change. An unknown host gives an unresolved address. */
     public InetSocketAddress resolved() {
         return new InetSocketAddress(host, port);
     }

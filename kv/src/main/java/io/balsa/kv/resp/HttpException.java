@@ -1,6 +1,9 @@
 package io.balsa.kv.resp;
 
-/** The other side speaks HTTP: a web page may be behind it, so it is not answered and nothing more of it is read. */
+/**
+ * Reports that a client has sent HTTP. A web page may be behind it, so the node closes the connection without an error
+ * reply, and executes none of the remaining input.
+ */
 public final class HttpException extends ProtocolException {
     private static final long serialVersionUID = 1L;
 

@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Recognises HTTP where a command should be. Any web page can have a browser send a request to a port of the reader's
- * own computer, with commands in its body; none of them may be executed.
+ * Recognises HTTP where a command should be. Any web page can make a browser send a request to a port of the computer
+ * that it runs on, with commands in the body. The node must execute none of them.
  */
 final class HttpLine {
     private static final Set<String> METHODS =
@@ -14,7 +14,10 @@ final class HttpLine {
     private HttpLine() {
     }
 
-    /** Whether an inline command begins a request of HTTP, or is its header Host, by which Redis knows one too. */
+    /**
+     * Tells whether {@code line} is an HTTP request line such as {@code GET / HTTP/1.1}. As in Redis, it is also true
+     * if the first word is POST or begins with {@code Host:}, in any case.
+     */
     static boolean is(String line) {
         final String[] words = line.strip().split("\\s+", 4);
         final String first = words[0].toUpperCase(Locale.ROOT);

@@ -6,8 +6,10 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Splits a command that is typed on one line, with the quoting rules of Redis. Double quotes know the escapes of C and
- * {@code \xHH}; single quotes know only the escaped quote. Each character of the line stands for one byte.
+ * Splits a command that is typed on one line, with the quoting rules of Redis. Double quotes allow the escapes
+ * {@code \n}, {@code \r}, {@code \t}, {@code \b}, {@code \a} and {@code \xHH}, and any other character after a
+ * backslash stands for itself. Single quotes allow only the escaped quote. Each character of the line stands for one
+ * byte.
  */
 final class InlineWords {
     private static final String BLANKS = " \t\r\f\013";
@@ -22,6 +24,7 @@ final class InlineWords {
         this.line = line;
     }
 
+    /** Returns the words of {@code line}. Throws if a quote stays open, or a closing quote does not end its word. */
     static List<byte[]> split(String line) throws ProtocolException {
         return new InlineWords(line).words();
     }
@@ -36,6 +39,7 @@ final class InlineWords {
         return words;
     }
 
+    /** Consumes the word that starts at {@code at}, and returns it with quotes and escapes resolved. */
     private byte[] word() throws ProtocolException {
         word.reset();
         while (!isAtEndOfWord()) {
@@ -49,6 +53,10 @@ final class InlineWords {
         return word.toByteArray();
     }
 
+    /**
+     * Appends the text after an opening {@code quote} to {@code word}, and consumes the closing quote. Throws unless a
+     * blank or the end of the line follows.
+     */
     private void quoted(char quote) throws ProtocolException {
         for (char letter = next(); letter != quote; letter = next()) {
             word.write(letter == '\\' && (quote == '"' || line.startsWith("'", at)) ? escaped() : letter);
@@ -58,6 +66,7 @@ final class InlineWords {
         }
     }
 
+    /** Consumes the escape after a backslash, and returns the byte that it stands for. */
     private int escaped() throws ProtocolException {
         final char letter = next();
         if (letter == 'x' && at + 1 < line.length() && HexFormat.isHexDigit(line.charAt(at))
@@ -73,6 +82,7 @@ final class InlineWords {
         return at == line.length() || BLANKS.indexOf(line.charAt(at)) >= 0;
     }
 
+    /** Consumes and returns one character. At the end of the line it throws the error for unbalanced quotes. */
     private char next() throws ProtocolException {
         if (at == line.length()) {
             throw unbalanced();

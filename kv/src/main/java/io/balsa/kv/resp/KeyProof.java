@@ -21,17 +21,27 @@ public final class KeyProof {
     private KeyProof() {
     }
 
-    /** Returns the proof. {@code serverKey} is the encoded public key of the node, and empty without TLS. */
+    /**
+     * Returns the proof for {@code challenge}, as ASCII hex digits. {@code serverKey} is the encoded public key of the
+     * node, and empty without TLS.
+     */
     public static byte[] of(ClusterKey key, byte[] challenge, byte[] serverKey) {
         return proof(key.secret(PURPOSE), challenge, serverKey);
     }
 
+    /**
+     * Tells whether {@code proof} answers {@code challenge} under any of the secrets that {@code key} accepts. Each
+     * comparison takes constant time.
+     */
     public static boolean isValid(byte[] proof, ClusterKey key, byte[] challenge, byte[] serverKey) {
         return key.acceptedSecrets(PURPOSE).stream()
             .anyMatch(secret -> MessageDigest.isEqual(proof(secret, challenge, serverKey), proof));
     }
 
-    /** In two steps: a challenge must not be able to stand for another challenge and a public key. */
+    /**
+     * Returns {@code hmac(hmac(secret, serverKey), challenge)} in hex. With one HMAC over both, a crafted challenge
+     * could pass for another challenge joined with a public key.
+     */
     private static byte[] proof(byte[] secret, byte[] challenge, byte[] serverKey) {
         return HexFormat.of().formatHex(hmac(hmac(secret, serverKey), challenge)).getBytes(US_ASCII);
     }

@@ -22,7 +22,13 @@ public sealed interface NodeRequest extends Request {
     record Config(List<String> patterns) implements NodeRequest {
     }
 
-    /** {@code WAIT}, or {@code WAITAOF} if {@code onDisk}. A timeout of 0 never ends. */
+    /**
+     * {@code WAIT}, or {@code WAITAOF} if {@code onDisk}: waits until enough members hold the client's writes.
+     *
+     * @param leaders 1 if the leader must have forced them (Redis' {@code numlocal}), and otherwise 0
+     * @param followers how many followers must hold them
+     * @param timeoutMs the longest wait, or 0 for no limit
+     */
     record Wait(boolean onDisk, long leaders, long followers, long timeoutMs) implements NodeRequest {
     }
 
@@ -30,7 +36,13 @@ public sealed interface NodeRequest extends Request {
     record ClientInfo() implements NodeRequest {
     }
 
-    /** {@code CLIENT LIST} or {@code KILL}, for the clients that have one of the given values in each given field. */
+    /**
+     * {@code CLIENT LIST} or {@code KILL}.
+     *
+     * @param filter the accepted values by field of {@code CLIENT LIST}, such as "addr"; a client must match every
+     *     field
+     * @param includesCaller whether the client that asks can match too
+     */
     record Clients(Action action, Map<String, Set<String>> filter, boolean includesCaller) implements NodeRequest {
         /** Says what is done with the clients; {@code KILL_ONE} is the old form, which names only an address. */
         public enum Action {
@@ -38,7 +50,7 @@ public sealed interface NodeRequest extends Request {
         }
     }
 
-    /** {@code SENTINEL}. */
+    /** Names the subcommands of {@code SENTINEL}; {@code MASTER_ADDRESS} is GET-MASTER-ADDR-BY-NAME. */
     enum Sentinel implements NodeRequest {
         MASTERS, MASTER, MASTER_ADDRESS, REPLICAS, SENTINELS, MYID;
 
@@ -48,12 +60,13 @@ public sealed interface NodeRequest extends Request {
         private static final Pattern EVENTS = Pattern.compile("switch-master|([-+]|\\[-\\+])"
             + "(switch-master|[so]down|slave|sentinel|reboot|failover-end|(slave|replica)-reconf-done)");
 
+        /** Tells whether {@code channel} names one of Sentinel's events, such as {@code +switch-master}. */
         public static boolean isEvent(String channel) {
             return EVENTS.matcher(channel).matches();
         }
     }
 
-    /** {@code SUBSCRIBE} or {@code PSUBSCRIBE}. */
+    /** {@code SUBSCRIBE}, or {@code PSUBSCRIBE} if {@code patterns} is true. */
     record Subscribe(boolean patterns, List<String> names) implements NodeRequest {
         /** Tells whether the client asks for events of Sentinel only, which need neither a leader nor a right. */
         public boolean isForEvents() {
@@ -61,11 +74,11 @@ public sealed interface NodeRequest extends Request {
         }
     }
 
-    /** {@code UNSUBSCRIBE} or {@code PUNSUBSCRIBE}; without names, from all. */
+    /** {@code UNSUBSCRIBE}, or {@code PUNSUBSCRIBE} if {@code patterns} is true. Empty {@code names} means all. */
     record Unsubscribe(boolean patterns, List<String> names) implements NodeRequest {
     }
 
-    /** {@code PUBSUB}. */
+    /** {@code PUBSUB}. {@code names} has one pattern for CHANNELS, the channels for NUMSUB, and nothing for NUMPAT. */
     record PubSub(Question question, List<String> names) implements NodeRequest {
         /** Names the subcommand. */
         public enum Question { CHANNELS, NUMSUB, NUMPAT }

@@ -14,19 +14,24 @@ import io.balsa.kv.resp.NodeRequest.Clients.Action;
 import io.balsa.kv.resp.NodeRequest.PubSub.Question;
 import io.balsa.kv.resp.NodeRequest.Sentinel;
 
-/** Parses the requests about a node, its clients and its channels. */
+/**
+ * Parses the requests about a node, its clients and its channels. The methods get the words after the command's name,
+ * and throw {@link IllegalArgumentException} for wrong ones.
+ */
 final class NodeWords {
-    /** Each published message is matched against every pattern. */
+    /** Limits the length of a pattern, since each published message is matched against every subscribed pattern. */
     private static final int PATTERN_BYTES = 1 << 10;
 
     private NodeWords() {
     }
 
+    /** Parses {@code CONFIG GET pattern...}, and throws for any other subcommand. */
     static Request config(TextWords words) {
         TextWords.require(words.option(0).equals("get"), "CONFIG GET only; a node is configured when it is started");
         return new NodeRequest.Config(patterns(words.subcommand()));
     }
 
+    /** Answers {@code LATENCY LATEST} with an empty array, and throws for any other subcommand. */
     static Request latency(TextWords words) {
         if (!words.option(0).equals("latest")) {
             throw words.unknownSubcommand("LATEST");
@@ -34,32 +39,41 @@ final class NodeWords {
         return new Request.Immediate(KvReply.Many.array()); // exporters ask; as Redis with its monitor off
     }
 
+    /** Parses {@code WAIT numreplicas timeout}. */
     static Request waitForCopies(TextWords words) {
         return new NodeRequest.Wait(false, 0, words.number(0), timeout(words));
     }
 
+    /** Parses {@code WAITAOF numlocal numreplicas timeout}, where {@code numlocal} must be 0 or 1. */
     static Request waitForDisks(TextWords words) {
         final long local = words.number(0);
         TextWords.require(local == 0 || local == 1, "value is out of range, value must between 0 and 1");
         return new NodeRequest.Wait(true, local, words.number(1), timeout(words));
     }
 
+    /** Returns all words, and throws if one is longer than {@code PATTERN_BYTES}. */
     static List<String> patterns(TextWords words) {
         return words.words().stream().map(NodeWords::pattern).toList();
     }
 
+    /** Returns {@code word}, or throws if it is longer than {@code PATTERN_BYTES}. */
     private static String pattern(String word) {
         TextWords.require(word.length() <= PATTERN_BYTES,
             "a pattern of " + word.length() + " bytes, the limit is " + PATTERN_BYTES);
         return word;
     }
 
+    /** Returns the last word as milliseconds, and throws if it is negative. */
     private static long timeout(TextWords words) {
         final long milliseconds = words.number(words.size() - 1);
         TextWords.require(milliseconds >= 0, "timeout is negative");
         return milliseconds;
     }
 
+    /**
+     * Parses {@code CLIENT}. NO-EVICT, NO-TOUCH and TRACKING OFF are answered with OK and change nothing; TRACKING ON
+     * throws. KILL with one argument takes it as an address, which may be the caller's own.
+     */
     static Request client(TextWords words) {
         final TextWords rest = words.subcommand();
         return switch (words.option(0)) {
@@ -92,6 +106,11 @@ final class NodeWords {
         };
     }
 
+    /**
+     * Parses the filters of {@code CLIENT LIST} or {@code KILL}. TYPE becomes a filter on the field "flags", and the
+     * types of replication match no client. In LIST, ID takes all remaining words. Without SKIPME, LIST includes the
+     * caller and KILL skips it.
+     */
     private static Request clients(Action action, TextWords words) {
         final Map<String, Set<String>> filter = new HashMap<>();
         boolean includesCaller = action == Action.LIST;
@@ -117,6 +136,7 @@ final class NodeWords {
         return new NodeRequest.Clients(action, filter, includesCaller);
     }
 
+    /** Parses {@code SENTINEL}. A subcommand that takes a master's name accepts only {@code Sentinel.MASTER_NAME}. */
     static Request sentinel(TextWords words) {
         final TextWords rest = words.subcommand();
         return switch (words.option(0)) {
@@ -131,12 +151,14 @@ final class NodeWords {
         };
     }
 
+    /** Returns {@code request}, or throws unless the only word is {@code Sentinel.MASTER_NAME}. */
     private static Request ofMaster(TextWords words, Sentinel request) {
         TextWords.require(words.exactly(1).get(0).equals(Sentinel.MASTER_NAME),
             "No such master with that name; use '" + Sentinel.MASTER_NAME + "'");
         return request;
     }
 
+    /** Parses {@code PUBSUB CHANNELS}, {@code NUMSUB} or {@code NUMPAT}. The default pattern of CHANNELS is "*". */
     static Request pubSub(TextWords words) {
         final TextWords rest = words.subcommand();
         return switch (words.option(0)) {

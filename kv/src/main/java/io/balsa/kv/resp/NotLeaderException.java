@@ -15,7 +15,7 @@ public final class NotLeaderException extends IOException {
         this.leader = leader;
     }
 
-    /** Returns what the node would have answered to the request. */
+    /** Returns the NOTLEADER error with the leader's address, as the node would have answered the request. */
     public KvReply.Failure reply() {
         return new KvReply.Failure(KvReply.Code.NOTLEADER, leader);
     }

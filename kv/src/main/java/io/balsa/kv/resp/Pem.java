@@ -30,7 +30,9 @@ final class Pem {
     private Pem() {
     }
 
-    /** Returns the certificates in the text of a file, at least one. */
+    /**
+     * Returns the certificates in {@code text}, in order, and throws if there is none. {@code file} is for messages.
+     */
     static List<X509Certificate> certificates(Path file, String text) {
         final List<X509Certificate> certificates = new ArrayList<>();
         try {
@@ -48,7 +50,10 @@ final class Pem {
         return certificates;
     }
 
-    /** Returns the private key of a certificate from the text of a file: PKCS#8, PKCS#1 or SEC1. */
+    /**
+     * Returns the first unencrypted private key in {@code text}, in PKCS#8, PKCS#1 or SEC1. Throws if there is none, or
+     * if it does not belong to {@code certificate}. {@code file} is for messages.
+     */
     static PrivateKey key(Path file, String text, X509Certificate certificate) {
         final Matcher block = KEY.matcher(text);
         if (!block.find()) {
@@ -70,7 +75,10 @@ final class Pem {
         throw new IllegalArgumentException(mismatch);
     }
 
-    /** The two files are replaced one after the other, and may be read in between. */
+    /**
+     * Tells whether {@code key} belongs to {@code certificate}, by verifying a test signature. A renewal replaces the
+     * two files one after the other, so a reader may see a mixed pair.
+     */
     private static boolean signsFor(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
         final Signature signature = Signature.getInstance(switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
@@ -85,7 +93,10 @@ final class Pem {
         return signature.verify(signed);
     }
 
-    /** The JDK reads PKCS#8 only. That is the older form behind its algorithm, with which a public key begins too. */
+    /**
+     * Wraps a PKCS#1 or SEC1 {@code key} in PKCS#8, the only form that the JDK reads. The algorithm identifier that
+     * PKCS#8 needs is copied from the public key of {@code certificate}.
+     */
     private static byte[] asPkcs8(byte[] key, X509Certificate certificate) {
         final byte[] publicKey = certificate.getPublicKey().getEncoded();
         final int start = 2 + (publicKey[1] < 0 ? publicKey[1] & 0x7F : 0);
@@ -93,6 +104,9 @@ final class Pem {
         return der(SEQUENCE, VERSION_0, algorithm, der(OCTET_STRING, key));
     }
 
+    /**
+     * Returns the DER element with {@code tag} whose content is the joined {@code parts}, which must be below 64 KiB.
+     */
     private static byte[] der(int tag, byte[]... parts) {
         final int length = Stream.of(parts).mapToInt(part -> part.length).sum();
         final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -2,7 +2,7 @@ package io.balsa.kv.resp;
 
 import java.io.IOException;
 
-/** The other side does not speak RESP2; what follows cannot be understood, so the connection must be closed. */
+/** Reports input that breaks RESP2 or its limits, or an unexpected reply. The connection must then be closed. */
 public class ProtocolException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -8,9 +8,9 @@ import java.util.Arrays;
 /** Cuts a stream of replies into lines and bulk strings. A call that times out can be repeated, and loses nothing. */
 final class ReplyInput {
     private static final int READ_BYTES = 16 << 10;
-    /** A string takes memory as it arrives, since its declared length may be wrong. */
+    /** The most bytes allocated before a string arrives, since its declared length may be wrong. */
     private static final int FIRST_BYTES = 64 << 10;
-    /** Large steps, so that little of a long string is copied twice. */
+    /** The factor by which a string's array grows. It is large, so that little of a long string is copied twice. */
     private static final int GROWTH = 16;
     private static final String TYPES = "+-:$*";
     private static final byte[] STRING_END = {'\r', '\n'};
@@ -24,7 +24,9 @@ final class ReplyInput {
     private boolean hasWholeLine;
     /** The string that is being read, or null. */
     private byte[] string;
+    /** The length of the current string, as its header gave it. */
     private long declared;
+    /** How many leading bytes of the current string are returned; the rest is skipped. */
     private int kept;
     /** Counts the bytes of the string that have come, and those of its line end. */
     private long taken;
@@ -33,11 +35,15 @@ final class ReplyInput {
         this.in = in;
     }
 
+    /** Returns the total bytes read from the stream, including those that are buffered and not yet consumed. */
     long bytesRead() {
         return bytesRead;
     }
 
-    /** Returns the next line, which begins with a type of RESP2 and is valid until the next call. */
+    /**
+     * Waits for the next line, and returns it without its CRLF, in a buffer that the next call reuses. Throws a
+     * {@code ProtocolException} if the line lacks a type marker of RESP2 or the CR, or is too long.
+     */
     LineBuffer line() throws IOException {
         if (hasWholeLine) {
             hasWholeLine = false;
@@ -70,11 +76,15 @@ final class ReplyInput {
         string = new byte[Math.min(kept, FIRST_BYTES)];
     }
 
+    /** Tells whether a string was begun that {@code string} has yet to return. */
     boolean isInString() {
         return string != null;
     }
 
-    /** Reads the rest of the string that was begun, and returns what is kept of it. */
+    /**
+     * Reads the rest of the string that was begun and its CRLF, and returns the {@code kept} bytes. Throws a
+     * {@code ProtocolException} if other bytes stand in the CRLF's place.
+     */
     byte[] string() throws IOException {
         while (taken < declared) {
             fill();
@@ -100,6 +110,7 @@ final class ReplyInput {
         return whole;
     }
 
+    /** Blocks until {@code buffer} has an unread byte. Throws {@code EOFException} at the end of the stream. */
     private void fill() throws IOException {
         while (position == limit) {
             final int length = in.read(buffer);

@@ -9,16 +9,17 @@ import io.balsa.kv.data.KvReply;
 import io.balsa.kv.store.Needs;
 
 /**
- * Describes a request that a node parses itself. Commands on keys have a {@link CommandSpec} in its place.
+ * Describes a request that has a parser of its own. Most commands on keys have a {@link CommandSpec} instead.
  *
- * @param name  in upper case
- * @param least the fewest words after the name; the parser is called only within these bounds
+ * @param name the command's name, in upper case
+ * @param least the fewest words after the name
+ * @param most the most words after the name; {@code parser} is called only within these bounds
  */
 record RequestSpec(String name, int least, int most, Function<List<byte[]>, Request> parser, Set<Trait> traits) {
     /** As {@code most}, allows any number of arguments. */
     static final int MANY = Integer.MAX_VALUE;
 
-    /** Says where else a request appears. */
+    /** Names the optional properties of a request. */
     enum Trait {
         /** {@code COMMAND} lists it. */
         LISTED,
@@ -37,21 +38,22 @@ record RequestSpec(String name, int least, int most, Function<List<byte[]>, Requ
         return ofBytes(name, least, most, words -> parser.apply(TextWords.of(name, words)), traits);
     }
 
-    /** Describes a request whose arguments, if it takes any, make no difference. */
+    /** Describes a command that always parses to {@code request}, and ignores its up to {@code most} arguments. */
     static RequestSpec fixed(String name, int most, Request request, Trait... traits) {
         return ofBytes(name, 0, most, words -> request, traits);
     }
 
-    /** Describes a command of Redis that a node answers with the reason for its absence. */
+    /** Describes an unsupported command of Redis, which is answered with the error {@code why}. */
     static RequestSpec refused(String name, String why) {
         return fixed(name, MANY, new Request.Immediate(KvReply.Failure.error(why)));
     }
 
-    /** Returns the arity as {@code COMMAND} reports it. */
+    /** Returns the arity that {@code COMMAND} reports: the fewest words with the name, negated if more are allowed. */
     int arity() {
         return least == most ? least + 1 : -(least + 1);
     }
 
+    /** Runs {@code parser} on {@code words}, name first. Throws Redis' arity error if their number is out of bounds. */
     Request parse(List<byte[]> words) {
         if (words.size() - 1 < least || words.size() - 1 > most) {
             throw Needs.arity(name);

@@ -19,7 +19,10 @@ public final class SmallFiles {
     private SmallFiles() {
     }
 
-    /** Reads a file of UTF-8 text, without the byte order mark that some editors put first. */
+    /**
+     * Reads a file of UTF-8 text, without the byte order mark that some editors put first. Throws if the file is
+     * unreadable, is longer than 4 MiB, or is recognised as UTF-16.
+     */
     public static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             final byte[] bytes = in.readNBytes(MAX_BYTES);
@@ -36,7 +39,7 @@ public final class SmallFiles {
         }
     }
 
-    /** Reads a file that only its owner and its group may read. */
+    /** Reads as {@link #read} does, but throws for a regular file whose POSIX permissions let every user read it. */
     public static String readSecret(Path file) {
         try {
             if (file.getFileSystem().supportedFileAttributeViews().contains("posix") && Files.isRegularFile(file)

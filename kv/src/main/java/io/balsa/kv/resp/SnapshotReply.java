@@ -18,15 +18,16 @@ import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The answer to {@code BALSA.SNAPSHOT}: names and values in turn.
+ * Holds the answer to {@code BALSA.SNAPSHOT}, which is sent as an array of alternating names and values.
  *
- * @param snapshot  that is the node's newest now
- * @param clusterId of the node
- * @param members   of its group
- * @param configuration what the snapshot says of them beside; empty where it says nothing
+ * @param snapshot the description of the node's snapshot
+ * @param clusterId the id of the node's group
+ * @param members the ids of the node and its peers at the time of the answer
+ * @param configuration the membership that was saved with the snapshot; empty if it was saved without one
  */
 public record SnapshotReply(Snapshot snapshot, long clusterId, SortedSet<Integer> members,
                             Optional<Membership.Entry> configuration) {
+    /** Returns this answer as it is sent. The hashes, the cluster id and the encoded membership are in hex. */
     public KvReply words() {
         final List<byte[]> words = new ArrayList<>();
         add(words, "index", Long.toString(snapshot.index()));
@@ -49,9 +50,9 @@ public record SnapshotReply(Snapshot snapshot, long clusterId, SortedSet<Integer
     }
 
     /**
-     * Reads such an answer.
+     * Parses the array that {@link #words} makes, and ignores unknown names.
      *
-     * @throws IllegalArgumentException when these are not its words
+     * @throws IllegalArgumentException when a value is missing or malformed
      */
     public static SnapshotReply of(List<byte[]> words) {
         final Map<String, String> values = new HashMap<>();
@@ -77,6 +78,7 @@ public record SnapshotReply(Snapshot snapshot, long clusterId, SortedSet<Integer
         return Long.parseUnsignedLong(value(values, name), 16);
     }
 
+    /** Returns the value of {@code name}, or throws {@code IllegalArgumentException} if it is missing. */
     private static String value(Map<String, String> values, String name) {
         final String value = values.get(name);
         if (value == null) {
@@ -85,6 +87,7 @@ public record SnapshotReply(Snapshot snapshot, long clusterId, SortedSet<Integer
         return value;
     }
 
+    /** Decodes {@code word} as ASCII; null gives the empty string. */
     private static String text(byte[] word) {
         return word == null ? "" : new String(word, StandardCharsets.US_ASCII);
     }

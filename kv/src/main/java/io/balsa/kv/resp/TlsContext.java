@@ -32,20 +32,22 @@ public final class TlsContext {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
     private static final char[] NO_PASSPHRASE = {};
 
-    /** Names the files of an own certificate, followed by its issuers, and of its private key. */
+    /** Names the PEM files of this process's own certificate, followed by its issuers, and of its private key. */
     public record Identity(Path certificate, Path key) {
     }
 
+    /** Holds the contents of the three files; a file that is not configured has the empty string. */
     private record Texts(String certificate, String key, String authorities) {
     }
 
     private final Optional<Identity> identity;
     private final Optional<Path> authorities;
     private final InstantSource clock;
+    /** The contents that were read last, even if they could not be used. */
     private volatile Texts seen;
     private volatile SSLContext context;
     private volatile Optional<CertificateDates> dates;
-    /** Whether the files that were seen last are passed over for their dates, which time may change. */
+    /** Whether {@code seen} was refused for its certificate's dates, and must be tried again as time passes. */
     private volatile boolean isDeferred;
     private String loggedFailure = "";
     private Optional<String> loggedDates = Optional.empty();
@@ -53,8 +55,9 @@ public final class TlsContext {
     /**
      * Reads the files.
      *
+     * @param identity the certificate and key to present; if absent, none is presented
      * @param authorities the certificates to trust; if absent, those of the JDK
-     * @throws IllegalArgumentException when a file cannot be used
+     * @throws IllegalArgumentException when a file cannot be used. An expired certificate is accepted
      */
     public TlsContext(Optional<Identity> identity, Optional<Path> authorities) {
         this(identity, authorities, InstantSource.system());
@@ -69,12 +72,15 @@ public final class TlsContext {
         dates = datesOf(seen);
     }
 
-    /** Returns the dates of the own certificate that is in force. Does not wait. */
+    /** Returns the dates of the own certificate that is in force, or empty without an identity. Does not block. */
     public Optional<CertificateDates> dates() {
         return dates;
     }
 
-    /** Takes up changed files, and logs once that the own certificate is not valid or ends soon. */
+    /**
+     * Reloads changed files, and warns if the own certificate is not valid or its chain expires soon. A warning that
+     * equals the previous one is not logged again.
+     */
     public synchronized void checkDates() {
         reload();
         final Optional<String> warning = dates.flatMap(own -> own.warning(clock.instant()));
@@ -84,7 +90,9 @@ public final class TlsContext {
         }
     }
 
-    /** Returns the server's end of a new connection. */
+    /**
+     * Returns a server engine for a new connection, which demands a client certificate if {@code requiresCertificate}.
+     */
     public SSLEngine serverEngine(boolean requiresCertificate) {
         final SSLEngine engine = current().createSSLEngine();
         engine.setUseClientMode(false);
@@ -109,6 +117,7 @@ public final class TlsContext {
         return socket;
     }
 
+    /** Returns the context for a new connection, after reloading the files if they may have changed. */
     private SSLContext current() {
         if (mayHaveChanged()) {
             reload();
@@ -116,6 +125,7 @@ public final class TlsContext {
         return context;
     }
 
+    /** Returns true if {@code isDeferred} is set, or if the files are unreadable or differ from {@code seen}. */
     private boolean mayHaveChanged() {
         try {
             return isDeferred || !read().equals(seen);
@@ -124,7 +134,11 @@ public final class TlsContext {
         }
     }
 
-    /** Uses a monitor: the first in line for a lock may be a virtual thread that finds no carrier on JDK 21. */
+    /**
+     * Reads the files, and puts them in force if they have changed or were deferred. A failure keeps the former
+     * context, and is logged unless it repeats the last one. This uses a monitor, since the first in line for a lock
+     * may be a virtual thread that finds no carrier on JDK 21.
+     */
     private synchronized void reload() {
         try {
             final Texts texts = read();
@@ -146,6 +160,11 @@ public final class TlsContext {
         }
     }
 
+    /**
+     * Replaces {@code context} and {@code dates}, or throws {@code IllegalArgumentException} if {@code texts} cannot be
+     * used. It also throws, and sets {@code isDeferred}, if the new certificate is outside its period of validity while
+     * the present one is within its own.
+     */
     private void takeUp(Texts texts) {
         isDeferred = false;
         final Instant now = clock.instant();
@@ -159,17 +178,20 @@ public final class TlsContext {
         dates = next;
     }
 
+    /** Returns the dates of the own certificate in {@code texts}, or empty without an identity. */
     private Optional<CertificateDates> datesOf(Texts texts) {
         return identity.map(Identity::certificate)
             .map(file -> CertificateDates.of(file, Pem.certificates(file, texts.certificate)));
     }
 
+    /** Reads the configured files. Throws if one is unreadable, or if every user may read the key. */
     private Texts read() {
         return new Texts(identity.map(Identity::certificate).map(SmallFiles::read).orElse(""),
             identity.map(Identity::key).map(SmallFiles::readSecret).orElse(""),
             authorities.map(SmallFiles::read).orElse(""));
     }
 
+    /** Returns a new context from {@code texts}, or throws {@code IllegalArgumentException} if they cannot be used. */
     private SSLContext build(Texts texts) {
         try {
             final SSLContext built = SSLContext.getInstance("TLS");
@@ -181,6 +203,7 @@ public final class TlsContext {
         }
     }
 
+    /** Returns key managers that present the certificate chain and key in {@code texts}. */
     private static KeyManager[] own(Identity files, Texts texts) throws GeneralSecurityException, IOException {
         final List<X509Certificate> chain = Pem.certificates(files.certificate, texts.certificate);
         final KeyStore store = emptyStore();
@@ -191,6 +214,7 @@ public final class TlsContext {
         return factory.getKeyManagers();
     }
 
+    /** Returns trust managers that accept only the authorities in {@code texts}. {@code file} is for messages. */
     private static TrustManager[] trusted(Path file, Texts texts) throws GeneralSecurityException, IOException {
         final KeyStore store = emptyStore();
         for (final X509Certificate authority : Pem.certificates(file, texts.authorities)) {
@@ -201,7 +225,7 @@ public final class TlsContext {
         return factory.getTrustManagers();
     }
 
-    /** It never leaves memory; PKCS12 would spend time on encrypting the key. */
+    /** Returns an empty JKS key store. It stays in memory, so PKCS12's slow encryption of the key would be wasted. */
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
         final KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);

@@ -15,7 +15,10 @@ import io.balsa.kv.store.Command;
 import io.balsa.kv.store.Item;
 import io.balsa.kv.wire.OpCode;
 
-/** Serves BLPOP and its relatives by {@link Attempts}. The client that has waited longest for a key tries first. */
+/**
+ * Serves BLPOP and its relatives by {@link Attempts}. A client tries once at its arrival, and then queues at this node.
+ * When a key gets elements, the queued client that has waited longest for it tries first.
+ */
 final class BlockingPop {
     private final Shared shared;
     private final Attempts attempts;
@@ -31,13 +34,17 @@ final class BlockingPop {
         this.arguments = call.command().arguments().subList(1, call.command().arguments().size());
     }
 
+    /** Tells whether {@code call} is an update whose command has the trait {@code BLOCKS}, such as BLPOP. */
     static boolean waits(Call call) {
         final CommandSpec spec = call instanceof Call.Update(Command command) && command.op() == OpCode.CALL
             ? CommandTable.find(command.name()) : null;
         return spec != null && spec.has(CommandSpec.Trait.BLOCKS);
     }
 
-    /** Returns the reply; throws when the client leaves between attempts. One under way still pops its element. */
+    /**
+     * Blocks until the pop succeeds or fails, and returns its reply, or the null array after the command's timeout.
+     * Throws if the client leaves between attempts. An attempt that is under way then still pops its element.
+     */
     KvReply await(BooleanSupplier clientHasLeft) throws IOException {
         final KvReply reply = attempts.make(call);
         if (!Attempts.isNull(reply)) {
@@ -49,11 +56,13 @@ final class BlockingPop {
         }
     }
 
+    /** Tells whether {@code key} has changed in the local replica since the last attempt, and is of {@code type()}. */
     private boolean isFilled(byte[] key) {
         final Item item = attempts.changed(key);
         return item != null && item.value().type() == type();
     }
 
+    /** Returns the type that the command pops from: a sorted set for the BZ commands, and otherwise a list. */
     private ValueType type() {
         return spec.name().startsWith("BZ") ? ValueType.ZSET : ValueType.LIST;
     }

@@ -40,11 +40,15 @@ final class BlockingRead {
         }
     }
 
+    /** Parses the arguments of an XREAD, and throws a {@code CommandException} if they are wrong. */
     private static StreamRead parsed(Command command) {
         return StreamRead.of(command.arguments().subList(1, command.arguments().size()));
     }
 
-    /** Returns the reply; throws when the client leaves between attempts. */
+    /**
+     * Blocks until the read finds entries or fails, and returns its reply, or the null array after the BLOCK time.
+     * Throws if the client leaves between attempts.
+     */
     KvReply await(BooleanSupplier clientHasLeft) throws IOException {
         final KvReply reply = attempt(read);
         if (!Attempts.isNull(reply)) {
@@ -88,6 +92,10 @@ final class BlockingRead {
         return reply;
     }
 
+    /**
+     * Tells whether one of the streams has changed in the local replica since the last attempt, and has a top id above
+     * the id after which {@code read} reads it.
+     */
     private boolean hasNewEntries() {
         for (int i = 0; i < read.keys().size(); i++) {
             final Item item = attempts.changed(read.keys().get(i));
@@ -98,10 +106,12 @@ final class BlockingRead {
         return false;
     }
 
+    /** Runs {@code once} without BLOCK, and returns its reply. */
     private KvReply attempt(StreamRead once) throws IOException {
         return attempts.make(call(once));
     }
 
+    /** Returns {@code once} as a read without BLOCK. */
     private static Call call(StreamRead once) {
         return new Call.Point(Command.call(once.attempt()));
     }

@@ -21,7 +21,10 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 
-/** Answers those requests of one connection that may have to wait: about the node, its snapshots and its group. */
+/**
+ * Answers those requests of one connection that may block: logins, and requests about users, the node, its snapshots
+ * and its group.
+ */
 final class BlockingRequests implements AutoCloseable {
     private final Shared shared;
     private final SnapshotHandler snapshots;
@@ -37,6 +40,11 @@ final class BlockingRequests implements AutoCloseable {
         this.snapshots = new SnapshotHandler(shared.replica(), shared.snapshots(), shared.requestDeadlineNs());
     }
 
+    /**
+     * Checks the client's permission, and returns the response to {@code request} or a refusal. It may block. An
+     * {@code AccessRequest} goes straight to {@code logins}. Any other is refused as {@code UNCONFIRMED} if
+     * {@code knowsUsersFor} is false, unless the caller holds the cluster key.
+     */
     Response answer(Request request) {
         if (request instanceof AccessRequest access) {
             return logins.answer(access);
@@ -52,8 +60,15 @@ final class BlockingRequests implements AutoCloseable {
     }
 
     /**
-     * Brings the users as far up to date as a request needs them. A node that does not know them yet shows no data,
-     * and shows its status to its own host. Without a cluster key it guards only data and members.
+     * Tells whether this node's copy of the users is new enough to authorize {@code request}. Where necessary it first
+     * refreshes the copy, which blocks. The users are <i>confirmed</i> once the node has learnt them since its start.
+     *
+     * <p>On a node with a cluster key, these requests always refresh: taking a snapshot, fetching its first chunk,
+     * changing the members or the leader, and listing or killing clients. Most others refresh only while the users are
+     * unconfirmed and the client is on another host. Later chunks refresh while the users are unconfirmed.
+     *
+     * <p>Without a cluster key, only fetches and changes of the members or the leader refresh, and only while the users
+     * are unconfirmed. On any node, a subscription to ordinary channels passes, since the leader checks it.
      */
     private boolean knowsUsersFor(Request request) {
         final boolean hasKey = shared.access().protection().key().isPresent();
@@ -70,7 +85,11 @@ final class BlockingRequests implements AutoCloseable {
         return suffice || (shared.access().users().refresh() && areNewEnoughFor(request));
     }
 
-    /** Covers the requests whose effect reaches beyond the state that this node has applied. */
+    /**
+     * Tells whether the refreshed users also cover a request that reaches beyond this node's applied state. A fetch
+     * needs the snapshot's index to be applied. For a request about the group, a leader first waits for all
+     * acknowledged changes of users, and returns false if that fails. Any other request gives true.
+     */
     private boolean areNewEnoughFor(Request request) {
         return switch (request) {
             // a snapshot from the leader is on disk before its users are restored
@@ -82,6 +101,7 @@ final class BlockingRequests implements AutoCloseable {
         };
     }
 
+    /** Executes a permitted request about snapshots or the group, STATUS or NODES. Any other request throws. */
     private KvReply execute(Request request) {
         return switch (request) {
             case Request.OfSnapshots asked -> snapshots.answer(asked);
@@ -110,6 +130,7 @@ final class BlockingRequests implements AutoCloseable {
         return new KvReply.Values(addresses);
     }
 
+    /** Ends the fetch of a snapshot, if the client has one open. */
     @Override
     public void close() {
         snapshots.close();
