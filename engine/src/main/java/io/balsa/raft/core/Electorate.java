@@ -7,8 +7,8 @@ import java.util.Arrays;
  * half of the voters and, in the joint phase of a change, also more than half of the old voters (thesis §4.3). Without
  * voters there is no majority.
  *
- * <p>A set of servers is a mask over the rows of {@link Peers}; {@link #SELF} is this server. It counts itself only in
- * the sets that name it. A <em>row</em> is a peer's index in those tables.
+ * <p>A set of servers is a mask over the rows of {@link Peers}; {@link #SELF} is this server. This server counts only
+ * toward a set of voters that includes it. A <em>row</em> is a peer's index in the tables of {@code Peers}.
  */
 final class Electorate {
     /** The bit that stands for this server in a mask of rows. */

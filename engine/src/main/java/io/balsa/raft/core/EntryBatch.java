@@ -20,7 +20,7 @@ public interface EntryBatch {
 
     int count();
 
-    /** Returns the term of entry {@code prevLogIndex + 1 + offset}. */
+    /** Returns the term of the entry at {@code offset}. Offset 0 is the entry after the RPC's {@code prevLogIndex}. */
     long termAt(int offset);
 
     /** Returns the offset of the first configuration entry at or after {@code from}, or -1 if there is none. */

@@ -1,6 +1,10 @@
 package io.balsa.raft.core;
 
-/** The follower's half of §5.3. Figure 2, AppendEntries RPC, receiver steps 2 to 4 are {@link #accept}. */
+/**
+ * Implements the follower's half of log replication (§5.3). {@link #accept} runs the receiver's steps 2 to 4 of the
+ * AppendEntries RPC in Figure 2. The log's <em>base</em> is the last entry that was compacted away, and a <em>run</em>
+ * is a sequence of entries of one term.
+ */
 final class FollowerReplication {
     /** A rejection carries at most this many runs of terms. A log has more only after many elections. */
     static final int RUNS_SHOWN = 64;

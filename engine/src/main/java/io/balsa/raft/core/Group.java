@@ -5,8 +5,9 @@ package io.balsa.raft.core;
  * change gives rows to the new servers, and is passed on to {@link Electorate} and {@link Effects}.
  *
  * <p>A <em>row</em> is a peer's index in the tables of {@code Rows}, and its bit in a mask. A data directory is
- * <em>named</em> once a configuration lists its storage id. A <em>second founding</em> means that this directory
- * founded a group that already existed.
+ * <em>named</em> once a configuration lists its storage id. A naming that replaces another storage id is <em>open</em>
+ * until it is known to be committed, and <em>kept</em> once the storage records that commit. A <em>second founding</em>
+ * means that this directory founded a group that already existed.
  */
 final class Group {
     private final RaftState state;
@@ -40,8 +41,8 @@ final class Group {
     private boolean namesAnother;
 
     /**
-     * Puts the newest configuration into force without reporting it to {@code effects}. It promises to help elect no
-     * other leader for the length of a lease, since this server may have promised that just before it restarted.
+     * Puts the newest configuration into force without reporting it to {@code effects}. It makes a {@link VotePromise}
+     * for the length of a lease, since this server may have made one just before it restarted.
      */
     Group(RaftState state, Rows rows, Peers peers, Electorate electorate, Configurations configurations,
           VotePromise promise, Effects effects, long storeId) {
@@ -83,8 +84,9 @@ final class Group {
     }
 
     /**
-     * Replaces all configurations by that of a snapshot which covers the whole log. It forgets a naming that was still
-     * open. Nothing is reported to {@code effects} if both the old and the new configuration are the founding one.
+     * Replaces all configurations by that of a snapshot which covers the whole log. {@code index} is that of the
+     * configuration's entry. If the naming was open, {@code wasNamed} is derived anew from that configuration. Nothing
+     * is reported to {@code effects} if both the old and the new configuration are the founding one.
      */
     void resetTo(long index, Configuration configuration) {
         // Only index 0 proves that two configurations are equal: leaders may write different ones at any other.
@@ -165,7 +167,7 @@ final class Group {
         return configurations.newestIndex();
     }
 
-    /** Returns the length of the lease by the newest configuration; 0 without one. */
+    /** Returns the length of the lease by the newest configuration; 0 if leases are off. */
     long leaseNs() {
         return leaseNs;
     }
@@ -297,8 +299,9 @@ final class Group {
     }
 
     /**
-     * Returns whether a configuration that is held lists another server's storage id. It is also true once the first
-     * configuration was compacted away, unless {@code foundedAlone}.
+     * Returns whether the group may ever have had another member. That is so if a configuration that is held lists
+     * another server's storage id. The result is also true once the first configuration was compacted away, unless
+     * {@code foundedAlone}.
      */
     boolean mayHaveGrown() {
         return configurations.nameStoreBeside(state.selfId) || !(foundedAlone || configurations.beginWithFounders());
@@ -312,8 +315,8 @@ final class Group {
     /**
      * Returns whether this directory was removed, replaced or founded a second time, by a member's notice or by its own
      * log. The older configurations that a new directory replays while it catches up prove nothing. The log counts only
-     * once its newest configuration is committed. An omitted id then counts if this directory was named or has the
-     * right to vote, and another storage id counts only if both hold.
+     * once its newest configuration is committed. If that configuration omits this server, the result is true if
+     * {@code wasNamed} or {@code state.voter} holds. If it lists another storage id for this server, both must hold.
      */
     boolean isOut() {
         return removed || (isCommitted()

@@ -1,11 +1,11 @@
 package io.balsa.raft.core;
 
 /**
- * Transfers leadership without a pause for callers (thesis §3.10). Commands go on until the successor keeps pace
- * ({@code CatchUp.isClose}) and has applied what was committed when the transfer began. Then they are refused, for an
- * election timeout at most, until the successor has the whole log and this server has committed and applied all of it.
- * The successor is then told to campaign. If it fails to win within another timeout, this leader takes commands again.
- * A hand-over ends with the leadership. A <em>row</em> is a peer's index in the tables of {@code Rows}.
+ * Transfers leadership with only a short pause for callers (thesis §3.10). Commands go on until the successor keeps
+ * pace ({@code CatchUp.isClose}) and has applied what was committed when the transfer began. Then they are refused, for
+ * an election timeout at most, until the successor has the whole log and this server has committed and applied all of
+ * it. The successor is then told to campaign. If it fails to win within another timeout, this leader takes commands
+ * again. A hand-over ends with the leadership. A <em>row</em> is a peer's index in the tables of {@code Rows}.
  */
 final class HandOver {
     /**
@@ -59,8 +59,8 @@ final class HandOver {
     }
 
     /**
-     * Starts a transfer, unless one is under way. If one is, the result is true for its successor and for
-     * {@code NOBODY}.
+     * Starts a transfer, and returns whether one to {@code server} is now under way. A transfer that is under way
+     * already stays as it is, and {@code NOBODY} matches any successor.
      *
      * @param server the id of the successor, or {@link RaftState#NOBODY} to choose the best voter
      * @return false if there is no such voter, or a transfer to another one is under way

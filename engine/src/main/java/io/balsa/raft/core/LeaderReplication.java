@@ -40,9 +40,10 @@ final class LeaderReplication {
     }
 
     /**
-     * Sends each follower what it lacks, and a heartbeat when one is due or a round is wanted: new entries are answered
-     * only once they are durable, a heartbeat at once. A follower whose next entry was compacted away gets a snapshot,
-     * and a stalled one gets no entries. The row of a newly added follower is initialized first.
+     * Sends each follower what it lacks, and a heartbeat when one is due or {@code roundIsWanted} is set. That flag
+     * means that a read or a quorum probe waits for an echo of {@code round}: a heartbeat is answered at once, and new
+     * entries only when they are durable. A follower whose next entry was compacted away gets a snapshot, and a stalled
+     * one gets no entries. The row of a newly added follower is initialized first.
      */
     void replicate(long round, boolean roundIsWanted, long nowNs) {
         for (int row = 0; row < peers.count(); row++) {
@@ -152,8 +153,8 @@ final class LeaderReplication {
 
     /**
      * Returns when the next probe is due: {@code resendNs} after the last send if the follower was heard since, and
-     * otherwise {@code silenceNs} after it. While a probe is out, the wait is a round trip longer, and restarts with a
-     * stall.
+     * otherwise {@code silenceNs} after it. While {@code probeIsOut} is set, the wait is a round trip longer, and
+     * counts from {@code stalledNs} if that is later.
      */
     private long probeDueNs(int row) {
         final long waitNs = hasAnswered(row) ? resendNs : silenceNs;
@@ -267,8 +268,8 @@ final class LeaderReplication {
      * Records a follower's acknowledgement, and starts streaming if it answers the probe. Returns whether the
      * follower's stored {@code matchIndex} has advanced. Throws {@code SafetyViolation} if {@code verifiedIndex}, up to
      * which the follower's log matches whether durable or not, is below the argument {@code matchIndex} or beyond this
-     * log. Every valid answer updates {@code heardNs}. One that only advances {@code matchIndex} to just before the
-     * probe brings the next probe forward.
+     * log. Every valid answer updates {@code heardNs}. While probing, an answer that does not accept the probe, but
+     * advances {@code matchIndex} to {@code nextIndex - 1}, brings the next probe forward.
      */
     boolean onSuccess(int row, long matchIndex, long verifiedIndex, long nowNs) {
         if (matchIndex > verifiedIndex || verifiedIndex > log.lastIndex()) {

@@ -174,7 +174,10 @@ final class Leadership {
         return reconfiguration.change(wanted, nowNs);
     }
 
-    /** Records the storage id of the peer in {@code row} if it is a newcomer; otherwise {@code storeId} is 0. */
+    /**
+     * Records the storage id from the handshake of the peer in {@code row}. The caller passes 0 unless that peer is a
+     * newcomer, which joins with an empty directory and may not vote yet.
+     */
     void onNewcomer(int row, long storeId) {
         reconfiguration.onNewcomer(row, storeId);
     }

@@ -3,10 +3,10 @@ package io.balsa.raft.core;
 import java.util.Arrays;
 
 /**
- * Says until when no later term can have a leader, so that this one may read without a round (thesis §6.4.1). A
- * follower that echoes a round has made a {@link VotePromise} after that round began. The lease ends nine tenths of the
- * promised length after the start of the newest round that a majority has echoed; the last tenth is for clocks of
- * different rates.
+ * Computes the end of the leader's read lease. Until then no later term can have a leader, so this leader may read
+ * without a round (thesis §6.4.1). A follower that echoes a round has made a {@link VotePromise} after that round
+ * began. The lease ends nine tenths of the promised length after the start of the newest round that a majority has
+ * echoed; the last tenth is for clocks of different rates.
  *
  * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. {@code Rounds} numbers each round of
  * messages by the time of its start.

@@ -11,9 +11,8 @@ import java.util.Arrays;
  *   term    1 1 1 2 5 5 5   =    term        1 2 5     lastIndex 7
  * </pre>
  *
- * The log may have lost its front to a snapshot. What it then still knows is the base: the last entry that went, by
- * index and term, which the next one follows. In a log that is whole the base stands before the first entry, at index 0
- * with term 0. The base is kept as the first run, so that it is found like any entry:
+ * The <em>base</em> is the last entry that was compacted away; its index and term are still known. If nothing was
+ * compacted, the base is index 0 with term 0. The base is kept as the first run, so that it is found like any entry:
  *
  * <pre>
  *   index   . . . . 5 6 7        firstIndex  4 5

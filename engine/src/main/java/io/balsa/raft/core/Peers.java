@@ -3,8 +3,8 @@ package io.balsa.raft.core;
 import java.util.Arrays;
 
 /**
- * Figure 2, "Volatile state on leaders", one row per other server, and how each is being replicated to:
- * <em>probing</em> for the last common entry with one message at a time, or <em>streaming</em> without waiting.
+ * Holds what a leader knows of each peer (Figure 2, "Volatile state on leaders"), and how it replicates to that peer:
+ * by <em>probing</em> for the last common entry with one message at a time, or by <em>streaming</em> without waiting.
  *
  * <p>A row is the index that {@code Rows} gives a peer in all arrays and masks.
  */

@@ -4,10 +4,10 @@ import java.util.Arrays;
 
 /**
  * Chooses the voter that a leader hands over to by itself: the one of highest priority above its own that has been
- * ready for ten election timeouts. Votes ignore priorities, so a group elects as fast while its favourite is down.
+ * ready for ten election timeouts. Votes ignore priorities, so an election is no slower while that voter is down.
  *
  * <p>Each attempt doubles the wait for that voter, up to five minutes, until this server has seen it lead for ten
- * timeouts. So a favourite that cannot win, or falls as soon as it leads, pauses the group less and less often.
+ * timeouts. So a voter that cannot win, or fails as soon as it leads, pauses the group less and less often.
  *
  * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */

@@ -4,8 +4,8 @@ package io.balsa.raft.core;
  * Checks that both quorums are reachable before a membership change. A joint entry counts once it is appended, so one
  * that needs a dead server stops the group for good.
  *
- * <p>A server is present if it has just echoed a round that began after the quorum probe did, holds the log as it was
- * then, and has room for more. What a new leader assumes of its peers is no evidence.
+ * <p>A server is <i>present</i> if it has just echoed a round that began after the quorum probe did, holds the log as
+ * it was then, and has disk space. What a new leader assumes of its peers is no evidence.
  *
  * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}. A <i>round</i> is the send time that an
  * AppendEntries carries and its answer echoes. A <i>newcomer</i> is a future voter that is not among the current
@@ -61,9 +61,9 @@ final class QuorumProbe {
     }
 
     /**
-     * Begins a quorum probe, or says how it stands. The caller asks in every cycle until it has ended. A result other
-     * than {@code OPEN} is given once, and the next call begins a new probe. A new probe asks {@code Rounds} for a new
-     * round.
+     * Begins a quorum probe unless one is under way, and returns its state. The caller must repeat the call in every
+     * cycle while the result is {@code OPEN}. A result other than {@code OPEN} is given once, and the next call begins
+     * a new probe. A new probe asks {@code Rounds} for a new round.
      *
      * @param wanted         its {@link Configuration#voters} and its {@link Configuration#next} need a majority each
      * @param needsNewcomers false while newcomers are only to be sent the log: they are then taken to be present

@@ -42,7 +42,10 @@ public final class RaftCore {
     private final VotePromise promise;
     private final Readiness readiness;
 
-    /** Creates the core of a group whose members are those in the settings, for ever. */
+    /**
+     * Creates a follower in a group whose members are fixed: this server and the peers in {@code settings}. The other
+     * constructor describes the remaining parameters.
+     */
     public RaftCore(Settings settings, long currentTerm, int votedFor, LogTerms log, long snapshotIndex,
                     Effects effects, RandomGenerator random, long nowNs) {
         this(settings, new Rows(settings.peerIds()), new Configurations(0, founders(settings)), currentTerm, votedFor,
@@ -123,7 +126,8 @@ public final class RaftCore {
      * Ends a cycle. A leader replicates or steps down. Any other server acknowledges entries, and campaigns if it may
      * lead and its election timeout has elapsed. A full or stuck disk delays the campaign if there are other voters. A
      * follower that cannot campaign forgets a silent leader. In every role it first polls the state of the disk and the
-     * right to vote. A leader or candidate that was told of its removal steps down.
+     * right to vote. A leader or candidate that was told of its removal steps down, unless its own log shows that
+     * removal as committed. A leader then tries to hand over first.
      */
     public void onTime(long nowNs) {
         begin();
@@ -269,7 +273,10 @@ public final class RaftCore {
         }
     }
 
-    /** Returns whether this server leads and takes commands; not while another one is about to lead. */
+    /**
+     * Returns whether this server leads and takes commands. A leader refuses them while it is <i>leaving</i>: its own
+     * removal is committed, or a leadership transfer drains the log or has sent TimeoutNow.
+     */
     public boolean takesCommands() {
         return state.is(Role.LEADER) && !leadership.isLeaving();
     }
@@ -305,7 +312,7 @@ public final class RaftCore {
         return leadership.readIndex();
     }
 
-    /** Returns the length of the group's lease by the newest configuration; 0 without one. */
+    /** Returns the length of the group's lease by the newest configuration; 0 if leases are off. */
     public long leaseNs() {
         return group.leaseNs();
     }
@@ -493,9 +500,9 @@ public final class RaftCore {
     }
 
     /**
-     * Discounts a peer that has lost acknowledged entries or its vote, until {@link Readmission} makes it a voter
-     * again. A rejection cannot show the loss, since it may be a late one from the incarnation that acknowledged. Only
-     * a leader acts on the call.
+     * Resets the match index of a peer that has lost acknowledged entries or its vote, and excludes that peer from
+     * majorities until {@link Readmission} makes it a voter again. A rejection cannot show the loss, since it may be a
+     * late one from the incarnation that acknowledged. Only a leader acts on the call.
      *
      * @param lastLogIndex where its log ends now
      */
@@ -543,7 +550,10 @@ public final class RaftCore {
         end();
     }
 
-    /** Returns whether this server needs that member's handshake before it votes again. */
+    /**
+     * Returns whether this server, which has lost data, still needs a handshake of the peer with the id {@code member}
+     * before it votes again. {@link Readmission} needs that peer's term, and {@link UnsafeRecovery} its last entry.
+     */
     public boolean awaitsWordOf(int member) {
         return rights.awaitsWordOf(member);
     }

@@ -6,9 +6,10 @@ package io.balsa.raft.core;
  * entries count before they are forced, this applies to every server that ends without a clean stop.
  *
  * <p>Until it is readmitted, it follows without counting. Its forgotten acknowledgements end at or before the leader's
- * last entry at the time the leader learns of the loss, if the leader's term is at least that of all others. It is safe
- * once both it and a majority without it hold that entry. Each candidate that it voted for has reached the term of that
- * vote, so the others' terms bound its votes: it never votes in those terms again.
+ * last entry at the time the leader learns of the loss, if the leader's term is at least that of all others. The server
+ * may count again once it holds that entry, and so does a majority without it. Each candidate that the server voted for
+ * has reached the term of that vote. So the other voters' terms bound its forgotten votes, and it never votes in those
+ * terms again.
  *
  * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */

@@ -9,8 +9,9 @@ package io.balsa.raft.core;
  * <p>Every committed entry that some disk kept survives. A recovered log is an earlier state of its server's log, so by
  * Leader Completeness (§5.4.3) the most up-to-date one holds all such entries, also those in snapshots. A server
  * therefore waits for the last entry of all others, including voters that only another member's configuration lists:
- * they may have joined later and hold the most. It then votes and campaigns only for logs that cover the best one. It
- * is durably a voter once its own log does, since the check of §5.4.1 then has the same effect.
+ * they may have joined later and hold the most. It then votes and campaigns only for logs that <i>cover</i> the best
+ * one, that is, are at least as up-to-date. It is durably a voter once it knows a leader and its own log covers the
+ * best one, since the check of §5.4.1 then has the same effect.
  *
  * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */
@@ -29,7 +30,7 @@ final class UnsafeRecovery implements Rows.Table {
     private long bestIndex;
     private long bestTerm;
 
-    /** @param asked whether an operator asked for it, on a server that does not vote */
+    /** @param asked whether an operator has asked for the recovery, and this server waits for {@link Readmission} */
     UnsafeRecovery(Rows rows, Electorate electorate, boolean asked) {
         this.electorate = electorate;
         this.asked = asked;

@@ -1,12 +1,13 @@
 package io.balsa.raft.core;
 
 /**
- * Keeps a server from voting and campaigning while a leader may hold a {@link Lease} by its answer. No term, role or
- * timeout ends the promise; only a hand-over overrides it.
+ * Keeps a server from voting and campaigning while a leader may hold a {@link Lease} that rests on this server's
+ * answer. The promise ends only when its length has passed, whatever the term, role or election timer. Only a hand-over
+ * overrides it.
  *
  * <p>An input carries the time at which its cycle began, and a pause can put that before the frame was even sent. So a
- * promise holds at once, and its length counts from the next cycle with a later time: a driver that repeats a time
- * may have read it before the pause.
+ * promise holds at once, and its length counts from the next cycle with a later time: a driver that repeats a time may
+ * have read it before the pause.
  */
 final class VotePromise {
     private long cycleNs;

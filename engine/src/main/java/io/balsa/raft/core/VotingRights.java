@@ -3,9 +3,10 @@ package io.balsa.raft.core;
 /**
  * Decides whether this server may vote.
  *
- * <p>A server that lost its promises votes again after {@link Readmission} or {@link UnsafeRecovery}. A newcomer votes
- * once a configuration lists its storage id as a voter's. It learns that from its own log, or from a candidate that may
- * need its vote to commit that very entry.
+ * <p>A server that lost its vote or acknowledged entries votes again after {@link Readmission} or
+ * {@link UnsafeRecovery}. A newcomer votes once a configuration lists its storage id as a voter's. It learns that from
+ * its own log, or from a candidate that may need its vote to commit that very entry. A server <em>asks to be named</em>
+ * when it wants its storage id listed in place of another.
  */
 final class VotingRights {
     private final RaftState state;
@@ -110,7 +111,11 @@ final class VotingRights {
         }
     }
 
-    /** Records the voters of a member's configuration, and whether it has others that lack a row here. */
+    /**
+     * Records the voters in the configuration of the member {@code from}, for an unsafe recovery. {@code voterRows} is
+     * the mask of those that have a row here, and {@code andStrangers} tells whether there are others. A sender without
+     * a row is ignored.
+     */
     void onVoters(int from, long voterRows, boolean andStrangers) {
         final int row = rows.rowOf(from);
         if (row >= 0) {
@@ -118,7 +123,10 @@ final class VotingRights {
         }
     }
 
-    /** Returns whether this server needs that member's handshake before it votes again. */
+    /**
+     * Returns whether this server, which has lost data, still needs a handshake of the peer with the id {@code member}
+     * before it votes again. {@link Readmission} needs that peer's term, and {@link UnsafeRecovery} its last entry.
+     */
     boolean awaitsWordOf(int member) {
         if (!readmission.isPending()) {
             return false;
@@ -155,8 +163,8 @@ final class VotingRights {
     }
 
     /**
-     * Ends an unsafe recovery once a leader is there, whose log covers the best one, and this log does as well. This
-     * server then durably becomes a voter, and asks to be named if another storage id is listed for it.
+     * Ends an unsafe recovery once a leader is known, and this log is at least as up-to-date as the best reported one.
+     * This server then durably becomes a voter, and asks to be named if another storage id is listed for it.
      */
     private void endUnsafeRecoveryIfDue() {
         if (unsafeRecovery.isOpen() && state.leaderId != RaftState.NOBODY && mayCampaign()) {

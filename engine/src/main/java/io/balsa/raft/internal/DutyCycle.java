@@ -349,7 +349,10 @@ public final class DutyCycle {
         return applier.doWork();
     }
 
-    /** Publishes readiness, and serves the reads and feeds that the applied index allows. Returns the work count. */
+    /**
+     * Serves the reads and feeds that the applied index allows, and returns the work count. Before that, a leader that
+     * has applied an entry of its own term tells the leader listeners, once in a term.
+     */
     private int serveReadsAndFeeds(long nowNs) {
         parts.events.ready(applier.appliedTerm());
         return parts.reads.serve(applier.appliedIndex()) + parts.feeds.doWork(nowNs);
@@ -383,9 +386,10 @@ public final class DutyCycle {
     }
 
     /**
-     * Stores whether the configuration entry that names this directory's storage id is committed. A crash loses the
-     * commit index, so without this record a replaced directory could conclude that the entry was truncated. It also
-     * tells the core what is stored. Only a change is written, for which the thread first leaves a host's shared loop.
+     * Stores whether the configuration entry that lists this directory's storage id in place of another is committed. A
+     * crash loses the commit index, so without this record a replaced directory could conclude that the entry was
+     * truncated. It also tells the core what is stored. Only a change is written, for which the thread first leaves a
+     * host's shared loop.
      */
     private void keepNaming() {
         final boolean isToBeKept = core.belonging().isNamingToBeKept();
@@ -440,8 +444,8 @@ public final class DutyCycle {
     }
 
     /**
-     * Returns how long the loop may sleep if waiting commands are ignored. It serves a member that is woken once it may
-     * append them.
+     * Returns how long the loop may sleep if waiting commands are ignored. A hosted member uses it while it waits for
+     * permission to append them, since the host then wakes it.
      */
     long restWithoutCommandsNs() {
         return Math.min(interval.restNs(parts.nowNs), restOfPartsNs(parts.nowNs));
@@ -463,7 +467,10 @@ public final class DutyCycle {
         return Math.max(Math.min(Math.min(dueNs, sendNs), parts.looks.dueNs()) - nowNs, BUSY_NS);
     }
 
-    /** Ends a pause between the log's forces, for a caller who may be waiting for the durable index of a status. */
+    /**
+     * Asks the log to force without its usual pause between two forces, since a caller may be polling the status for
+     * the durable index.
+     */
     void forceSoon() {
         log.forceSoon();
     }

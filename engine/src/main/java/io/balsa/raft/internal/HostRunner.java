@@ -141,7 +141,7 @@ public final class HostRunner {
     }
 
     /**
-     * Starts a member, which closes its storage at its end. After a failure the storage is still the caller's.
+     * Starts a member, which closes its storage at its end. If this call throws, the storage is still the caller's.
      * {@code addresses} is used only for peers that the transport does not know yet. With
      * {@code followsSnapshotLength}, the log between two snapshots is at least as long as the earlier snapshot. Throws
      * as {@code requirePlaceFor} does.
@@ -174,8 +174,9 @@ public final class HostRunner {
     }
 
     /**
-     * Ends the member of this generation or an earlier one, if one runs, and waits until its files are closed. Throws
-     * if the host is closed, if the caller would wait for itself, or if the member does not end in time.
+     * Ends the member of the group with the name in {@code id}, if one runs in that generation or an earlier one, and
+     * waits until its files are closed. A generation numbers the successive groups of one name. Throws if the host is
+     * closed, if the caller would wait for itself, or if the member does not end in time.
      */
     public void endForDeletion(GroupId id) {
         final String refusal = "group " + id.name() + " is not deleted: ";
@@ -197,7 +198,7 @@ public final class HostRunner {
         }
     }
 
-    /** Records in memory that a generation is deleted, so that other hosts and clients are told. */
+    /** Records in memory that the group {@code id} is deleted, so that other hosts and clients are told. */
     public void addDeleted(GroupId id) {
         loop.groupIds().addDeleted(id);
     }

@@ -14,29 +14,32 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops all members of a host from one thread. All finish their commands side by side. A hand-over and an end each keep
- * a pooled thread while they force files, so only a few members take these steps at a time, and hand-overs come first.
+ * Stops all members of a host from one thread. Each member drains its commands, hands over if it leads, and then
+ * <i>ends</i>, that is, shuts down. All members drain in parallel. A hand-over and an end each keep a pooled thread
+ * while they force files, so only a few members take these steps at a time, and hand-overs come first.
  */
 @NullMarked
 final class HostStop {
     private static final int MAX_HAND_OVERS = 16;
     private static final int MAX_ENDS = 4;
-    /** A step that has taken so long keeps no other member waiting. */
+    /** A step that has taken this long no longer counts toward {@code MAX_HAND_OVERS} or {@code MAX_ENDS}. */
     private static final long STALL_NS = 250_000_000;
     private static final long POLL_NS = 1_000_000;
 
     private final long startedNs = System.nanoTime();
     private final long timeoutNs;
-    /** Is short enough that each leader gets its turn in the first half of the timeout. */
+    /** {@code STALL_NS} for hand-overs, shortened so that each leader can begin in the first half of the timeout. */
     private final long handOverStallNs;
-    /** Is short enough that each member gets its turn within the timeout of a close. */
+    /** {@code STALL_NS} for ends, shortened so that each member can begin within the timeout of a close. */
     private final long endStallNs;
     private final List<Leaver> leavers = new ArrayList<>();
 
+    /** The steps of a member's stop. A {@code WITHDRAWN} member is past the first two, and waits to begin its end. */
     private enum Step {
         DRAINING, HANDING_OVER, WITHDRAWN, ENDING
     }
 
+    /** Begins the drain of all {@code members}. */
     private HostStop(List<? extends NodeRunner<?>> members, Duration timeout) {
         timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         members.forEach(member -> leavers.add(new Leaver(member)));
@@ -45,7 +48,10 @@ final class HostStop {
         endStallNs = Math.min(STALL_NS, NodeRunner.CLOSE_TIMEOUT_NS / (1 + members.size() / MAX_ENDS));
     }
 
-    /** Gives the members' commands and hand-overs {@code timeout} in all, and closes the members. */
+    /**
+     * Gives the members' commands and hand-overs {@code timeout} in all, and closes the members. The call blocks, and
+     * the closing may take longer than {@code timeout}.
+     */
     static void stop(List<? extends NodeRunner<?>> members, Duration timeout) {
         try {
             final HostStop stop = new HostStop(members, timeout);
@@ -58,7 +64,11 @@ final class HostStop {
         NodeRunner.closeAll(members, NodeRunner.CLOSE_TIMEOUT_NS);
     }
 
-    /** Takes the steps that are possible now, and returns whether a member has yet to begin its end. */
+    /**
+     * Moves each member to its next step where possible, and returns whether a member has yet to begin its end. After
+     * the timeout, drains and hand-overs are given up. Ends begin only while no hand-over counts toward its limit. A
+     * withdrawn member that was elected meanwhile goes back to hand over, unless it has tried that before.
+     */
     private boolean poll() {
         final long nowNs = System.nanoTime() - startedNs;
         leavers.removeIf(leaver -> leaver.member.ended);
@@ -87,6 +97,7 @@ final class HostStop {
         return leavers.stream().anyMatch(leaver -> leaver.step != Step.ENDING);
     }
 
+    /** Returns how many members are in {@code step} and entered it after {@code sinceNs}. */
     private long countSince(Step step, long sinceNs) {
         return leavers.stream().filter(leaver -> leaver.step == step && leaver.stepNs > sinceNs).count();
     }
@@ -99,6 +110,7 @@ final class HostStop {
         long stepNs;
         HandOvers.@Nullable Request request;
 
+        /** Makes {@code member} refuse new commands and stop warning of silent peers. */
         Leaver(NodeRunner<?> member) {
             this.member = member;
             member.expectClose();
@@ -110,12 +122,17 @@ final class HostStop {
             return member.parts.leadership.get().leads();
         }
 
+        /** Records that the member enters the step {@code next}. The caller starts that step's work. */
         void begin(Step next, long nowNs) {
             step = next;
             stepNs = nowNs;
         }
 
-        /** Asks for a hand-over while another member may still take it, and returns whether the attempts are over. */
+        /**
+         * Asks for a hand-over to any voter unless a request is pending, and returns whether the attempts are over.
+         * They are over if the member no longer leads, the last request has succeeded, or no other member can lead.
+         * Otherwise {@code isTimeUp} ends them, with a warning.
+         */
         boolean pollHandOver(boolean isTimeUp) {
             if (!leads() || (request != null && !request.isWorthRepeating())) {
                 return true;

@@ -223,9 +223,10 @@ public final class Inbox implements Transport.FrameHandler {
     }
 
     /**
-     * Returns whether only a candidate or a leader sends the current frame, and {@code fence} bars its sender from
-     * leading. As an exception, it is false for an AppendEntries that may show a sole voter that its group was founded
-     * twice.
+     * Returns whether the current frame must be dropped because {@code fence} bars its sender from leading. The check
+     * applies only to the messages of a candidate or leader: RequestVote, AppendEntries, AppendPart, InstallSnapshot,
+     * TimeoutNow and Readmission. As an exception, an AppendEntries passes if it may show a sole voter that its group
+     * was founded twice.
      */
     private boolean leadsWithoutRight(StorageFence fence) {
         return switch (header.templateId()) {

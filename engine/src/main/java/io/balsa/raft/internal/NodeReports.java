@@ -24,6 +24,12 @@ public final class NodeReports {
     private NodeReports() {
     }
 
+    /**
+     * Returns the member's status. A {@code closed} member is reported as a follower without a leader.
+     *
+     * @param forcedIndex the highest index of the log that would survive a power cut
+     * @param failure why the member has stopped, or empty if it has not failed
+     */
     static RaftStatus status(Wiring<?> parts, long forcedIndex, boolean closed, Optional<String> failure) {
         final RaftCore core = parts.core;
         final Storage.Identity identity = parts.storage.identity();
@@ -37,6 +43,11 @@ public final class NodeReports {
             core.belonging().isOut());
     }
 
+    /**
+     * Returns the status of each peer in the newest membership, or of all peers with a row if that membership is empty.
+     * A peer is {@code connected} if its incarnation is known, unless this member leads and has not heard it for two
+     * election timeouts.
+     */
     private static List<RaftStatus.Peer> peers(Wiring<?> parts) {
         final RaftCore core = parts.core;
         final Links links = parts.peers.links;
@@ -73,7 +84,11 @@ public final class NodeReports {
             parts.sessions == null ? RaftMetrics.Replies.NONE : parts.sessions.machine.replies());
     }
 
-    /** A member that knows a leader is not troubled by another host's wrong cluster id. */
+    /**
+     * Returns what keeps the group from working, in words for an operator, or empty. A host's report that the group is
+     * deleted comes first, and so does one of another cluster id while this member knows no leader. Otherwise the text
+     * is that of {@code QuorumTrouble}.
+     */
     private static Optional<String> trouble(Wiring<?> parts) {
         final Optional<Mismatch> mismatch =
             parts.transport instanceof GroupTransport share ? share.mismatch() : Optional.empty();

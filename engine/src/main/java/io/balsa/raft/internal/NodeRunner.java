@@ -304,7 +304,11 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         return Promise.of(end, futures());
     }
 
-    /** Wakes the loop for a request, and returns a future that repeats its outcome on a pooled thread. */
+    /**
+     * Wakes the loop for a request that the caller has queued. Returns a new future that completes as {@code outcome}
+     * does, but on a thread of {@link #futures()}, so that the caller's dependent actions stay off the loop. If
+     * {@code outcome} is done already, so is the new future.
+     */
     public <T extends @Nullable Object> CompletableFuture<T> promise(CompletableFuture<T> outcome) {
         final CompletableFuture<T> promised = Promise.of(outcome, futures());
         wake();
@@ -388,7 +392,10 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         warnings.expectClose();
     }
 
-    /** Changes the clock by which notices of silent peers become warnings. The function gets {@link #nowNs}. */
+    /**
+     * Replaces the clock that times the delay before warnings of silent peers and of mismatches between hosts.
+     * {@code shift} maps {@link #nowNs} to the new clock's time.
+     */
     public void shiftNoticeClock(LongUnaryOperator shift) {
         warnings.ageNoticesBy(() -> shift.applyAsLong(nowNs()));
     }

@@ -23,7 +23,10 @@ import io.balsa.raft.spi.Transport;
 
 /** Builds the parts that track the peers and write to them. They come before the core, which needs them. */
 final class PeerParts {
-    /** A follower buffers this part of the heap at most; 256 MiB give it the full room with every collector. */
+    /**
+     * A follower buffers at most {@code heapBytes} divided by this. With every collector, a heap of 256 MiB then
+     * reaches the cap, {@code Credentials.MAX_BUFFERED}.
+     */
     private static final int HEAP_SHARE = 14;
 
     final Rows rows;
@@ -37,7 +40,10 @@ final class PeerParts {
     final Attendance attendance;
     private final RaftLog log;
 
-    /** Takes the core as a supplier, which is first called in a cycle. */
+    /**
+     * Builds the parts. {@code core} is first called in a cycle, since the core is built later. {@code heapBytes}
+     * bounds the buffer of deferred entries; see {@code HEAP_SHARE}.
+     */
     PeerParts(RaftConfig config, Storage storage, Transport transport, Startup startup, Supplier<RaftCore> core,
               NodeEvents events, long heapBytes, long nowNs) {
         final Storage.Identity identity = storage.identity();
@@ -60,6 +66,7 @@ final class PeerParts {
         attendance = new Attendance(links, transport, electionTimeoutNs);
     }
 
+    /** Returns whether the log refuses {@code commandBytes} until its disk catches up. A full disk gives false. */
     private boolean logIsBusy(int commandBytes) {
         return log.roomFor(commandBytes) == RaftLog.Room.BUSY;
     }

@@ -306,7 +306,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
             .anyMatch(other -> !other.equals(this) && other.threads().contains(NodeThread.current()));
     }
 
-    /** Returns whether the files are closed and the name is free. */
+    /** Returns whether the host has removed this member, so that its files are closed and its group's name is free. */
     boolean hasLeftHost() {
         return !host.loop.members().contains(this);
     }

@@ -23,8 +23,8 @@ public final class RetriedRead {
 
     /**
      * Calls {@code look} with the remaining time until it yields a value, and returns that value. Only a refusal with
-     * {@code NOT_LEADER} is retried. Any other refusal, a timeout, an interrupt or this member's removal throws a
-     * {@link RaftException}.
+     * {@code NOT_LEADER} is retried, after a pause. {@code status} supplies this member's status after each failed
+     * attempt. Any other refusal, a timeout, an interrupt or this member's removal throws a {@link RaftException}.
      */
     public static <T extends @Nullable Object> T of(Function<Duration, LookOutcome<T>> look,
                                                     Supplier<RaftStatus> status, Duration timeout) {

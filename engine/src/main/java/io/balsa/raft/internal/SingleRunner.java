@@ -140,7 +140,10 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         }
     }
 
-    /** Runs one of the two threads, which swap the roles of loop and watcher at each takeover. */
+    /**
+     * Runs one of the two threads, which swap the roles of loop and watcher at each takeover. {@code isLoop} tells
+     * whether this thread begins as the loop.
+     */
     private void run(boolean isLoop) {
         TimerSlack.lower();
         boolean drives = isLoop;
@@ -150,13 +153,13 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
     }
 
     /**
-     * Takes the loop from a call of the state machine that has lasted for half a heartbeat interval: a leader that
-     * waited for it would be silent and soon deposed, a follower would neither vote nor acknowledge. Polls twice as
-     * often, so that the silence ends before a heartbeat is missed. One poll proves nothing: the whole process may have
-     * been paused since the last. It takes the loop from a stalled force in the same way, and logs pending warnings at
-     * each poll.
+     * Runs the watcher until it takes over the loop or the node ends. It takes over once one call of the state machine,
+     * or one force, has lasted for {@code takeOverNs}, which is half a heartbeat interval. Otherwise a leader would be
+     * silent and soon deposed, and a follower would neither vote nor acknowledge. It polls twice in {@code takeOverNs},
+     * and logs pending warnings each time. Two further polls must find the same call, since the whole process may have
+     * been paused between two of them.
      *
-     * @return whether the calling thread is the loop now; false: the node has ended
+     * @return true if the calling thread is the loop now; false if the node has ended
      */
     private boolean watch() {
         Thread.currentThread().setName(name + "-watch");

@@ -43,6 +43,11 @@ final class Startup {
     private final VoteStore votes;
     private final LogTerms terms;
 
+    /**
+     * Recovers the member, and opens its state on disk if it has one. It may write to {@code storage}: it notes whether
+     * the state is on disk, may store the founders, and resets a log that lacks the last entry of the initial state.
+     * Throws if the storage does not suit {@code config}, or entries are missing.
+     */
     Startup(RaftConfig config, Storage storage, VoteStore votes, StateMachine<?> stateMachine) {
         requireFit(config, storage);
         this.config = config;
@@ -64,12 +69,18 @@ final class Startup {
         commitIndex = commitIndex(storage, terms, origin);
     }
 
-    /** Returns whether this member is in an unsafe recovery. */
+    /**
+     * Returns whether this member has lost data and was started for an unsafe recovery. The result stays true after
+     * that recovery.
+     */
     boolean recovers() {
         return settings.rebuilt() && settings.unsafeRecovery();
     }
 
-    /** Creates the core from what was recovered. */
+    /**
+     * Creates the core from what was recovered. It also tells the core if this directory is a second founding, or
+     * founded its group alone.
+     */
     RaftCore newCore(Rows rows, Effects effects, RandomGenerator random, long nowNs) {
         final RaftCore core = new RaftCore(settings, rows, configurations, votes.currentTerm(), votes.votedFor(),
             terms, commitIndex, effects, random, nowNs);
@@ -148,7 +159,10 @@ final class Startup {
         return configurations;
     }
 
-    /** Returns whether this directory was made to found a group of one. */
+    /**
+     * Returns whether this directory was made to found a group of one. If the storage lists no founders yet, the check
+     * may store the configured member as such.
+     */
     private static boolean foundedAlone(RaftConfig config, Storage storage) {
         if (!storage.upgradesByItself() || config.members().size() > 1) {
             return false;
@@ -166,6 +180,10 @@ final class Startup {
         return Members.founding(identity.standing() == Standing.JOINING ? Set.of() : config.members());
     }
 
+    /**
+     * Returns the core's settings. The peers are the other configured members. The flags {@code rebuilt},
+     * {@code forgotVotes} and {@code joining} follow from the standing in {@code identity}.
+     */
     private static Settings settings(RaftConfig config, Storage.Identity identity) {
         final int[] peerIds = config.members().stream().mapToInt(Integer::intValue)
             .filter(id -> id != config.nodeId()).toArray();
@@ -216,7 +234,8 @@ final class Startup {
      * Reads the terms of the recovered log, and checks whether it holds the entry {@code origin}. It may not, after a
      * crash between installing a snapshot and resetting the log. A mark may be ahead of the log as well, since a member
      * applies entries before its own disk has them. Throws {@code LogCorruptException} if entries are missing between
-     * {@code origin} and the start of the log.
+     * {@code origin} and the start of the log. {@code isOnDisk}, whether the state is kept on disk, affects only that
+     * exception's message.
      */
     private static RecoveredLog recoveredLog(RaftLog log, Optional<Storage.Committed> origin, boolean isOnDisk) {
         final LogTerms terms = new LogTerms();

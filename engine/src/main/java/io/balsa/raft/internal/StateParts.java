@@ -26,7 +26,7 @@ import io.balsa.raft.spi.VirtualStandby;
 final class StateParts<R> {
     final OffLoop offLoop;
     final Snapshots snapshots;
-    /** The clock that times calls; it stays at 0 in a member that has none. */
+    /** The clock that times the calls of the state machine. It always reads 0 if {@code applyClock} was null. */
     final LongSupplier clock;
     final Stages stages;
     final Looks looks;
