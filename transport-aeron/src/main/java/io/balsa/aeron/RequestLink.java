@@ -427,9 +427,8 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Sends, runs the driver and receives until {@code running} is false, and sleeps when there is no work. At most
-     * once in {@code TIMEOUT_CHECK_NS} it also expires questions, applies key changes, closes disconnected peers, and
-     * calls the handler's {@code onTime}. Once in {@code restPeriodNs} it closes the idle peers that owe no answer.
+     * Sends, runs the driver and receives until {@code running} is false, and sleeps when there is no work. It also
+     * does the periodic work, such as expiring questions, applying key changes and closing idle peers.
      */
     private void loop() {
         long timeoutsNs = System.nanoTime();
@@ -512,9 +511,8 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Returns how long the loop may sleep: {@code RETRY_NS} if a peer has pending work, and otherwise
-     * {@code MAX_SLEEP_NS}. Open questions shorten that to the time until {@code sweepNs}, though not below
-     * {@code TIMEOUT_CHECK_NS}.
+     * Returns how long the loop may sleep without delaying a retry to a peer, or the next expiry of questions by more
+     * than {@code TIMEOUT_CHECK_NS}.
      */
     private long sleepNs(long nowNs) {
         long sleepNs = MAX_SLEEP_NS;

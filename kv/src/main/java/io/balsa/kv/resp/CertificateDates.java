@@ -24,7 +24,7 @@ public record CertificateDates(Path file, Instant from, Instant until, Instant c
             Collections.min(chain.stream().map(one -> one.getNotAfter().toInstant()).toList()));
     }
 
-    /** Returns a message if {@code now} lies before {@code from} or after {@code until}, and otherwise empty. */
+    /** Returns why peers refuse the certificate at {@code now}, or empty within its period of validity. */
     public Optional<String> fault(Instant now) {
         if (now.isBefore(from)) {
             return Optional.of(file + " is not valid before " + from + "; wait, or correct this host's clock");

@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Holds the answer to {@code BALSA.SNAPSHOT}, which is sent as an array of alternating names and values.
  *
- * @param snapshot the description of the node's snapshot
+ * @param snapshot the description of the node's newest snapshot, once the requested one was taken
  * @param clusterId the id of the node's group
  * @param members the ids of the node and its peers at the time of the answer
  * @param configuration the membership that was saved with the snapshot; empty if it was saved without one

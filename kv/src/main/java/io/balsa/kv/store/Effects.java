@@ -48,9 +48,9 @@ public record Effects(List<KeyRevision> watched, List<KeyRevision> read, long st
     static final long ANY = 0;
 
     /**
-     * Tells whether all that the run has read still holds in {@code view}, and neither its time nor its date has passed
-     * {@code latest}. The keys in {@code read} and {@code predicted} must hold at the view's moment and at that of
-     * {@code asTried}. The caller has to check {@code watched}.
+     * Tells whether all that the run has read still holds in {@code view}, and the time and the date of {@code view}
+     * are within {@code latest}. The keys in {@code read} and {@code predicted} must hold at the view's moment and at
+     * that of {@code asTried}. The caller has to check {@code watched}.
      */
     boolean holdAt(KvView view) {
         if (view.moment().hasDate() && !holdAtDate(view.moment().date())) {

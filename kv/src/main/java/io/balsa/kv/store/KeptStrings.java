@@ -12,8 +12,8 @@ import io.balsa.kv.data.KvReply;
 /**
  * Interns the short strings of the replies that sessions keep, so that equal strings share one array. Reading an
  * element of a packed (compactly stored) collection copies it. Entries without a memory allowance were admitted by
- * older programs, whose replies shared their strings with the state, and so must not pay for each copy. This class
- * affects only the use of memory, never a reply's contents. It is not thread-safe.
+ * older programs, whose replies shared their strings with the state, so no memory was set aside for such copies. This
+ * class affects only the use of memory, never a reply's contents. It is not thread-safe.
  */
 final class KeptStrings {
     private static final int FIRST_SLOTS = 64;

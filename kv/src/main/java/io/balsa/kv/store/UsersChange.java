@@ -12,7 +12,7 @@ import org.agrona.DirectBuffer;
  * Sets and deletes users, provided that no other change came first. A repeated or late copy therefore does nothing, and
  * the rights that allowed the change still hold when it is applied.
  *
- * @param version the {@link Users#version} that the change was made for
+ * @param version the {@link Users#version()} that the change was made for
  * @param set     the users to add or replace, in the order of their names
  * @param deleted the names of the users to delete
  */

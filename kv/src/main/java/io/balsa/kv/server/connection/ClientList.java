@@ -24,7 +24,7 @@ final class ClientList {
     private final Shared shared;
     private final Client caller;
 
-    /** Creates the commands for {@code caller}, the connection that has sent the request. */
+    /** Prepares to answer {@code caller}, the connection that has sent the request. */
     ClientList(Shared shared, Client caller) {
         this.shared = shared;
         this.caller = caller;

@@ -72,9 +72,10 @@ final class LoginCommands {
     }
 
     /**
-     * Checks the password and, if it is right, logs the connection in and returns OK. It first refreshes the users from
-     * the leader, and returns {@code UNCONFIRMED} if they may be outdated. Without a user name it checks the default
-     * user, and returns an error if that user needs no password. A failure keeps the previous login, as in Redis.
+     * Checks the password and, if it is right, logs the connection in and returns OK. It first tries to refresh the
+     * users from the leader, and returns {@code UNCONFIRMED} if they are still unconfirmed or are known to be outdated.
+     * Without a user name it checks the default user, and returns an error if that user needs no password. A failure
+     * keeps the previous login, as in Redis.
      */
     private KvReply authenticate(AccessRequest.Auth auth) throws TimeoutException {
         if (!node.users().refresh()) {

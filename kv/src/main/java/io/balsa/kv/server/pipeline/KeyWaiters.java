@@ -14,9 +14,10 @@ import io.balsa.kv.data.ValueType;
 import io.balsa.kv.store.StoreListener;
 
 /**
- * Queues the clients of this member that block on keys, with one queue for each key and value type. A change of a key
- * wakes the client that has waited longest for a list or a sorted set there, and all clients that wait for a stream. A
- * wake-up is only a hint to check the key again. The class is thread-safe.
+ * Queues the clients of this member that block on keys, with one queue for each key and value type. The creation of a
+ * key wakes the client that has waited longest for a list there, and likewise for a sorted set. Its creation and each
+ * edit wake all clients that wait for a stream. A wake-up is only a hint to check the key again. The class is
+ * thread-safe.
  */
 public final class KeyWaiters implements StoreListener {
     private final Map<ValueType, Map<byte[], SequencedSet<Place>>> queues = Map.of(

@@ -29,9 +29,7 @@ final class Fullness {
     private long lastFullNs;
     private boolean warned;
 
-    /**
-     * Creates a store's record, which starts as not full. {@code log} is called under the monitor, and must not block.
-     */
+    /** Starts as not full. {@code log} is called under the monitor, and must not block. */
     Fullness(BiConsumer<System.Logger.Level, String> log) {
         this.log = log;
     }

@@ -95,7 +95,7 @@ public interface Route extends AutoCloseable {
          * Says that this attempt did nothing and never will. An earlier attempt of the call may still have been
          * executed.
          *
-         * @param mayRetry whether the cause may pass, so that this member may submit the call again
+         * @param mayRetry whether the cause may be temporary, so that this member may submit the call again
          */
         record Refused(KvReply.Failure failure, boolean mayRetry) implements Result {
             /** Returns the refusal for the engine's reason. Only NOT_LEADER and OVERLOADED may be retried. */

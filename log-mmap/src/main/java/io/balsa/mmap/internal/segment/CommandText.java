@@ -102,9 +102,9 @@ public final class CommandText {
     }
 
     /**
-     * Decodes the bytes into {@code text}, and returns whether they are exactly one CBOR value. A value of up to eight
-     * bytes counts only if it begins with {@code EXACT_FORM} or {@code OPEN_MAP}, since it is more likely a plain
-     * number.
+     * Decodes the bytes into {@code text}, and returns whether they are exactly one CBOR value. Up to eight bytes count
+     * only if they begin with {@code EXACT_FORM} or {@code OPEN_MAP}; otherwise they are more likely a plain command
+     * that holds a number.
      */
     private boolean isTyped() {
         try {
@@ -155,8 +155,8 @@ public final class CommandText {
     }
 
     /**
-     * Returns false, true, null or a float of 32 or 64 {@code bits} as text, as {@code small} selects. Throws for
-     * others.
+     * Returns the text of the CBOR simple value that {@code small} selects: "false", "true", "null", or the float whose
+     * 32 or 64 bits are in {@code bits}. Throws for any other value.
      */
     private static String simple(int small, long bits) {
         return switch (small) {

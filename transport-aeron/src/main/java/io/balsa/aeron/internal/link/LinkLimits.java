@@ -44,9 +44,8 @@ public record LinkLimits(int connections, long assuredBytes, long bytesOfOne, lo
     }
 
     /**
-     * Returns the limits for answers that cannot be made again. In them, {@code bytesOfAll} is the larger of its
-     * present value and {@code BYTES_WITH_RESERVE}, which is a quarter of the heap within 64 to 256 MiB. Likewise
-     * {@code bytesOfOne} is the larger of its present value and half of {@code BYTES_WITH_RESERVE}.
+     * Returns the limits for answers that cannot be made again. All senders may then hold a quarter of the heap, within
+     * 64 to 256 MiB, and one sender half of that. A limit that is already higher stays.
      */
     public LinkLimits withReserve() {
         return new LinkLimits(connections, assuredBytes, Math.max(bytesOfOne, BYTES_WITH_RESERVE / 2),

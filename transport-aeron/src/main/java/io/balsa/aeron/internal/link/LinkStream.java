@@ -115,7 +115,7 @@ public final class LinkStream {
 
     /**
      * Polls the driver for the subscription if it is missing, and returns whether it exists. It throws if the driver
-     * has refused it, and does not heed {@code close}.
+     * has refused it. A subscription that {@code close} has closed still counts as existing.
      */
     private boolean isOpen() {
         if (subscription == null) {

@@ -59,7 +59,7 @@ final class PortCheck implements DriverSockets.Watcher {
         }
     }
 
-    /** Sets {@code hasSent} if {@code source} is any port of the peer's host. */
+    /** Notes a datagram from the peer's host. Any port counts, since the peer sends from random ports. */
     @Override
     public void onDatagram(InetSocketAddress source) {
         hasSent |= source.getAddress().equals(address.getAddress());

@@ -38,7 +38,7 @@ final class Drops {
         }
     }
 
-    /** Counts a datagram from {@code source} as dropped, and warns {@code operator} as the class describes. */
+    /** Counts a datagram from {@code source} as dropped. It may warn {@code operator} of a host's first such drop. */
     void add(DropReason reason, InetSocketAddress source) {
         counts.get(reason).incrementAndGet();
         final Set<InetAddress> hosts = logged.get(reason);
