@@ -32,8 +32,8 @@ final class Generations {
 
     /**
      * Records the generation of {@code id} in the group's directory, runs {@code opening}, and returns its result. It
-     * throws instead if the name or the cluster id is in use on the host, the host has stopped, the generation is
-     * deleted, or the directory holds another generation.
+     * throws instead if the name or the cluster id is in use on the host, the host has stopped, the generation or its
+     * cluster id is deleted, or the directory holds another generation.
      */
     OpenNode open(GroupId id, Supplier<OpenNode> opening) {
         return inTurn(id.name(), () -> {

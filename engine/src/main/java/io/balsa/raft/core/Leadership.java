@@ -176,7 +176,7 @@ final class Leadership {
 
     /**
      * Records the storage id from the handshake of the peer in {@code row}. The caller passes 0 unless that peer is a
-     * newcomer, which joins with an empty directory and may not vote yet.
+     * newcomer, which joins with a new directory and has never voted.
      */
     void onNewcomer(int row, long storeId) {
         reconfiguration.onNewcomer(row, storeId);

@@ -127,7 +127,7 @@ public final class RaftCore {
      * lead and its election timeout has elapsed. A full or stuck disk delays the campaign if there are other voters. A
      * follower that cannot campaign forgets a silent leader. In every role it first polls the state of the disk and the
      * right to vote. A leader or candidate that was told of its removal steps down, unless its own log shows that
-     * removal as committed. A leader then tries to hand over first.
+     * removal as committed. In that case a leader tries to hand over before it steps down.
      */
     public void onTime(long nowNs) {
         begin();
@@ -552,7 +552,8 @@ public final class RaftCore {
 
     /**
      * Returns whether this server, which has lost data, still needs a handshake of the peer with the id {@code member}
-     * before it votes again. {@link Readmission} needs that peer's term, and {@link UnsafeRecovery} its last entry.
+     * before it votes again. {@link Readmission} needs each voter's term if this server has lost its vote, and
+     * {@link UnsafeRecovery} needs each voter's last entry.
      */
     public boolean awaitsWordOf(int member) {
         return rights.awaitsWordOf(member);

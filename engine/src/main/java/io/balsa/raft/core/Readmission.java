@@ -7,9 +7,9 @@ package io.balsa.raft.core;
  *
  * <p>Until it is readmitted, it follows without counting. Its forgotten acknowledgements end at or before the leader's
  * last entry at the time the leader learns of the loss, if the leader's term is at least that of all others. The server
- * may count again once it holds that entry, and so does a majority without it. Each candidate that the server voted for
- * has reached the term of that vote. So the other voters' terms bound its forgotten votes, and it never votes in those
- * terms again.
+ * may count again once that entry is held both by the server itself and by a majority without it. Each candidate that
+ * the server voted for has reached the term of that vote. So the other voters' terms bound its forgotten votes, and it
+ * never votes in those terms again.
  *
  * <p>A <i>row</i> is a peer's index in the tables and masks of {@code Rows}.
  */

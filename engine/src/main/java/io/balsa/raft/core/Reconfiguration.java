@@ -31,7 +31,7 @@ final class Reconfiguration implements Rows.Table {
     private final Effects effects;
     private final long timeoutNs;
 
-    /** The storage id of each peer whose handshake says that it joins with an empty directory, by row; else 0. */
+    /** The storage id of each peer whose handshake says that it is a newcomer that has never voted, by row; else 0. */
     private final long[] newStore = new long[Rows.MAX];
     /**
      * A removed server that echoes a later round than this one has been told that it is removed. The value is
@@ -66,7 +66,7 @@ final class Reconfiguration implements Rows.Table {
 
     /**
      * Records the storage id of the peer in {@code row} in {@code newStore}. The caller passes 0 unless the peer joins
-     * with an empty directory and may not vote yet.
+     * with a new directory and has never voted.
      */
     void onNewcomer(int row, long storeId) {
         newStore[row] = storeId;

@@ -125,7 +125,8 @@ final class VotingRights {
 
     /**
      * Returns whether this server, which has lost data, still needs a handshake of the peer with the id {@code member}
-     * before it votes again. {@link Readmission} needs that peer's term, and {@link UnsafeRecovery} its last entry.
+     * before it votes again. {@link Readmission} needs each voter's term if this server has lost its vote, and
+     * {@link UnsafeRecovery} needs each voter's last entry.
      */
     boolean awaitsWordOf(int member) {
         if (!readmission.isPending()) {

@@ -66,8 +66,9 @@ final class HostStop {
 
     /**
      * Moves each member to its next step where possible, and returns whether a member has yet to begin its end. After
-     * the timeout, drains and hand-overs are given up. Ends begin only while no hand-over counts toward its limit. A
-     * withdrawn member that was elected meanwhile goes back to hand over, unless it has tried that before.
+     * the timeout it waits for no drain or hand-over, but a leader still asks for one hand-over. Ends begin only while
+     * no hand-over counts toward its limit. A withdrawn member that was elected meanwhile goes back to hand over,
+     * unless it has tried that before.
      */
     private boolean poll() {
         final long nowNs = System.nanoTime() - startedNs;

@@ -85,9 +85,9 @@ public final class NodeReports {
     }
 
     /**
-     * Returns what keeps the group from working, in words for an operator, or empty. A host's report that the group is
-     * deleted comes first, and so does one of another cluster id while this member knows no leader. Otherwise the text
-     * is that of {@code QuorumTrouble}.
+     * Returns what keeps the group from working, in words for an operator, or empty. That is another host's report that
+     * the group is deleted, or that it has another cluster id. The latter counts only while this member knows no
+     * leader. Without such a report, the text is that of {@code QuorumTrouble}.
      */
     private static Optional<String> trouble(Wiring<?> parts) {
         final Optional<Mismatch> mismatch =

@@ -40,8 +40,8 @@ public final class Levels {
     /** Priorities and the lease's length in the membership. */
     public static final int LEADER_POLICY = 5;
     /**
-     * Records of the log files that hold several entries, and segment files that are used again. A leader that knows
-     * this level also accepts several forwarded entries in one frame.
+     * Log records that hold several entries each, and segment files that are used again. A leader that knows this level
+     * also accepts several forwarded entries in one frame.
      */
     public static final int BATCHES = 6;
     /** Commands of sessions whose header takes only the bytes that its numbers need. */

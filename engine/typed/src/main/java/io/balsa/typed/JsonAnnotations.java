@@ -69,7 +69,6 @@ final class JsonAnnotations {
         return new StoredNames.Member(field.getName(), List.of(field)).stored();
     }
 
-    /** Adds the results of {@code describe} to {@code found}. */
     private static void add(Set<String> found, String place, AnnotatedElement carrier, boolean mayRename) {
         describe(place, carrier, mayRename).forEach(found::add);
     }

@@ -132,7 +132,7 @@ public final class ClusterTime {
 
     /**
      * Sets {@code isOverdue}, passes the deviation of the group's date to {@code watch}, and schedules the next review.
-     * An entry is overdue if the log accounts for no time in the last {@code TIMEOUTS_UNWRITTEN} election timeouts, or
+     * A time entry is overdue once {@code TIMEOUTS_UNWRITTEN} election timeouts have passed since {@code countedNs}, or
      * if {@code dateHasLeapt} holds. {@code tellsTime} says whether this leader may write time entries yet; without it
      * no entry is overdue.
      */

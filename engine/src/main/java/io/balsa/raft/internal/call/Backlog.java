@@ -129,9 +129,9 @@ public final class Backlog {
     /**
      * Records the leader's last index, and updates {@code replay}, the part of this member's lag that {@code waitNs}
      * ignores. A replay is ignored because it speeds up as it goes on. Only the lag beyond the sum of all members'
-     * windows can be a replay. That excess counts as one if it existed before {@code entryNs} was measured, or if the
-     * leader's index jumps by more than that sum. A lag that grows step by step is overload: quicker members fill the
-     * log. While {@code entryNs} is 0, any lag counts as a replay.
+     * windows can be a replay. Of that excess, the replay is the part that existed before {@code entryNs} was measured,
+     * plus each jump of the leader's index that is larger than that sum. A lag that grows step by step is overload:
+     * quicker members fill the log. While {@code entryNs} is 0, any lag counts as a replay.
      */
     public void follow(long newLeaderIndex) {
         final long windows = (long) members * window;

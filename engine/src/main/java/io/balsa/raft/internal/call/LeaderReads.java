@@ -60,7 +60,9 @@ final class LeaderReads {
         slot[at] = aSlot;
     }
 
-    /** Records that a majority has answered heartbeat {@code round}. The next {@code serve} completes the reads. */
+    /**
+     * Records that a majority has answered heartbeat {@code round}. It leaves completing the reads to {@code serve}.
+     */
     void confirm(long round) {
         confirmedRound = round;
     }

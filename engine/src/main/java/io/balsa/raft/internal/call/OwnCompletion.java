@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.call;
 
 /**
- * Marks a completion of the engine, which only stores the answer and wakes a thread. Such a completion never blocks,
- * whereas a completion of the program may.
+ * Marks a completion of the engine, which only stores the answer and wakes a thread. A completion of the program may
+ * block, so the loop releases its gathered wake-ups before it calls one of those.
  */
 interface OwnCompletion {}

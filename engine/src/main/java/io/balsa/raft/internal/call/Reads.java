@@ -89,14 +89,15 @@ public final class Reads {
 
     /**
      * Starts the read in {@code slot}, in the way that {@code maxAgeNs} selects: it is the {@link Reading#maxAgeNs} of
-     * the requested kind of read. A member that is out of its group refuses every kind. At level 1 followers serve only
-     * stale reads, since the leader may be an older version that answers no ReadIndex requests.
+     * the requested kind of read. A member that is out of its group refuses every kind, unless it still leads; then
+     * each read waits for a round of heartbeats. At level 1 followers serve only stale reads, since the leader may be
+     * an older version that answers no ReadIndex requests.
      */
     void ask(int slot, long maxAgeNs) {
         count++;
         callers.meters().readAsked(slot, maxAgeNs);
         if (core.belonging().isOut()) {
-            atLeader.ask(slot); // which refuses: this state falls behind for good, or never was the group's
+            atLeader.ask(slot); // only a leader serves it: this state falls behind, or never was the group's
         } else if (maxAgeNs == Reading.STALE.maxAgeNs()) {
             if (freshness.ageNs(nowNs) >= NEWS_NS && othersAnswer()) {
                 requests.refresh();

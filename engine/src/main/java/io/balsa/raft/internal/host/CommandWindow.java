@@ -9,10 +9,10 @@ import java.util.function.LongSupplier;
  * and not heartbeats. A leader needs a {@link Place} to append commands, and keeps it until they are committed. The
  * others wait in line, while their commands gather in their own bounded queues. No timer of Raft changes.
  *
- * <p>The window is the number of places that may be held at once. It halves after a period of {@code PERIOD_NS} in
- * which a visit came late, or many leaders missed the answers to their heartbeats. The second sign shows that the
- * followers' hosts are short of CPU. Otherwise the window grows as needed. Only the host's own threads take the
- * monitor.
+ * <p>The window is the number of places that may be held at once. It halves, down to {@code MIN_PLACES}, after a period
+ * of {@code PERIOD_NS} in which a visit came late, or many leaders missed the answers to their heartbeats. The second
+ * sign shows that the followers' hosts are short of CPU. Otherwise the window grows as needed. Only the host's own
+ * threads take the monitor.
  *
  * <p>A host runs members of many groups. In a visit, one of its threads does one member's pending work.
  */

@@ -47,7 +47,9 @@ final class PeerHost {
         ownFrames = lanes[Transport.CONTROL].new Queue(() -> {});
     }
 
-    /** Returns whether the control lane is connected and {@code hearsNothing} is false. */
+    /**
+     * Returns whether the control lane is connected and the peer's last report, if any, says that it hears this host.
+     */
     boolean isReached() {
         return lanes[Transport.CONTROL].isConnected() && !hearsNothing;
     }

@@ -77,8 +77,8 @@ public final class FutureThreads implements Executor {
     }
 
     /**
-     * Returns a pool for the available processors that may use a guard. While tasks are quick, one thread then empties
-     * the queue without waking a second one; see {@link QuickRuns}.
+     * Returns a pool that may use a guard, and is as wide as there are processors. While tasks are quick, one thread
+     * then empties the queue without waking a second one; see {@link QuickRuns}.
      */
     public static FutureThreads forRuns(ThreadFactory factory) {
         return new FutureThreads(factory, Runtime.getRuntime().availableProcessors(), STALL_NS,
