@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.apply.ApplyCall;
 import io.balsa.raft.internal.host.Mismatch;
 import io.balsa.raft.internal.peer.Attendance;
 import io.balsa.raft.internal.session.Submissions;
@@ -141,7 +142,22 @@ final class Warnings {
     private void logSlowApply(Applier.Slow slow) {
         if (slow != slowApply) {
             slowApply = slow;
-            warn(slow.message());
+            final String what = switch (slow.kind()) {
+                case APPLY -> "apply entry ";
+                case FREEZE -> "freeze its state after entry ";
+                case CHECKPOINT -> "commit its state after entry ";
+                case LOOK -> "run a caller's function of its state after entry ";
+                case RESTORE -> "restore its state of entry ";
+            } + slow.index();
+            final long ms = slow.tookNs() / 1_000_000;
+            if (slow.over()) {
+                warn("slow call of the state machine: it took " + ms + " ms to " + what
+                    + ". Later commands were delayed, heartbeats were not. Make the state machine faster"
+                    + (slow.kind() == ApplyCall.Kind.APPLY ? ", or the commands smaller" : ""));
+            } else {
+                warn("the state machine has taken " + ms + " ms to " + what + " and has not returned. Later commands"
+                    + " wait, heartbeats do not. A thread dump shows what it waits for");
+            }
         }
     }
 

@@ -91,24 +91,6 @@ public final class Applier<R> implements Shrinkable {
      * @param over whether the call has returned
      */
     public record Slow(ApplyCall.Kind kind, long index, long tookNs, boolean over) {
-        /** Returns the text of the warning. The command-line programs replace its advice with their own. */
-        public String message() {
-            final String what = switch (kind) {
-                case APPLY -> "apply entry ";
-                case FREEZE -> "freeze its state after entry ";
-                case CHECKPOINT -> "commit its state after entry ";
-                case LOOK -> "run a caller's function of its state after entry ";
-                case RESTORE -> "restore its state of entry ";
-            } + index;
-            final long ms = tookNs / 1_000_000;
-            if (over) {
-                return "slow call of the state machine: it took " + ms + " ms to " + what
-                    + ". Later commands were delayed, heartbeats were not. Make the state machine faster"
-                    + (kind == ApplyCall.Kind.APPLY ? ", or the commands smaller" : "");
-            }
-            return "the state machine has taken " + ms + " ms to " + what + " and has not returned. Later commands"
-                + " wait, heartbeats do not. A thread dump shows what it waits for";
-        }
     }
 
     /**
