@@ -183,7 +183,7 @@ final class StreamSession {
         if (request == null) {
             close();
         } else if (!isClosing) {
-            await(request, outcome -> {
+            onOutcome(request, outcome -> {
                 if (id == NONE && outcome instanceof SubmitOutcome.Applied<?> opened
                     && opened.reply() instanceof Long late) {
                     id = late;
@@ -204,14 +204,14 @@ final class StreamSession {
             return;
         }
         isClosing = true;
-        await(closer.apply(id), outcome -> {
+        onOutcome(closer.apply(id), outcome -> {
             isClosing = false;
             final byte[] last = lastApplied;
             final boolean isKept = last != null && outcome.equals(new SubmitOutcome.Rejected<>(Reason.NOT_UPGRADED));
             if (!hasEnded) {
                 giveUpNs = NEVER;
             } else if (last != null && isKept && keptFrom < lastSequence) { // the group drops the replies before it
-                await(repeat(last), released -> {});
+                onOutcome(repeat(last), released -> {});
             }
             if (isKept && !hasEnded) {
                 isDoubtful = true;
@@ -226,7 +226,7 @@ final class StreamSession {
      * failed or cancelled request counts as unknown.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the action takes both kinds of result
-    private void await(CompletableFuture<? extends SubmitOutcome<?>> next, Consumer<SubmitOutcome<?>> action) {
+    private void onOutcome(CompletableFuture<? extends SubmitOutcome<?>> next, Consumer<SubmitOutcome<?>> action) {
         request = next;
         next.whenComplete((outcome, thrown) -> {
             request = null;

@@ -104,7 +104,7 @@ public final class LogDump {
                 + slot.currentTerm() + " votedFor "
                 + (slot.votedFor() == VoteFile.NOBODY ? "nobody" : Integer.toString(slot.votedFor())) + " boot "
                 + slot.bootCounter() + " durableRecords " + slot.durableRecords());
-            lookWhatIsNeeded(dir, slot);
+            findFirstNeeded(dir, slot);
             for (final Map.Entry<Integer, Path> segment : SegmentFiles.list(dir, disk).entrySet()) {
                 try (SegmentView view = SegmentView.open(segment.getValue(), segment.getKey(), disk)) {
                     final int tag = Records.storeTag(slot.identity().storeId(), segment.getKey());
@@ -123,7 +123,7 @@ public final class LogDump {
      * Sets {@code firstNeeded} to the log's first index. If the log is damaged or unreadable, it sets {@code needed}
      * instead, so that all invalid bytes are shown as damage.
      */
-    private void lookWhatIsNeeded(Path dir, VoteFile.Slot slot) {
+    private void findFirstNeeded(Path dir, VoteFile.Slot slot) {
         try {
             firstNeeded = Recovery.scan(dir, slot, disk).recovered().firstIndex();
         } catch (LogCorruptException | IOException damaged) {

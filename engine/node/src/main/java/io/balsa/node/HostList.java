@@ -50,17 +50,17 @@ final class HostList {
         return heard;
     }
 
-    /** Registers {@code host} at {@code address}, after {@link #checkPlace}. For this host it only checks. */
+    /** Registers {@code host} at {@code address}, after {@link #checkIdAndAddress}. For this host it only checks. */
     synchronized void add(int host, String address) {
-        checkPlace("addHost", host, address);
+        checkIdAndAddress("addHost", host, address);
         if (host != selfId) {
             engine.addHost(host, address);
         }
     }
 
-    /** Gives the known {@code host} a new address, after {@link #checkPlace}. For this host it only checks. */
+    /** Gives the known {@code host} a new address, after {@link #checkIdAndAddress}. For this host it only checks. */
     synchronized void move(int host, String address) {
-        checkPlace("moveHost", host, address);
+        checkIdAndAddress("moveHost", host, address);
         if (host != selfId) {
             engine.moveHost(host, address);
         }
@@ -82,7 +82,7 @@ final class HostList {
      *
      * @param call the name of the public method, which begins the message
      */
-    private void checkPlace(String call, int host, String address) {
+    private void checkIdAndAddress(String call, int host, String address) {
         final String subject = call + ": host " + host;
         if (host < 0 || host > Character.MAX_VALUE) {
             throw new IllegalArgumentException(subject + " is out of range; give an id from 0 to 65535");

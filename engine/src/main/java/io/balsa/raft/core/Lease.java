@@ -31,7 +31,7 @@ final class Lease implements Rows.Table {
     private long configurationIndex;
     private long firstIndexOfTerm;
     /** Where the log ended at the last TimeoutNow of this term; 0 before the first. */
-    private long calledIndex;
+    private long lastIndexAtTimeoutNow;
     /** Rounds up to this one give no lease. */
     private long droppedRound;
 
@@ -55,7 +55,7 @@ final class Lease implements Rows.Table {
     /** Starts a term without a lease. {@code firstIndex} is the index of the term's first entry. */
     void begin(long firstIndex) {
         firstIndexOfTerm = firstIndex;
-        calledIndex = 0;
+        lastIndexAtTimeoutNow = 0;
         Arrays.fill(promised, NONE);
     }
 
@@ -83,7 +83,7 @@ final class Lease implements Rows.Table {
      * which overrides the promises however late it arrives. Unlike {@link #drop}, it discards no echo.
      */
     void onTimeoutNow() {
-        calledIndex = log.lastIndex();
+        lastIndexAtTimeoutNow = log.lastIndex();
     }
 
     /**
@@ -92,7 +92,7 @@ final class Lease implements Rows.Table {
      * leases are off or the log lacks room.
      */
     void recover() {
-        if (calledIndex == log.lastIndex() && group.leaseNs() > 0 && effects.mayAppendNoOp()) {
+        if (lastIndexAtTimeoutNow == log.lastIndex() && group.leaseNs() > 0 && effects.mayAppendNoOp()) {
             log.append(state.currentTerm, 1);
             effects.appendNoOp(log.lastIndex(), state.currentTerm);
         }
@@ -110,7 +110,7 @@ final class Lease implements Rows.Table {
      */
     long endNs() {
         final boolean isCurrent = configurationIndex == group.newestIndex() || electorate.others() == 0;
-        if (group.leaseNs() == 0 || !isCurrent || state.commitIndex <= calledIndex) {
+        if (group.leaseNs() == 0 || !isCurrent || state.commitIndex <= lastIndexAtTimeoutNow) {
             return NONE;
         }
         final long round = electorate.reached(promised, peers.counts, rounds.current());

@@ -24,7 +24,7 @@ final class OwnDisk {
     /** The start of the stall timer: when {@code poll} last found progress, or nothing left to persist. */
     private long movedNs;
     /** Whether unforced entries have used up the log's memory, as {@code fallBehind} was last told. */
-    private boolean busy;
+    private boolean isBehind;
 
     OwnDisk(LogTerms log, Peers peers, Electorate electorate, long stallNs, long electionTimeoutNs, long nowNs) {
         this.log = log;
@@ -48,7 +48,7 @@ final class OwnDisk {
      * progress, even if the persisted index rises. This applies if entries count before they are forced.
      */
     void fallBehind(boolean isBehind) {
-        busy = isBehind;
+        this.isBehind = isBehind;
     }
 
     /** Records when this server became leader. The followers get an election timeout to report on their disks. */
@@ -61,7 +61,7 @@ final class OwnDisk {
      * {@link #fallBehind}). Call it in every cycle.
      */
     void poll(long nowNs) {
-        if (!busy && (log.persistedIndex() != persistedIndex || log.persistedIndex() == log.lastIndex())) {
+        if (!isBehind && (log.persistedIndex() != persistedIndex || log.persistedIndex() == log.lastIndex())) {
             persistedIndex = log.persistedIndex();
             movedNs = nowNs;
         }

@@ -13,7 +13,7 @@ final class VotePromise {
     private long cycleNs;
     private long endNs;
     /** The length of the longest promise made since {@code cycleNs} last advanced. */
-    private long madeNs;
+    private long pendingLengthNs;
 
     VotePromise(long nowNs) {
         cycleNs = nowNs;
@@ -21,7 +21,7 @@ final class VotePromise {
 
     /** Makes a promise that lasts {@code lengthNs}. An earlier promise that lasts longer stays. */
     void make(long lengthNs) {
-        madeNs = Math.max(madeNs, lengthNs);
+        pendingLengthNs = Math.max(pendingLengthNs, lengthNs);
     }
 
     /** Begins a cycle. If the time has advanced, the promises made since the last advance count from {@code nowNs}. */
@@ -29,7 +29,7 @@ final class VotePromise {
         if (nowNs > cycleNs) {
             cycleNs = nowNs;
             endNs = endNs();
-            madeNs = 0;
+            pendingLengthNs = 0;
         }
     }
 
@@ -43,6 +43,6 @@ final class VotePromise {
 
     /** Returns the earliest time at which the promise may be over. */
     long endNs() {
-        return madeNs == 0 ? endNs : Math.max(endNs, cycleNs + madeNs);
+        return pendingLengthNs == 0 ? endNs : Math.max(endNs, cycleNs + pendingLengthNs);
     }
 }

@@ -131,7 +131,7 @@ final class FormerCodec {
         try {
             return writer.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(placeOf(e) + " cannot be written: " + words(e), e);
+            throw new IllegalArgumentException(placeOf(e) + " cannot be written: " + firstLineOf(e), e);
         }
     }
 
@@ -172,7 +172,7 @@ final class FormerCodec {
                 e.getBaseType().getRawClass().getSimpleName() + " has no record " + e.getTypeId() + advice;
             case UnrecognizedPropertyException e ->
                 e.getReferringClass().getSimpleName() + " has no component " + e.getPropertyName() + advice;
-            case JsonProcessingException e -> placeOf(e) + " cannot be read: " + words(e);
+            case JsonProcessingException e -> placeOf(e) + " cannot be read: " + firstLineOf(e);
             default -> name + " cannot be read: " + cause.getMessage();
         }, cause);
     }
@@ -192,7 +192,7 @@ final class FormerCodec {
     }
 
     /** Returns the first line of Jackson's message, without its location. */
-    private static String words(JsonProcessingException failure) {
+    private static String firstLineOf(JsonProcessingException failure) {
         return String.valueOf(failure.getOriginalMessage()).lines().findFirst().orElse("");
     }
 }

@@ -271,7 +271,7 @@ public final class RespServer implements AutoCloseable {
 
     /** Returns the check by which the HTTP port admits this store's users. */
     public Access httpAccess() {
-        return new HttpAccess(shared.access(), shared.machine(), shared.router(), shared.requestDeadlineNs());
+        return new HttpAccess(shared.access(), shared.machine(), shared.router(), shared.requestTimeoutNs());
     }
 
     /** Returns the source of the store's metrics. */
@@ -375,7 +375,7 @@ public final class RespServer implements AutoCloseable {
      */
     private void serve(SocketChannel channel, Origin origin, Loop loop) throws IOException {
         final ClientSocket socket =
-            new ClientSocket(channel, loop.sockets, shared.pipelines(), shared.requestDeadlineNs());
+            new ClientSocket(channel, loop.sockets, shared.pipelines(), shared.requestTimeoutNs());
         final ClientConnection connection =
             new ClientConnection(socket, origin, loop.sockets, loop.reads, shared, open::ended);
         open.add(connection, System.nanoTime());

@@ -31,17 +31,17 @@ final class KeptStrings {
     }
 
     /** Returns an equal reply whose short strings are interned. It leaves a list alone unless {@code holdsItems}. */
-    KvReply shared(KvReply reply) {
+    KvReply intern(KvReply reply) {
         return switch (reply) {
-            case KvReply.Bulk(byte[] value) when isShort(value) -> new KvReply.Bulk(shared(value));
+            case KvReply.Bulk(byte[] value) when isShort(value) -> new KvReply.Bulk(intern(value));
             case KvReply.Values(List<byte[]> values) when holdsItems(values) -> {
                 final List<byte[]> all = new ArrayList<>(values.size());
-                values.forEach(value -> all.add(shared(value)));
+                values.forEach(value -> all.add(intern(value)));
                 yield new KvReply.Values(all);
             }
             case KvReply.Many(KvReply.Shape shape, List<KvReply> items) when holdsItems(items) -> {
                 final List<KvReply> all = new ArrayList<>(items.size());
-                items.forEach(item -> all.add(shared(item)));
+                items.forEach(item -> all.add(intern(item)));
                 yield new KvReply.Many(shape, all);
             }
             default -> reply;
@@ -52,7 +52,7 @@ final class KeptStrings {
      * Returns the interned array that equals {@code string}, or else interns and returns {@code string} itself. A
      * string that is null, is long or finds no slot is returned without being interned.
      */
-    private byte[] shared(byte[] string) {
+    private byte[] intern(byte[] string) {
         final int slot = isShort(string) ? slotOf(string) : -1;
         if (slot >= 0 && slots[slot] != null) {
             return slots[slot];
@@ -70,9 +70,9 @@ final class KeptStrings {
     /** Interns the short strings of a reply that is kept already, for later replies to share. It copies no reply. */
     void add(KvReply reply) {
         if (reply instanceof KvReply.Bulk(byte[] value)) {
-            shared(value);
+            intern(value);
         } else if (reply instanceof KvReply.Values(List<byte[]> values) && holdsItems(values)) {
-            values.forEach(this::shared);
+            values.forEach(this::intern);
         } else if (reply instanceof KvReply.Many many && holdsItems(many.items())) {
             many.items().forEach(this::add);
         }

@@ -184,7 +184,7 @@ public final class Sessions {
             strings = new KeptStrings();
             collectedBytes = 0;
         }
-        return strings.shared(reply);
+        return strings.intern(reply);
     }
 
     /** Rebuilds {@code strings} from the kept replies, which frees the strings of dropped ones. */

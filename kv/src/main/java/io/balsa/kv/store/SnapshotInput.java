@@ -142,7 +142,7 @@ final class SnapshotInput {
     /** Reads a count and that many values, each of which may be null. */
     private KvReply values() throws IOException {
         final int count = count("values of one reply", Limits.REPLY_VALUES);
-        final List<byte[]> values = new ArrayList<>(believed(count));
+        final List<byte[]> values = new ArrayList<>(cappedSize(count));
         for (int i = 0; i < count; i++) {
             values.add(value());
         }
@@ -189,7 +189,7 @@ final class SnapshotInput {
 
     /** Reads exactly {@code length} bytes, which have no length before them. */
     private byte[] raw(int length) throws IOException {
-        byte[] bytes = new byte[believed(length)];
+        byte[] bytes = new byte[cappedSize(length)];
         int copied = 0;
         while (copied < length) {
             if (next == limit && !fill()) {
@@ -197,7 +197,7 @@ final class SnapshotInput {
             }
             final int part = Math.min(length - copied, limit - next);
             if (copied + part > bytes.length) {
-                bytes = Arrays.copyOf(bytes, believed(length));
+                bytes = Arrays.copyOf(bytes, cappedSize(length));
             }
             System.arraycopy(buffer, next, bytes, copied, part);
             copied += part;
@@ -210,7 +210,7 @@ final class SnapshotInput {
      * Returns the size to allocate for the length {@code announced}: at most {@code GROWTH} times the bytes read so
      * far.
      */
-    private int believed(int announced) {
+    private int cappedSize(int announced) {
         return (int) Math.min(announced, GROWTH * (before + limit));
     }
 

@@ -27,7 +27,7 @@ final class TracedDraft extends Draft {
      */
     private boolean readExpiry;
     /** The last key of which a command has read a revision that is only predicted, or null. */
-    private byte[] predictedRevision;
+    private byte[] keyWithPredictedRevision;
     /**
      * Whether the current command has read a key with an expiry; {@code metTime} says whether it asked for the time.
      */
@@ -69,7 +69,7 @@ final class TracedDraft extends Draft {
      * value. Returns null if there is none.
      */
     byte[] undecidedKey() {
-        return predictedRevision != null || !readExpiry ? predictedRevision
+        return keyWithPredictedRevision != null || !readExpiry ? keyWithPredictedRevision
             : keys.stream().filter(this::hasPredictedLifetime).findFirst().orElse(null);
     }
 
@@ -166,7 +166,7 @@ final class TracedDraft extends Draft {
                 + "is committed; ask afterwards");
         }
         if (revision > state.applied().revision()) {
-            predictedRevision = key;
+            keyWithPredictedRevision = key;
         }
         return revision;
     }

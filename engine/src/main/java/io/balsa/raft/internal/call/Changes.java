@@ -76,7 +76,7 @@ public final class Changes {
         /** The membership index, term and turn that a remote caller saw; null for all other callers. */
         private ChangeFence fence;
         /** The time until which the change waits for silent founders. */
-        private long foundedNs = Long.MAX_VALUE;
+        private long foundersDeadlineNs = Long.MAX_VALUE;
         /** Since when an upgrade has waited for the time to be written. */
         private long readyNs = Long.MAX_VALUE;
 
@@ -349,12 +349,12 @@ public final class Changes {
     /**
      * Returns whether a change at level 1 should wait for a new group to raise its level by itself. That is so if the
      * group can do so now, or if it lacks only the answers of some {@code founders}. The wait for those answers ends
-     * {@code Upgrades.riseNs} after the first call, which sets {@code one.foundedNs}.
+     * {@code Upgrades.riseNs} after the first call, which sets {@code one.foundersDeadlineNs}.
      */
     private boolean checkUpgradeDelay(Asked one, int[] founders, long nowNs) {
-        one.foundedNs = Math.min(one.foundedNs, nowNs + upgrades.riseNs());
+        one.foundersDeadlineNs = Math.min(one.foundersDeadlineNs, nowNs + upgrades.riseNs());
         return upgrades.levelOfNewGroup(founders, nowNs) > Levels.FIRST
-            || (nowNs < one.foundedNs && upgrades.awaitsFounders(founders, nowNs));
+            || (nowNs < one.foundersDeadlineNs && upgrades.awaitsFounders(founders, nowNs));
     }
 
     /**

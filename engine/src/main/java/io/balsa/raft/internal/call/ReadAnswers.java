@@ -20,7 +20,7 @@ public final class ReadAnswers implements Rows.Table {
     private final Links links;
     private final Outbox outbox;
     /** The incarnation of each peer when its question arrived. */
-    private final long[] run = new long[Rows.MAX];
+    private final long[] incarnation = new long[Rows.MAX];
     private final long[] number = new long[Rows.MAX];
     private final long[] ticket = new long[Rows.MAX];
     private final long[] readIndex = new long[Rows.MAX];
@@ -39,7 +39,7 @@ public final class ReadAnswers implements Rows.Table {
     @Override
     public void clear(int row) {
         waiting &= ~(1L << row);
-        run[row] = 0;
+        incarnation[row] = 0;
         number[row] = 0;
         ticket[row] = 0;
         readIndex[row] = 0;
@@ -51,7 +51,7 @@ public final class ReadAnswers implements Rows.Table {
      * keeps its ticket, since its round may be under way.
      */
     public void onQuestion(int row, long aNumber) {
-        if ((waiting >>> row & 1) != 0 && number[row] == aNumber && run[row] == links.boot(row)) {
+        if ((waiting >>> row & 1) != 0 && number[row] == aNumber && incarnation[row] == links.boot(row)) {
             return;
         }
         final long aTicket = core.requestRead();
@@ -59,7 +59,7 @@ public final class ReadAnswers implements Rows.Table {
             outbox.readAnswer(row, aNumber, DOES_NOT_LEAD);
             return;
         }
-        run[row] = links.boot(row);
+        incarnation[row] = links.boot(row);
         number[row] = aNumber;
         ticket[row] = aTicket;
         readIndex[row] = core.readIndex();
@@ -78,7 +78,7 @@ public final class ReadAnswers implements Rows.Table {
     void tell() {
         for (long rest = waiting; rest != 0; rest &= rest - 1) {
             final int row = Long.numberOfTrailingZeros(rest);
-            if (run[row] != links.boot(row)) { // the present incarnation gives its questions the same numbers
+            if (incarnation[row] != links.boot(row)) { // the present incarnation gives its questions the same numbers
                 waiting &= ~(1L << row);
             } else if (ticket[row] <= confirmedRound && readIndex[row] <= core.commitIndex()) {
                 waiting &= ~(1L << row);

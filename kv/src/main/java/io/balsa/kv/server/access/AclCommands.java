@@ -24,20 +24,20 @@ public final class AclCommands {
     private final LevelGate levels;
     private final KvStateMachine machine;
     private final NodeAccess node;
-    private final long requestDeadlineNs;
+    private final long requestTimeoutNs;
     private final Permissions permissions;
 
-    public AclCommands(LevelGate levels, KvStateMachine machine, NodeAccess node, long requestDeadlineNs,
+    public AclCommands(LevelGate levels, KvStateMachine machine, NodeAccess node, long requestTimeoutNs,
                        Permissions permissions) {
         this.levels = levels;
         this.machine = machine;
         this.node = node;
-        this.requestDeadlineNs = requestDeadlineNs;
+        this.requestTimeoutNs = requestTimeoutNs;
         this.permissions = permissions;
     }
 
     public Response answer(AccessRequest.OfUsers request) throws TimeoutException {
-        final long deadlineNs = System.nanoTime() + requestDeadlineNs;
+        final long deadlineNs = System.nanoTime() + requestTimeoutNs;
         while (System.nanoTime() - deadlineNs < 0 && node.users().catchUp(deadlineNs)) {
             final Users users = machine.users();
             final KvReply.Failure refusal = permissions.refusal(users, request);
@@ -93,7 +93,7 @@ public final class AclCommands {
         require(node.protection().key().filter(key -> !key.acceptsUnsealed()).isPresent(), "users need a cluster key, "
             + "or any host could act as a node; make one with 'balsa keygen' and start every node with "
             + "--cluster-key-file, without the entry 'none'");
-        final Optional<KvReply> reply = node.users().change(change, System.nanoTime() + requestDeadlineNs);
+        final Optional<KvReply> reply = node.users().change(change, System.nanoTime() + requestTimeoutNs);
         if (!reply.equals(Optional.of(KvReply.Ok.OK))) {
             return reply.map(Response::of);
         }

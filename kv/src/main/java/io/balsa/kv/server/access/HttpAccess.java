@@ -15,7 +15,7 @@ import io.balsa.kv.store.KvStateMachine;
 import io.balsa.monitor.Access;
 
 /** Admits to the HTTP port the clients that may send {@code INFO} to the RESP port, with the same pace of logins. */
-public record HttpAccess(NodeAccess access, KvStateMachine machine, Router router, long requestDeadlineNs)
+public record HttpAccess(NodeAccess access, KvStateMachine machine, Router router, long requestTimeoutNs)
     implements Access {
     @Override
     public Verdict check(Client client) throws InterruptedException {
@@ -48,7 +48,7 @@ public record HttpAccess(NodeAccess access, KvStateMachine machine, Router route
         try {
             return access.passwords().check(machine.users(), login.user(), asInResp,
                 Origin.of(client.address(), InetAddress.getLoopbackAddress()),
-                System.nanoTime() + requestDeadlineNs).isPresent() ? Verdict.ALLOWED : Verdict.NEEDS_LOGIN;
+                System.nanoTime() + requestTimeoutNs).isPresent() ? Verdict.ALLOWED : Verdict.NEEDS_LOGIN;
         } catch (TimeoutException e) {
             return Verdict.UNKNOWN;
         }

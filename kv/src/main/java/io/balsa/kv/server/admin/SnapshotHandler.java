@@ -28,7 +28,7 @@ public final class SnapshotHandler implements AutoCloseable {
 
     private final Replica replica;
     private final ClientSnapshots shared;
-    private final long requestDeadlineNs;
+    private final long requestTimeoutNs;
     /** The last snapshot that this connection asked for. */
     private Optional<Snapshot> taken = Optional.empty();
     private boolean isFetching;
@@ -36,10 +36,10 @@ public final class SnapshotHandler implements AutoCloseable {
     private long position;
 
     /** Creates the handler of one connection; all connections of the node use the same {@code shared}. */
-    public SnapshotHandler(Replica replica, ClientSnapshots shared, long requestDeadlineNs) {
+    public SnapshotHandler(Replica replica, ClientSnapshots shared, long requestTimeoutNs) {
         this.replica = replica;
         this.shared = shared;
-        this.requestDeadlineNs = requestDeadlineNs;
+        this.requestTimeoutNs = requestTimeoutNs;
     }
 
     /** Returns the reply to {@code request}. It may block until a snapshot is written. */
@@ -67,7 +67,7 @@ public final class SnapshotHandler implements AutoCloseable {
     private KvReply rateLimited(Supplier<KvReply> taking) {
         final RaftStatus status = replica.status();
         final boolean costsNothing = status.snapshots().index() == status.appliedIndex();
-        if (!costsNothing && !shared.awaitTurn(System.nanoTime() + requestDeadlineNs)) {
+        if (!costsNothing && !shared.awaitTurn(System.nanoTime() + requestTimeoutNs)) {
             return new KvReply.Failure(KvReply.Code.UNAVAILABLE, "clients ask node " + status.nodeId()
                 + " for more than a snapshot a second; ask another node, or later");
         }
@@ -83,7 +83,7 @@ public final class SnapshotHandler implements AutoCloseable {
     }
 
     private KvReply take(long atLeast) {
-        final long deadlineNs = System.nanoTime() + requestDeadlineNs;
+        final long deadlineNs = System.nanoTime() + requestTimeoutNs;
         RaftStatus status = replica.status();
         while (status.appliedIndex() < atLeast) {
             if (System.nanoTime() >= deadlineNs || Thread.currentThread().isInterrupted()) {

@@ -23,7 +23,7 @@ import io.balsa.kv.store.KvStateMachine;
  */
 final class Attempts {
     /** The longest sleep between checks of the keys, and of whether the client has left. */
-    private static final long GLANCE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
     /**
      * After this long, an attempt is made even without a change. A node that is cut off sees no changes, and the
      * attempt's error tells its client so.
@@ -95,7 +95,7 @@ final class Attempts {
             } else if (isPromising.getAsBoolean() || nowNs - triedNs > ATTEMPT_NS) {
                 reply = make(call);
             } else {
-                place.await(Math.min(GLANCE_NS, timeoutNs - (nowNs - startNs)));
+                place.await(Math.min(POLL_INTERVAL_NS, timeoutNs - (nowNs - startNs)));
             }
         }
         return reply;

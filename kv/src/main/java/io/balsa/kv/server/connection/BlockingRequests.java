@@ -37,19 +37,19 @@ final class BlockingRequests implements AutoCloseable {
         this.shared = shared;
         this.permissions = permissions;
         this.logins = logins;
-        this.snapshots = new SnapshotHandler(shared.replica(), shared.snapshots(), shared.requestDeadlineNs());
+        this.snapshots = new SnapshotHandler(shared.replica(), shared.snapshots(), shared.requestTimeoutNs());
     }
 
     /**
      * Checks the client's permission, and returns the response to {@code request} or a refusal. It may block. An
      * {@code AccessRequest} goes straight to {@code logins}. Any other is refused as {@code UNCONFIRMED} if
-     * {@code knowsUsersFor} is false, unless the caller holds the cluster key.
+     * {@code refreshUsersFor} is false, unless the caller holds the cluster key.
      */
     Response answer(Request request) {
         if (request instanceof AccessRequest access) {
             return logins.answer(access);
         }
-        if (!permissions.caller().holdsKey() && !knowsUsersFor(request)) {
+        if (!permissions.caller().holdsKey() && !refreshUsersFor(request)) {
             return Response.of(LocalRoute.UNCONFIRMED);
         }
         final KvReply refusal = permissions.refusal(shared.machine().users(), request);
@@ -70,7 +70,7 @@ final class BlockingRequests implements AutoCloseable {
      * <p>Without a cluster key, only fetches and changes of the members or the leader refresh, and only while the users
      * are unconfirmed. On any node, a subscription to ordinary channels passes, since the leader checks it.
      */
-    private boolean knowsUsersFor(Request request) {
+    private boolean refreshUsersFor(Request request) {
         final boolean hasKey = shared.access().protection().key().isPresent();
         final boolean confirmed = shared.router().usersAreConfirmed();
         final boolean suffice = switch (request) {
@@ -96,7 +96,7 @@ final class BlockingRequests implements AutoCloseable {
             case Request.OfSnapshots.Fetch fetch -> fetch.index() <= shared.replica().status().appliedIndex();
             // a new leader can change the members while it still applies its log
             case Request.OfGroup asked -> !shared.replica().leadership().leads()
-                || shared.access().users().catchUp(System.nanoTime() + shared.requestDeadlineNs());
+                || shared.access().users().catchUp(System.nanoTime() + shared.requestTimeoutNs());
             default -> true;
         };
     }
@@ -106,7 +106,7 @@ final class BlockingRequests implements AutoCloseable {
         return switch (request) {
             case Request.OfSnapshots asked -> snapshots.answer(asked);
             case Request.OfGroup asked -> new GroupHandler(shared.replica(), shared.router(),
-                Duration.ofNanos(shared.requestDeadlineNs())).answer(asked);
+                Duration.ofNanos(shared.requestTimeoutNs())).answer(asked);
             case Control control when control == Control.STATUS ->
                 Response.text(StatusText.json(shared.replica(), shared.machine(), shared.router().gate().limit(),
                     shared.router().gate().isFull(),

@@ -99,7 +99,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
         this.blocking = new BlockingRequests(shared, permissions,
             new LoginCommands(shared, permissions, conversation, socket), new NodeCommands(shared, this, room));
         this.pipeline = new Pipeline(shared.router(), conversation.reads(), reads, shared.sessions(),
-            shared.requestDeadlineNs(), shared.clock());
+            shared.requestTimeoutNs(), shared.clock());
     }
 
     @Override
@@ -447,7 +447,7 @@ public final class ClientConnection implements Client, SocketLoop.Handler {
      * count restarts when the commit index has changed.
      */
     private void countTimeouts() {
-        if (System.nanoTime() - activeNs >= shared.requestDeadlineNs()) {
+        if (System.nanoTime() - activeNs >= shared.requestTimeoutNs()) {
             final RaftStatus status = shared.replica().status();
             timeouts = status.commitIndex() == timeoutsAtIndex ? timeouts + 1 : 1;
             timeoutsAtIndex = status.commitIndex();

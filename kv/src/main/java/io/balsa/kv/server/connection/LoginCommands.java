@@ -62,7 +62,7 @@ final class LoginCommands {
                 case AccessRequest.NewPassword asked ->
                     Response.of(Response.text(randomDigits(Math.ceilDiv(asked.bits(), 4))));
                 case AccessRequest.OfUsers asked -> new AclCommands(shared.router().levels(), shared.machine(), node,
-                    shared.requestDeadlineNs(), permissions).answer(asked);
+                    shared.requestTimeoutNs(), permissions).answer(asked);
                 case AccessRequest.ActAs asked -> throw new IllegalStateException(asked + " is answered at once");
             };
         } catch (TimeoutException e) {
@@ -87,7 +87,7 @@ final class LoginCommands {
                 + "user. Are you sure your configuration is correct?");
         }
         final Optional<Caller> caller = node.passwords().check(users, auth.user().orElse(User.DEFAULT_NAME),
-            auth.password(), permissions.origin(), System.nanoTime() + shared.requestDeadlineNs());
+            auth.password(), permissions.origin(), System.nanoTime() + shared.requestTimeoutNs());
         caller.ifPresent(permissions::logIn);
         return caller.isPresent() ? KvReply.Ok.OK : WRONG_PASSWORD;
     }

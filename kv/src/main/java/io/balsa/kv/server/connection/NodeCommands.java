@@ -65,7 +65,7 @@ public final class NodeCommands {
     private Response subscribe(NodeRequest.Subscribe request) {
         final KvReply end = request.isForEvents() ? new KvReply.Int(Subscriber.EVENTS_ONLY)
             : shared.access().users().ask(Slot.of(new Call.ReadIndex()), client.permissions().caller(),
-                System.nanoTime() + shared.requestDeadlineNs());
+                System.nanoTime() + shared.requestTimeoutNs());
         if (end instanceof KvReply.Int index) {
             return writer -> {
                 client.subscriber().subscribe(request, index.value(), writer);

@@ -14,12 +14,12 @@ import java.util.SequencedMap;
 public final class ScanCursors {
     private final SequencedMap<Long, byte[]> current = new LinkedHashMap<>();
     /** The used cursors with their keys, oldest first. */
-    private final SequencedMap<Long, byte[]> left = new LinkedHashMap<>();
+    private final SequencedMap<Long, byte[]> used = new LinkedHashMap<>();
     private final int capacity;
     private final long maxBytes;
     /** The next cursor. It starts at random, so that a cursor from before a restart is not taken for a new one. */
     private long next = new SecureRandom().nextLong(1, 1L << 52);
-    /** The total length of the keys in {@code current} and {@code left}. */
+    /** The total length of the keys in {@code current} and {@code used}. */
     private long bytes;
 
     /**
@@ -38,7 +38,7 @@ public final class ScanCursors {
     synchronized long remember(byte[] lastKey) {
         bytes += lastKey.length;
         current.put(next, lastKey);
-        trim(left);
+        trim(used);
         trim(current);
         return next++;
     }
@@ -47,8 +47,8 @@ public final class ScanCursors {
     synchronized void leave(long cursor) {
         final byte[] lastKey = current.remove(cursor);
         if (lastKey != null) {
-            left.put(cursor, lastKey);
-            trim(left);
+            used.put(cursor, lastKey);
+            trim(used);
         }
     }
 
@@ -61,6 +61,6 @@ public final class ScanCursors {
 
     /** Returns the key of a current or used cursor, or empty if the cursor is unknown or was dropped. */
     synchronized Optional<byte[]> lastKey(long cursor) {
-        return Optional.ofNullable(current.getOrDefault(cursor, left.get(cursor)));
+        return Optional.ofNullable(current.getOrDefault(cursor, used.get(cursor)));
     }
 }

@@ -19,13 +19,13 @@ import io.balsa.kv.store.KvStateMachine;
  * @param sessions          the idle sessions under which this node numbers its clients' writes
  * @param budget            the memory for the requests being served and their replies
  * @param pipelines         the memory for input that is read ahead while a connection is busy
- * @param requestDeadlineNs the time that a batch of requests may take, as a duration
+ * @param requestTimeoutNs the time that a batch of requests may take, as a duration
  * @param connections       counts the connections since the start, and so gives each its id
  * @param webPages          reports connections that speak HTTP
  * @param batchBytes        gives the current byte limit of one connection's batch of requests
  */
 public record Shared(Replica replica, KvStateMachine machine, Router router, SessionPool sessions, ScanCursors cursors,
-                     ClientBudget budget, ClientBudget pipelines, ClientSnapshots snapshots, long requestDeadlineNs,
+                     ClientBudget budget, ClientBudget pipelines, ClientSnapshots snapshots, long requestTimeoutNs,
                      AtomicLong connections, WebPages webPages, IntSupplier batchBytes, NodeAccess access,
                      NodeServices node, CallClock clock) {
 }

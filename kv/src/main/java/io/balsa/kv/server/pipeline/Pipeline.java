@@ -94,7 +94,7 @@ public final class Pipeline {
     private final ConnectionReads reads;
     private final SessionPool sessions;
     /** The time that a batch may take. It is a duration, from which {@code deadlineNs} is computed. */
-    private final long requestDeadlineNs;
+    private final long requestTimeoutNs;
     private final CallClock clock;
     private Caller caller = Caller.ANONYMOUS;
     /** The session under which this member numbers slots; null until one is needed, and after it is given up. */
@@ -122,19 +122,19 @@ public final class Pipeline {
     private boolean wasOutdated;
 
     /** Creates a pipeline for a blocking thread, which reads at the leader and has no budget for replies. */
-    public Pipeline(Router router, SessionPool sessions, long requestDeadlineNs) {
-        this(router, new ConnectionReads(), null, sessions, requestDeadlineNs, CallClock.SYSTEM);
+    public Pipeline(Router router, SessionPool sessions, long requestTimeoutNs) {
+        this(router, new ConnectionReads(), null, sessions, requestTimeoutNs, CallClock.SYSTEM);
     }
 
     /** Creates the pipeline of a connection; {@code shared} batches the read index requests of its socket loop. */
     public Pipeline(Router router, ConnectionReads reads, SharedReads shared, SessionPool sessions,
-                    long requestDeadlineNs, CallClock clock) {
+                    long requestTimeoutNs, CallClock clock) {
         this.router = router;
         this.blockingRoute = router.local(reads);
         this.nonBlockingRoute = router.local(reads, shared);
         this.reads = reads;
         this.sessions = sessions;
-        this.requestDeadlineNs = requestDeadlineNs;
+        this.requestTimeoutNs = requestTimeoutNs;
         this.clock = clock;
     }
 
@@ -231,7 +231,7 @@ public final class Pipeline {
         }
         if (!begun) {
             // Half of the timeout is kept for the requests themselves.
-            router.levels().await(slots, reads.needed(), clock.toSystemNs(deadlineNs - requestDeadlineNs / 2));
+            router.levels().await(slots, reads.needed(), clock.toSystemNs(deadlineNs - requestTimeoutNs / 2));
         }
         while (next < slots.size()) {
             numberFrom(slots, next);
@@ -250,7 +250,7 @@ public final class Pipeline {
         wasOutdated = false;
         hasRoom = false;
         next = 0;
-        deadlineNs = clock.nowNs() + requestDeadlineNs;
+        deadlineNs = clock.nowNs() + requestTimeoutNs;
         pauseNs = FIRST_PAUSE_NS;
     }
 
@@ -530,7 +530,7 @@ public final class Pipeline {
         if (!answered.isSessionError()) {
             slot.reply = slot.numberedHere && code == Code.STALE ? NOT_KEPT : reply;
             if (slot.runsAtLeader()) {
-                deadlineNs = clock.nowNs() + requestDeadlineNs; // each script of a batch may take seconds
+                deadlineNs = clock.nowNs() + requestTimeoutNs; // each script of a batch may take seconds
             }
             return Verdict.ANSWERED;
         }

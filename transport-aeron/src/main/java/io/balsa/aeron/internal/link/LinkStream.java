@@ -95,13 +95,14 @@ public final class LinkStream {
 
     /** Returns the address of the socket, or empty until that is open. It throws if the socket cannot be bound. */
     Optional<Endpoint> address() {
-        return isOpen() ? Optional.ofNullable(subscription.resolvedEndpoint()).map(Endpoint::parse) : Optional.empty();
+        return pollOpened() ? Optional.ofNullable(subscription.resolvedEndpoint()).map(Endpoint::parse)
+            : Optional.empty();
     }
 
     /** Polls each sender's connection, passes whole messages to the listener, and returns the work count. */
     int poll() {
         int work = 0;
-        for (int i = 0; isOpen() && i < subscription.imageCount(); i++) {
+        for (int i = 0; pollOpened() && i < subscription.imageCount(); i++) {
             final Image image = subscription.imageAtIndex(i);
             Connection connection = connections.get(image.correlationId());
             if (connection == null) {
@@ -117,7 +118,7 @@ public final class LinkStream {
      * Polls the driver for the subscription if it is missing, and returns whether it exists. It throws if the driver
      * has refused it. A subscription that {@code close} has closed still counts as existing.
      */
-    private boolean isOpen() {
+    private boolean pollOpened() {
         if (subscription == null) {
             subscription = client.getSubscription(registration);
         }

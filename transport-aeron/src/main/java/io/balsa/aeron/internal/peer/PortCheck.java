@@ -19,7 +19,7 @@ final class PortCheck implements DriverSockets.Watcher {
     private final SilentPort snapshots = new SilentPort();
     private boolean wasReached;
     /** Whether {@code onDatagram} has seen a datagram from the peer's host since the last {@code check}. */
-    private boolean hasSent;
+    private boolean wasHostHeard;
 
     PortCheck(String peer, InetSocketAddress address, DriverSockets sockets) {
         this.peer = peer;
@@ -35,8 +35,8 @@ final class PortCheck implements DriverSockets.Watcher {
      */
     void check(Outbound control, Outbound snapshot, long nowNs) {
         final boolean isAnswered = control.isAnswered();
-        final boolean isHeard = hasSent;
-        hasSent = false;
+        final boolean isHeard = wasHostHeard;
+        wasHostHeard = false;
         wasReached |= isAnswered;
         close();
         if (!isAnswered) {
@@ -62,7 +62,7 @@ final class PortCheck implements DriverSockets.Watcher {
     /** Notes a datagram from the peer's host. Any port counts, since the peer sends from random ports. */
     @Override
     public void onDatagram(InetSocketAddress source) {
-        hasSent |= source.getAddress().equals(address.getAddress());
+        wasHostHeard |= source.getAddress().equals(address.getAddress());
     }
 
     /** Stops watching incoming datagrams. A later {@code check} may resume that. */
