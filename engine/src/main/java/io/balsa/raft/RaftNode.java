@@ -370,6 +370,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * Sessions need {@link #enableFeed} first.
      *
      * @param maxBytes how much of the log one batch covers at most, unless its only entry is longer
+     * @return a batch, or {@link Feed.Gone} if this member cannot go on from {@code position}, as after a compaction
      * @throws RaftException when the member is overloaded, removed or stopped; the position is valid at the others
      */
     public Feed<byte[]> feed(Feed.Position position, int maxBytes, Duration timeout) {
@@ -474,7 +475,7 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Returns an upper bound on the age of this member's state: every older commit is applied. Call it before you read,
      * since the state can only become newer. Reads with a {@link Reading} keep the bound up to date. The result is
-     * empty before the first such read, and if no leader could be asked.
+     * empty until the first such read has reached a leader; a later read that fails keeps the bound.
      */
     public Optional<Duration> age() {
         final long asOfNs = agent.currentAsOfNs();
@@ -666,11 +667,12 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
     /**
      * Transfers leadership without the pause of an election; callers wait for about a heartbeat. Commands that reach
      * this node in the last moments are refused as by a follower. After {@code timeout} or an interrupt the result is
-     * not empty, although the transfer may still happen.
+     * not empty, although the transfer may still happen. Call it at the leader: a follower does not forward it, and
+     * returns a line that says whom to ask.
      *
      * @param to the id of the next leader; empty to let the leader choose among the voters that answer and have disk
      *     space. It prefers one that has applied what is committed, and then the longest log
-     * @return empty once another member leads; otherwise one line that says why the transfer did not happen
+     * @return empty once this node has given up the lead; otherwise one line that says why the transfer did not happen
      */
     public Optional<String> handOver(OptionalInt to, Duration timeout) {
         runner.refuseToWaitForItself("handOver", "another thread");
@@ -749,10 +751,11 @@ public final class RaftNode<R extends @Nullable Object> implements AutoCloseable
      * Returns a future that completes once this member knows that the group has committed {@code level}, or stays below
      * it. The future completes like that of {@link #proposeAsync}.
      *
-     * @param awaitsFounders whether a group at level 1 gets all of {@code timeout} to rise. Otherwise it gets ten
-     *     election timeouts with a leader, counted once for all such calls
+     * @param awaitsFounders whether a group at level 1 gets all of {@code timeout} to rise, as a new group does once
+     *     its founders have answered. Otherwise it gets ten election timeouts with a leader, counted once for all such
+     *     calls
      * @return empty if the level is reached; {@code NOT_UPGRADED} if the group stays below it; {@code NO_LEADER} if the
-     *     answer is still open after {@code timeout}, or the member is removed; or {@code STOPPED}
+     *     answer is still open after {@code timeout} or at the member's removal; or {@code STOPPED}
      * @hidden
      */
     public CompletableFuture<Optional<SubmitOutcome.Reason>> awaitLevelAsync(int level, Duration timeout,

@@ -98,10 +98,11 @@ final class FollowerReplication {
     }
 
     /**
-     * Adopts a complete, durable snapshot (Figure 13, receiver steps 6 to 8). The log is discarded unless it holds the
-     * snapshot's last entry. Whatever the result, {@code verifiedIndex} then covers the snapshot, and the leader is
-     * owed an answer. The caller advances the commit index. Throws {@code SafetyViolation} if a leader would have to
-     * discard its log.
+     * Adopts a complete, durable snapshot (Figure 13, receiver steps 6 to 8). If the log holds the snapshot's last
+     * entry, the log and its configurations stay as they are. Otherwise the log is discarded, and {@code configuration}
+     * is adopted. Whatever the result, {@code verifiedIndex} then covers the snapshot, and the leader is owed an
+     * answer. The caller advances the commit index. Throws {@code SafetyViolation} if a leader would have to discard
+     * its log.
      *
      * @param configuration the snapshot's configuration, from the entry at {@code configurationIndex}
      * @return false if the snapshot ends at or before the commit index; the log is then unchanged

@@ -45,7 +45,9 @@ import io.balsa.raft.spi.StateMachine;
  *
  *   pair:     bytes  type  revision  expiry  parts  bytes ...      expiry 0: none; parts: see Value
  * </pre>
- * Once it has a date it is format 4, {@code "BKV" 4 date time revision} and so on; see {@link Moment} for expiries.
+ * {@code written} is that of {@link KvView}, and {@code horizon} and the removals are those of {@link Removals}. Once
+ * the store has a date it is format 4, {@code "BKV" 4 date time revision} and so on. The date is that of the wall
+ * clock, and the time is the clock against which lifetimes run; see {@link Moment}.
  *
  * <p>Digests and heap sizes are left out, and are computed anew on reading. The bounds of {@link Sessions} are left out
  * too, since they are the same on every node.

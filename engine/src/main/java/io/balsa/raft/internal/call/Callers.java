@@ -76,7 +76,7 @@ public final class Callers {
     private void tell(int slot, Answer answer, long number, Object detail) {
         final Object caller = slots.free(slot);
         if (caller == null) {
-            return; // told in a cycle that never came to its end, see RaftNode
+            return; // the caller has its answer already, from a cycle that did not run to its end
         }
         if (!(caller instanceof OwnCompletion)) {
             NodeThread.releaseWakeups();

@@ -154,9 +154,9 @@ public interface Disk {
     }
 
     /**
-     * Writes all remaining bytes of {@code zeros} where a record is to come later. It does not split them into pages.
-     * Of several pages in one call the page cache may make one large folio, and each force of a record in it would
-     * write all of that.
+     * Writes all remaining bytes of {@code zeros} where a record is to come later. The caller chooses how many pages
+     * one call covers. The page cache may put the pages of one call into one large folio, and each force of a record in
+     * that folio would then write all of it.
      *
      * @param position the file offset that corresponds to index 0 of the buffer
      */

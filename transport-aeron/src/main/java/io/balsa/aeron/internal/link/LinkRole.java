@@ -44,6 +44,10 @@ public record LinkRole(Gates gates, int stream, Optional<KeyWatch> keys, LinkLim
             LinkLimits.NONE, (grant, request, reply) -> {});
     }
 
+    /**
+     * Returns the filters that seal and check this link's datagrams with client keys. With a {@code keyName} they pass
+     * nothing until a key is admitted; without one they pass only unsealed datagrams.
+     */
     private static Gates gates(Optional<String> keyName, PortName.Directory ports) {
         return Gates.forClientKeys(keyName, ports, TransportThreads.UNNAMED::warn);
     }
