@@ -182,12 +182,12 @@ final class Warnings {
         clockTrouble = trouble;
     }
 
-    /** Logs {@code trouble}, unless it is null or equals the last one logged, even if a null came in between. */
+    /** Logs {@code trouble}, unless it is null or the same as in the previous call. */
     private void logQuorumTrouble(String trouble) {
         if (trouble != null && !trouble.equals(quorumTrouble)) {
             warn(trouble);
-            quorumTrouble = trouble;
         }
+        quorumTrouble = trouble;
     }
 
     /**
