@@ -49,7 +49,8 @@ public final class TlsContext {
     private volatile Optional<CertificateDates> dates;
     /** Whether {@code seen} was refused for its certificate's dates, and must be tried again as time passes. */
     private volatile boolean isDeferred;
-    private String loggedFailure = "";
+    /** The failure of the last {@code reload}, or the empty string if it had none. */
+    private volatile String loggedFailure = "";
     private Optional<String> loggedDates = Optional.empty();
 
     /**
@@ -125,10 +126,13 @@ public final class TlsContext {
         return context;
     }
 
-    /** Returns true if {@code isDeferred} is set, or if the files are unreadable or differ from {@code seen}. */
+    /**
+     * Returns true if {@code isDeferred} is set, if the last {@code reload} failed, or if the files are unreadable or
+     * differ from {@code seen}.
+     */
     private boolean mayHaveChanged() {
         try {
-            return isDeferred || !read().equals(seen);
+            return isDeferred || !loggedFailure.isEmpty() || !read().equals(seen);
         } catch (IllegalArgumentException e) {
             return true;
         }
@@ -136,8 +140,8 @@ public final class TlsContext {
 
     /**
      * Reads the files, and puts them in force if they have changed or were deferred. A failure keeps the former
-     * context, and is logged unless it repeats the last one. This uses a monitor, since the first in line for a lock
-     * may be a virtual thread that finds no carrier on JDK 21.
+     * context, and is logged unless the previous call had the same one. This uses a monitor, since the first in line
+     * for a lock may be a virtual thread that finds no carrier on JDK 21.
      */
     private synchronized void reload() {
         try {
@@ -148,9 +152,9 @@ public final class TlsContext {
                 } finally {
                     seen = texts; // last: a thread that finds it unchanged takes the context at once
                 }
-                loggedFailure = "";
                 LOG.log(System.Logger.Level.INFO, "the TLS files have changed; new connections use them");
             }
+            loggedFailure = "";
         } catch (IllegalArgumentException e) {
             if (!loggedFailure.equals(e.getMessage())) {
                 loggedFailure = e.getMessage();
