@@ -537,18 +537,12 @@ public final class MmapStorage implements Storage {
         }
     }
 
-    /** Closes each argument that is not null, in order. A failure leaves the later ones open. */
+    /** Closes each argument that is not null, in order, even if an earlier one fails. */
     private static void release(@Nullable SnapshotFiles snapshots, @Nullable VoteFile votes,
                                 @Nullable DirectoryLock lock) {
-        try {
+        try (lock; votes) {
             if (snapshots != null) {
                 snapshots.close();
-            }
-            if (votes != null) {
-                votes.close();
-            }
-            if (lock != null) {
-                lock.close();
             }
         } catch (IOException e) {
             throw new StorageException("a lock could not be released: " + Causes.of(e), e);

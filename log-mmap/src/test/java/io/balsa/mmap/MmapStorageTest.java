@@ -8,13 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 import io.balsa.harness.Jvm;
@@ -27,6 +32,7 @@ import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.StorageException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
@@ -48,6 +54,32 @@ class MmapStorageTest {
         assertTrue(MmapStorage.isFormatted(dir));
         assertRefused("not empty", () -> MmapStorage.format(dir, Directories.IDENTITY));
         Directories.use(dir, storage -> assertEquals(Directories.IDENTITY, storage.identity()));
+    }
+
+    @Test
+    void theDirectoryIsUnlockedThoughTheVoteFileFailsToClose() {
+        final Path dir = Directories.formatted(temp.resolve("node"));
+        final AtomicBoolean closeFails = new AtomicBoolean();
+        final MmapStorage storage = MmapStorage.open(dir, Directories.SMALL, new PlainDisk() {
+            @Override
+            public FileChannel open(Path file, OpenOption... options) throws IOException {
+                if (!file.equals(VoteFile.path(dir)) || List.of(options).contains(StandardOpenOption.READ)) {
+                    return super.open(file, options);
+                }
+                return new RandomAccessFile(file.toFile(), "rw") { // its channel closes it
+                    @Override
+                    public void close() throws IOException {
+                        super.close();
+                        if (closeFails.get()) {
+                            throw new IOException("Input/output error");
+                        }
+                    }
+                }.getChannel();
+            }
+        });
+        closeFails.set(true);
+        assertThrows(StorageException.class, storage::close);
+        Directories.use(dir, again -> assertEquals(Directories.IDENTITY, again.identity()));
     }
 
     @Test
