@@ -612,7 +612,7 @@ public final class SegmentPreparer implements Runnable {
     /**
      * Stops the preparer, waits for it to end, and closes {@code zeros} and {@code length}. It then deletes the unused
      * prepared files and the spare file, unless a file that the log needs was lost. An I/O error skips the remaining
-     * steps, and goes to {@code warn} instead of being thrown.
+     * deletions but neither close, and goes to {@code warn} instead of being thrown.
      */
     public void stop() {
         stopped = true;
@@ -623,8 +623,9 @@ public final class SegmentPreparer implements Runnable {
             task.awaitEnd();
         }
         try {
-            zeros.close();
-            length.close();
+            try (length) {
+                zeros.close();
+            }
             if (watch.isLost()) {
                 return;
             }
