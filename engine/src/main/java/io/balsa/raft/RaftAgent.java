@@ -346,7 +346,7 @@ public final class RaftAgent<R> {
      * completes within {@link #doWork} or {@link #close}, or at once when the agent is closed.
      *
      * @param to the id of the next leader, or {@link Outcome.Rejected#NO_LEADER} to let the leader choose
-     * @return a future that is empty once another member leads, or says why the transfer did not happen
+     * @return a future that is empty once this node has given up the lead, or says why the transfer did not happen
      */
     public CompletableFuture<Optional<String>> handOver(int to) {
         return parts.handOvers.ask(to).outcome();

@@ -255,8 +255,8 @@ public final class ScriptRun extends Execution {
     }
 
     /**
-     * Adds {@code write} to {@code writes}, and updates {@code growth}. Throws a {@link CommandException} if the writes
-     * exceed one log entry, and a {@link NoRoomException} if the growth exceeds {@code bounds.room}.
+     * Adds {@code write} to the run's writes, and updates {@code growth}. Throws a {@link CommandException} if the
+     * writes exceed one log entry, and a {@link NoRoomException} if the growth exceeds {@code bounds.room}.
      */
     private void note(Write write) {
         writes.add(write);

@@ -135,8 +135,8 @@ public final class LinkQueue {
     }
 
     /**
-     * Returns whether {@code message} is unwanted, and if so calls {@code release}. The caller removes it from
-     * {@code messages}.
+     * Returns whether {@code message} is unwanted, and if so calls {@code release}. The caller removes it from the
+     * queue.
      */
     private boolean dropIfUnwanted(Message message) {
         final boolean isUnwanted = message.future.isDone();
