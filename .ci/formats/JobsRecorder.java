@@ -86,8 +86,8 @@ final class JobsRecorder {
         awaitPublished();
         expect(Answer.Heard.ACCEPTED, submit(HALF, 3, 2));
         expect(AttemptId.class, new Request.Claim(FIRST, 3));
-        final String zeros = "\0".repeat(1 << 20);
-        for (int i = 0; i < 18; i++) { // what changes nothing is in the log as well: it rolls, and is compacted
+        final String zeros = "\0".repeat(32 << 10); // a coordinator cuts longer messages
+        for (int i = 0; i < 576; i++) { // what changes nothing is in the log as well: it rolls, and is compacted
             expect(Answer.Heard.STALE, new Request.RunLost(new AttemptId(99, TaskKind.REDUCE, 0, 1), 0, 1, zeros));
         }
         awaitSnapshot();

@@ -134,9 +134,19 @@ class MixedVersionsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fcb8a450", "5df88623"})
-    @DisplayName("links that connect back and today's links answer each other")
+    @ValueSource(strings = {"fcb8a450", "b8e52cdb"})
+    @DisplayName("former links, also those that connect back, and today's links answer each other")
     void linksAnswerEachOther(String commit) throws Exception {
+        assertLinksAnswerEachOther(commit);
+    }
+
+    /** Stands apart so that {@code .ci/run} builds only two former versions. */
+    @Test
+    void theFirstReleasesLinksAnswerToo() throws Exception {
+        assertLinksAnswerEachOther("5df88623");
+    }
+
+    private void assertLinksAnswerEachOther(String commit) throws Exception {
         buildTheFormerVersion(commit);
         final Launch launch = Jvm.withFlags(EchoLinks.class).with(dir);
         final List<String> withFormerJar = launch.words().stream()
@@ -186,8 +196,15 @@ class MixedVersionsIT {
     @ParameterizedTest(name = "with a cluster key: {0}")
     @ValueSource(booleans = {false, true})
     @DisplayName("5df88623 and today's version exchange large values, snapshots, leadership and directories")
-    void levelEightServesInOneGroup(boolean sealed) throws Exception {
+    void theFirstReleaseServesInOneGroup(boolean sealed) throws Exception {
         assertServesTogetherAndUpgraded("5df88623", 8, sealed);
+    }
+
+    @ParameterizedTest(name = "with a cluster key: {0}")
+    @ValueSource(booleans = {false, true})
+    @DisplayName("b8e52cdb and today's version exchange large values, snapshots, leadership and directories")
+    void theLastReleaseServesInOneGroup(boolean sealed) throws Exception {
+        assertServesTogetherAndUpgraded("b8e52cdb", 8, sealed);
     }
 
     private void assertServesTogetherAndUpgraded(String commit, int level, boolean sealed) throws Exception {
@@ -206,10 +223,11 @@ class MixedVersionsIT {
         assertKilledGroupReturns("fcb8a450", 5);
     }
 
-    @Test
-    @DisplayName("at level 8, 5df88623 finds all data in directories in which today's version was killed under load")
-    void aKilledGroupReturnsToTheFirstRelease() throws Exception {
-        assertKilledGroupReturns("5df88623", 8);
+    @ParameterizedTest
+    @ValueSource(strings = {"5df88623", "b8e52cdb"})
+    @DisplayName("at level 8, a release finds all data in directories in which today's version was killed under load")
+    void aKilledGroupReturnsToARelease(String commit) throws Exception {
+        assertKilledGroupReturns(commit, 8);
     }
 
     private void assertKilledGroupReturns(String commit, int level) throws Exception {

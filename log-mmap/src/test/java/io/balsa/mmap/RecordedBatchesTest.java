@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Opens logs of commit 5df88623 that hold batches and end in a reused file. Log 0 was killed, and log 1 stopped. */
+/** Opens logs of former versions that hold batches and end in a reused file. Log 0 was killed, and log 1 stopped. */
 @ParameterizedClass
-@ValueSource(strings = {"0", "1"})
+@CsvSource({"5df88623, 0", "5df88623, 1", "b8e52cdb, 0", "b8e52cdb, 1"})
 final class RecordedBatchesTest {
     private static final long FIRST = 306;
     private static final long FIRST_OF_TERM_2 = 596;
@@ -32,7 +32,9 @@ final class RecordedBatchesTest {
     private static final int BATCH = 10;
     private static final int LENGTH = 1_000;
 
-    @Parameter
+    @Parameter(0)
+    private String commit;
+    @Parameter(1)
     private String name;
     @TempDir
     private Path temp;
@@ -40,7 +42,7 @@ final class RecordedBatchesTest {
 
     @BeforeEach
     void unpack() throws IOException {
-        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources/5df88623/batches"))) {
+        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources", commit, "batches"))) {
             DirectoryArchive.unpack(archive, temp);
         }
         dir = temp.resolve(name);

@@ -9,12 +9,13 @@ import java.util.TreeMap;
 
 import io.balsa.aeron.ClusterKey;
 import io.balsa.node.BalsaHost;
+import io.balsa.node.BalsaNode;
 import io.balsa.raft.testkit.FreePorts;
 import org.agrona.CloseHelper;
 
 /**
- * Runs three hosts with groups of {@link Loans}. {@code .ci/formats} compiles this class against commit 5df88623 as
- * well, so it uses what both have.
+ * Runs three hosts with groups of {@link Loans}. {@code .ci/formats} compiles this class against the commits from
+ * 5df88623 on as well, so it uses what all have.
  */
 final class LoanHosts implements AutoCloseable {
     static final String WITH_SNAPSHOT = "snapshot";
@@ -26,14 +27,19 @@ final class LoanHosts implements AutoCloseable {
     private final Map<String, List<Member>> members = new TreeMap<>();
 
     record Member(TypedNode<Loans.Lend, Integer> node, Loans loans) {
+        static Member start(BalsaNode description) {
+            final Loans loans = new Loans();
+            return new Member(TypedNode.start(description, loans), loans);
+        }
+
         /** Returns how many loans this member has applied, by a linearizable read. */
         int lent() {
             return node.read(() -> loans.snapshot().lent(), Loans.PATIENCE);
         }
     }
 
-    /** Starts all members, each time at new addresses. */
-    void start(Path dir, boolean bootstrap) {
+    /** Opens the hosts, each time at new addresses. */
+    List<BalsaHost> open(Path dir) {
         final int port = FreePorts.neighbours(6);
         final Map<Integer, String> addresses =
             Map.of(0, "127.0.0.1:" + port, 1, "127.0.0.1:" + (port + 2), 2, "127.0.0.1:" + (port + 4));
@@ -41,10 +47,14 @@ final class LoanHosts implements AutoCloseable {
         for (int id = 0; id < addresses.size(); id++) {
             hosts.add(BalsaHost.of(id, addresses, dir.resolve("host-" + id)).clusterKey(key).open());
         }
-        GROUPS.forEach((group, ids) -> members.put(group, ids.stream().sorted().map(id -> {
-            final Loans loans = new Loans();
-            return new Member(TypedNode.start(hosts.get(id).group(group, ids).bootstrap(bootstrap), loans), loans);
-        }).toList()));
+        return hosts;
+    }
+
+    /** Opens the hosts, and starts all members of {@link #GROUPS}. */
+    void start(Path dir, boolean bootstrap) {
+        open(dir);
+        GROUPS.forEach((group, ids) -> members.put(group, ids.stream().sorted()
+            .map(id -> Member.start(hosts.get(id).group(group, ids).bootstrap(bootstrap))).toList()));
     }
 
     List<Member> membersOf(String group) {

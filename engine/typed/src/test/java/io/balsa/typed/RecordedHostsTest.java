@@ -17,18 +17,20 @@ import io.balsa.raft.Feed;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.testkit.DirectoryArchive;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the directories of three killed hosts of commit 5df88623, writes more, and opens them again. */
+/** Opens the directories of three killed hosts of a former version, writes more, and opens them again. */
 @Tag("system")
 final class RecordedHostsTest {
     @TempDir
     private Path dir;
 
-    @Test
-    void everyMemberHasItsStateSessionsAndFeed() throws IOException {
-        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources/5df88623/hosts"))) {
+    @ParameterizedTest
+    @ValueSource(strings = {"5df88623", "b8e52cdb"})
+    void everyMemberHasItsStateSessionsAndFeed(String commit) throws IOException {
+        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources", commit, "hosts"))) {
             DirectoryArchive.unpack(archive, dir);
         }
         for (final int lent : List.of(ALL, ALL + 2)) {

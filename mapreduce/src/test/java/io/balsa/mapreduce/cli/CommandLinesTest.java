@@ -19,7 +19,8 @@ final class CommandLinesTest {
         + "--encoding windows-1252 -D NAME=VALUE";
 
     @ParameterizedTest
-    @CsvFileSource(resources = {"/98f7ee6/options.txt", "/fcb8a450/options.txt", "/5df88623/options.txt"})
+    @CsvFileSource(resources = {"/98f7ee6/options.txt", "/fcb8a450/options.txt", "/5df88623/options.txt",
+        "/b8e52cdb/options.txt"})
     void keepsTheRecordedOptions(String line) {
         CommandLine command = ALL_COMMANDS;
         for (final String word : line.substring("mr ".length()).split(" ")) {

@@ -71,10 +71,11 @@ final class RecordedHalfJobTest {
         assertEndsWith(Map.of("mr-out-0", "a 2\nc 2\n", "mr-out-1", "b 1\nd 2\n"));
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"5df88623", "b8e52cdb"})
     @Tag("system")
-    void aJobOfLevelSevenPlacesAndSortsOldAndNewLinesByItsKeyFields() throws Exception {
-        unpack("5df88623");
+    void aJobOfLevelSevenPlacesAndSortsOldAndNewLinesByItsKeyFields(String commit) throws Exception {
+        unpack(commit);
         assertEquals(Levels.HADOOP_RULES,
             assertInstanceOf(Request.Submit.class, command(0)).spec().decode().firstLevel());
         assertEndsWith(Map.of("mr-out-0", "b\t2\tnew\nb\t1\told\nb\t-3\tnew\n",

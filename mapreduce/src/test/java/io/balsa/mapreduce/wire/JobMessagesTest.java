@@ -32,7 +32,8 @@ class JobMessagesTest {
     static List<Arguments> commits() {
         return List.of(Arguments.of("f1143fa", JobMessages.requests(), JobMessages.answers()),
             Arguments.of("fcb8a450", PlannedJobMessages.requests(), PlannedJobMessages.answers()),
-            Arguments.of("5df88623", HadoopJobMessages.requests(), HadoopJobMessages.answers()));
+            Arguments.of("5df88623", HadoopJobMessages.requests(), HadoopJobMessages.answers()),
+            Arguments.of("b8e52cdb", WorkerMessages.requests(), WorkerMessages.answers()));
     }
 
     @Test

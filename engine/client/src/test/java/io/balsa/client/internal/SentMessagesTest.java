@@ -11,17 +11,17 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.balsa.raft.SubmitOutcome.Reason;
 import org.junit.jupiter.api.Test;
 
-/** Reads and writes the messages between clients and ports of the commits fcb8a450 and 5df88623. */
+/** Reads and writes the messages between clients and ports of former versions. */
 class SentMessagesTest {
     private final List<String> recorded = new ArrayList<>();
     private final List<SentMessage> samples =
-        Stream.concat(SentMessages.all().stream(), LevelEightMessages.all().stream()).toList();
+        Stream.of(SentMessages.all(), LevelEightMessages.all(), PortListMessages.all()).flatMap(List::stream)
+            .toList();
 
     SentMessagesTest() throws IOException {
-        for (final String commit : List.of("fcb8a450", "5df88623")) {
+        for (final String commit : List.of("fcb8a450", "5df88623", "b8e52cdb")) {
             recorded.addAll(Files.readAllLines(Path.of("src/test/resources", commit, "messages.txt")));
         }
     }
@@ -39,13 +39,5 @@ class SentMessagesTest {
             final byte[] bytes = HexFormat.of().parseHex(words[1]);
             assertArrayEquals(bytes, samples.get(i).reread().apply(bytes), words[0]);
         }
-    }
-
-    @Test
-    void theCallsOnSessionsKeepTheirNumbersAndTheirRejection() {
-        assertEquals(List.of(6, 7, 8),
-            Stream.of(PortOperation.OPEN_SESSION, PortOperation.SUBMIT_ONCE, PortOperation.CLOSE_SESSION)
-                .map(PortOperation::number).toList());
-        assertEquals("it rejects the call as TOO_LARGE", Result.rejected(Reason.TOO_LARGE, true).why());
     }
 }

@@ -1,0 +1,62 @@
+package io.balsa.typed;
+
+import static io.balsa.harness.Poll.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.MmapStorage;
+import io.balsa.node.BalsaHost;
+import io.balsa.raft.testkit.DirectoryArchive;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Opens the tombstones, the second generation and the lists of founders that hosts of commit b8e52cdb wrote. */
+@Tag("system")
+final class RecordedGenerationsTest {
+    @TempDir
+    private Path dir;
+
+    @BeforeEach
+    void unpack() throws IOException {
+        try (InputStream archive = Files.newInputStream(Path.of("src/test/resources/b8e52cdb/generations"))) {
+            DirectoryArchive.unpack(archive, dir);
+        }
+    }
+
+    @Test
+    void deletedGenerationsStayDeletedAndTheNextOneServes() {
+        try (LoanHosts opened = new LoanHosts()) {
+            final List<BalsaHost> hosts = opened.open(dir);
+            for (final BalsaHost host : hosts) {
+                for (final String group : List.of("gone", "again")) {
+                    final RuntimeException refusal = assertThrows(RuntimeException.class,
+                        () -> LoanHosts.Member.start(host.group(group).bootstrap(true)));
+                    assertTrue(refusal.toString().contains("deleted"), refusal::toString);
+                }
+            }
+            final List<LoanHosts.Member> members =
+                hosts.stream().map(host -> LoanHosts.Member.start(host.group("again").generation(1))).toList();
+            assertEquals(2, members.getFirst().node().submit(Loans.lend(2), PATIENCE).orElseThrow());
+            assertEquals(List.of(2, 2, 2), members.stream().map(LoanHosts.Member::lent).toList());
+        }
+    }
+
+    @Test
+    void aMemberKnowsItsFounders() {
+        final Path member = dir.resolve("host-1/again");
+        try (MmapStorage storage = MmapStorage.open(member, MmapConfig.defaults())) {
+            assertEquals(Set.of(0, 1, 2), storage.founders());
+        }
+    }
+}
