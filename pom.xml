@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.balsa</groupId>
   <artifactId>balsa</artifactId>
-  <version>1.1.0</version>
+  <version>1.2.0</version>
   <packaging>pom</packaging>
   <name>Balsa</name>
   <description>A low-latency Raft engine that a Java service embeds.</description>
@@ -40,7 +40,7 @@
     <maven.compiler.release>${java.level}</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- a fixed stamp: the same source gives the same jars, byte for byte -->
-    <project.build.outputTimestamp>2026-12-29T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The invoked driver of 1.52 always reports work, so an idle loop would never sleep. -->
     <aeron.version>1.51.0</aeron.version>
