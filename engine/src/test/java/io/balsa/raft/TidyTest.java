@@ -44,7 +44,7 @@ final class TidyTest {
      * From the bottom up. The API's values lie below the runtime, its facades above all. Only the reckoning of time
      * lies below the values, since an entry of the feed tells a machine its time.
      */
-    private static final List<String> LAYERS = List.of(API + ".spi", API + ".core", API + ".wire",
+    private static final List<String> LAYERS = List.of(API + ".spi", API + ".shared", API + ".core", API + ".wire",
         INTERNAL + ".time", API, INTERNAL + ".thread", INTERNAL + ".status", INTERNAL + ".peer",
         INTERNAL + ".identity", INTERNAL + ".call", INTERNAL + ".session", INTERNAL + ".snapshot", INTERNAL + ".apply",
         INTERNAL + ".host", INTERNAL, INTERNAL + ".scratch");
@@ -180,7 +180,7 @@ final class TidyTest {
     void adaptersKnowThePortsAndNothingElseOfTheEngine() {
         assertEquals(List.of(), Stream.of("transport-aeron", "log-mmap")
             .flatMap(module -> sources(module, "main"))
-            .filter(importing("io.balsa.raft", name -> !name.startsWith("io.balsa.raft.spi."))).toList());
+            .filter(importing("io.balsa.raft", name -> !name.matches(API + "\\.(spi|shared)\\..*"))).toList());
     }
 
     @Test
