@@ -15,6 +15,7 @@ import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.OwnerOnly;
+import io.balsa.mmap.shared.Presence;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
 
@@ -35,7 +36,7 @@ public final class DirectoryCopy {
      * @throws RaftException when {@code dir} is no node's, lacks a volume, or is locked by its node
      */
     public static void make(Path dir, Path target) throws IOException {
-        if (!MmapStorage.isFormatted(dir)) {
+        if (!Presence.exists(VoteFile.path(dir))) {
             throw new RaftException("directory " + dir + " holds no server; give the directory of a node");
         }
         if (!Files.isWritable(dir.resolve("lock"))) { // a volume that is mounted read-only, or a copy without the file
@@ -64,7 +65,7 @@ public final class DirectoryCopy {
         final List<Path> files = new ArrayList<>(List.of(VoteFile.path(dir)));
         files.addAll(SegmentFiles.list(dir).values());
         files.addAll(SnapshotDirectory.list(SnapshotDirectory.of(dir)));
-        if (Files.exists(StoreMarker.SECOND_FOUNDING.path(dir))) {
+        if (Presence.exists(StoreMarker.SECOND_FOUNDING.path(dir))) {
             files.add(StoreMarker.SECOND_FOUNDING.path(dir));
         }
         for (final Path file : files) {

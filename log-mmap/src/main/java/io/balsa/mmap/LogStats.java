@@ -27,7 +27,7 @@ import io.balsa.mmap.record.EntryDecoder;
 import io.balsa.mmap.record.ResetDecoder;
 import io.balsa.mmap.record.SegmentHeaderDecoder;
 import io.balsa.mmap.record.TruncateDecoder;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
@@ -96,8 +96,8 @@ public record LogStats(long firstIndex, long lastIndex, SortedMap<Long, Long> te
         } catch (NoSuchFileException e) {
             throw new RaftException("directory " + dir + " was changed while it was read; run this again", e);
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be read: " + Causes.of(e)
-                + "; check its path and rights", e);
+            throw new RaftException("directory " + dir + " cannot be read: "
+                + FileFailures.explain(e, "check its path and rights"), e);
         }
     }
 

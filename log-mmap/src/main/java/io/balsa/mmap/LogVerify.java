@@ -12,7 +12,7 @@ import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.recovery.Recovery;
 import io.balsa.mmap.internal.segment.SegmentFiles;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import org.jspecify.annotations.NullMarked;
@@ -64,9 +64,8 @@ public final class LogVerify {
         } catch (NoSuchFileException e) {
             throw new RaftException("directory " + dir + " was changed while it was read; run this again", e);
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be read: " + Causes.of(e)
-                + "; check its path and rights, and "
-                + "the disk's health", e);
+            throw new RaftException("directory " + dir + " cannot be read: "
+                + FileFailures.explain(e, "check its path and rights, and the disk's health"), e);
         }
     }
 

@@ -35,6 +35,8 @@ import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotFiles;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.Mounts;
+import io.balsa.mmap.shared.Presence;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GroupId;
@@ -150,20 +152,19 @@ public final class MmapStorage implements Storage {
                 held.close();
             }
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be written: " + Causes.of(e)
-                + "; check its path and rights", e);
+            throw new RaftException("directory " + dir + " cannot be written: "
+                + FileFailures.explain(e, "check its path and rights"), e);
         }
     }
 
     /** Returns the identity of a directory without opening it; empty if the vote file is missing or damaged. */
     public static Optional<Identity> identityOf(Path dir) {
         try {
-            return isFormatted(dir)
+            return Presence.exists(VoteFile.path(dir))
                 ? VoteFile.readableSlots(dir, RealDisk.REAL).newest().map(VoteFile.Slot::identity) : Optional.empty();
         } catch (IOException e) {
-            throw new RaftException(VoteFile.path(dir) + " cannot be read: " + Causes.of(e)
-                + "; check the disk's health and the "
-                + "file's rights", e);
+            throw new RaftException(VoteFile.path(dir) + " cannot be read: "
+                + FileFailures.explain(e, "check the disk's health and the file's rights"), e);
         }
     }
 
@@ -191,7 +192,8 @@ public final class MmapStorage implements Storage {
 
     /**
      * Verifies the log and the whole newest snapshot, and acts as {@link #prepareRebuild} if the directory is damaged.
-     * An unreadable file counts as damage, unless this process merely lacks permission.
+     * A read error of the device counts as damage. An interrupt, or a lack of rights, descriptors or memory, ends the
+     * call and condemns no file.
      *
      * @return the standing; empty when the directory is sound, and was left as it is
      * @throws RaftException when the node's state is on disk: only with its mark can the directory be judged
@@ -283,7 +285,7 @@ public final class MmapStorage implements Storage {
                             Optional<LogPools> pools, Disk real, LogTiming timing) {
         JvmFlags.check();
         DataFolder.requireVolumes(dir);
-        if (!isFormatted(dir)) {
+        if (!Presence.exists(VoteFile.path(dir))) {
             if (isEmpty(dir)) {
                 throw new RaftException("directory " + dir + " holds no server; format it for a new one");
             }
@@ -316,14 +318,13 @@ public final class MmapStorage implements Storage {
             return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock, reserveBytes);
         } catch (IOException e) {
             release(snapshots, votes, lock);
-            throw new StorageException("the log in " + dir + " cannot be opened: " + Causes.of(e)
-                + "; check the disk's space, health and rights", e);
+            throw new StorageException("the log in " + dir + " cannot be opened: "
+                + FileFailures.explain(e, "check the disk's space, health and rights"), e);
         } catch (InternalError e) {
             // The disk could not read a page of a mapped file, or had no space for it.
             release(snapshots, votes, lock);
-            throw new StorageException("the log in " + dir + " cannot be read: " + Causes.of(e)
-                + "; check the disk's health and "
-                + "space", e);
+            throw new StorageException("the log in " + dir + " cannot be read: "
+                + FileFailures.explain(e, "check the disk's health and space"), e);
         } catch (RuntimeException | Error e) {
             release(snapshots, votes, lock);
             throw e;
@@ -350,8 +351,8 @@ public final class MmapStorage implements Storage {
         try {
             return GenerationFile.read(GenerationFile.in(dir), group, disk).map(GroupId::generation).orElse(0L);
         } catch (IOException e) {
-            throw new StorageException(
-                GenerationFile.in(dir) + " cannot be read: " + Causes.of(e) + "; check the disk and its rights", e);
+            throw new StorageException(GenerationFile.in(dir) + " cannot be read: "
+                + FileFailures.explain(e, "check the disk and its rights"), e);
         }
     }
 
@@ -443,8 +444,8 @@ public final class MmapStorage implements Storage {
         try {
             return marker.names(dir, identity.storeId(), disk);
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be read: " + Causes.of(e)
-                + "; check its path and rights", e);
+            throw new RaftException("directory " + dir + " cannot be read: "
+                + FileFailures.explain(e, "check its path and rights"), e);
         }
     }
 
@@ -464,8 +465,8 @@ public final class MmapStorage implements Storage {
                     disk.forceDirectory(dir);
                 }
             } catch (IOException e) {
-                throw new StorageException(StoreMarker.STATE_ON_DISK.path(dir) + " cannot be changed: " + Causes.of(e)
-                    + "; check the disk's space and rights, or delete that file", e);
+                throw new StorageException(StoreMarker.STATE_ON_DISK.path(dir) + " cannot be changed: "
+                    + FileFailures.explain(e, "check the disk's space and rights, or delete that file"), e);
             }
         });
     }

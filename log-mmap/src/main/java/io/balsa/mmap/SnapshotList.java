@@ -15,7 +15,7 @@ import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Summary;
 import io.balsa.mmap.internal.snapshot.SnapshotReader;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
@@ -101,8 +101,8 @@ public final class SnapshotList {
     }
 
     static RaftException unreadable(Path directory, IOException e) {
-        return new RaftException("directory " + directory + " cannot be read: " + Causes.of(e)
-            + "; check its path and rights, and the disk's health", e);
+        return new RaftException("directory " + directory + " cannot be read: "
+            + FileFailures.explain(e, "check its path and rights, and the disk's health"), e);
     }
 
     /** Returns the cluster id in the vote file. Throws if {@code dir} holds no server or cannot be read. */

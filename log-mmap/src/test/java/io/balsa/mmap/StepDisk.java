@@ -139,7 +139,7 @@ public final class StepDisk implements Disk {
                 throw new IOException("planted: no space left on device in " + name);
             }
         }
-        throw new IOException("planted: input/output error in " + name);
+        throw new IOException("planted in " + name + ": input/output error");
     }
 
     private synchronized Optional<Failure> count(String name) {

@@ -23,7 +23,7 @@ import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.raft.OpenSnapshot;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
@@ -200,8 +200,8 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
         } catch (FileAlreadyExistsException e) {
             throw new RaftException(exists, e);
         } catch (IOException e) {
-            throw new RaftException(file + " cannot be written: " + Causes.of(e)
-                + "; check the disk's space and rights", e);
+            throw new RaftException(file + " cannot be written: "
+                + FileFailures.explain(e, "check the disk's space and rights"), e);
         } finally {
             deleteQuietly(unfinished);
         }
@@ -227,7 +227,8 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
             transfer(copy, OutputStream.nullOutputStream());
             return describe(file, copy);
         } catch (IOException e) {
-            throw new RaftException(file + " cannot be read: " + Causes.of(e) + "; check its path and rights", e);
+            throw new RaftException(file + " cannot be read: "
+                + FileFailures.explain(e, "check its path and rights"), e);
         }
     }
 }

@@ -17,7 +17,7 @@ import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotCopy;
 import io.balsa.mmap.SnapshotPace;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Foundings;
 import io.balsa.raft.spi.Levels;
@@ -151,10 +151,8 @@ public final class Restore {
             }
             return group;
         } catch (IOException e) {
-            throw new RaftException(
-                "the backup cannot be restored: " + Causes.of(e)
-                    + "; check its path, and the disk's space and rights",
-                e);
+            throw new RaftException("the backup cannot be restored: "
+                + FileFailures.explain(e, "check its path, and the disk's space and rights"), e);
         }
     }
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.StorageException;
 
 /**
@@ -27,7 +27,7 @@ public enum DataFolder {
 
     /** Returns whether the folder is a link or a mount point, which must keep its name and its files' volume. */
     public boolean isApart(Path dir) throws IOException {
-        return Files.isSymbolicLink(of(dir)) || Mounts.isMountPoint(of(dir));
+        return Presence.isSymbolicLink(of(dir)) || Mounts.isMountPoint(of(dir));
     }
 
     /** Returns where a rebuild keeps the former files of a folder that {@link #isApart}. */
@@ -60,19 +60,19 @@ public enum DataFolder {
     public void requireVolume(Path dir) {
         final Path folder = of(dir);
         try {
-            if (Files.isSymbolicLink(folder) && !Files.isDirectory(folder)) {
+            if (Presence.isSymbolicLink(folder) && !Files.isDirectory(folder)) {
                 throw new StorageException(folder + " is a link to " + Files.readSymbolicLink(folder)
                     + ", where no folder can be reached; mount its volume and check its rights, or make that folder "
                     + "if the volume is new");
             }
-            if (Files.exists(markerInDirectory(dir)) && !Files.exists(markerOnVolume(dir))
+            if (Presence.exists(markerInDirectory(dir)) && !Presence.exists(markerOnVolume(dir))
                 && !Mounts.isMountPoint(folder)) {
                 throw new StorageException(folder + " had a volume of its own, which is not mounted there; mount it, "
                     + "or delete " + markerInDirectory(dir) + " if that volume is gone for good");
             }
         } catch (IOException e) {
-            throw new StorageException(folder + " cannot be read: " + Causes.of(e) + "; check its volume and rights",
-                e);
+            throw new StorageException(folder + " cannot be read: "
+                + FileFailures.explain(e, "check its volume and rights"), e);
         }
     }
 }

@@ -39,7 +39,7 @@ public final class Mounts {
 
     /** Returns whether a path leads to the top folder of a mount or of a subvolume, which no rename can leave. */
     public static boolean isMountPoint(Path path) throws IOException {
-        if (!Files.isDirectory(path)) {
+        if (!Presence.isDirectory(path)) {
             return false;
         }
         final Path real = path.toRealPath();

@@ -43,7 +43,7 @@ public final class DirectoryLock implements AutoCloseable {
                     + "stop that node or choose another directory");
             }
             return new DirectoryLock(directory, channel);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             try {
                 if (channel != null) {
                     channel.close();

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.balsa.mmap.internal.disk.Disk;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
 
@@ -120,8 +120,8 @@ public final class MembersFile {
     }
 
     static RaftException unreadable(Path file, IOException e) {
-        return new RaftException(file + " cannot be read: " + Causes.of(e)
-            + "; check the disk's health and the file's rights", e);
+        return new RaftException(file + " cannot be read: "
+            + FileFailures.explain(e, "check the disk's health and the file's rights"), e);
     }
 
     static String read(Path file, Disk disk) throws IOException {
@@ -149,8 +149,8 @@ public final class MembersFile {
             disk.rename(unfinished, dir.resolve(name));
             disk.forceDirectory(dir);
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be written: " + Causes.of(e)
-                + "; check the disk's space, health and rights", e);
+            throw new RaftException("directory " + dir + " cannot be written: "
+                + FileFailures.explain(e, "check the disk's space, health and rights"), e);
         }
     }
 }

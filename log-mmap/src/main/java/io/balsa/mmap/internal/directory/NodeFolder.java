@@ -11,8 +11,9 @@ import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.shared.DataFolder;
+import io.balsa.mmap.shared.Presence;
 import io.balsa.mmap.shared.Strangers;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.RaftException;
 
 /** Tells a node's directory from any other folder, which must never be taken for a damaged node and rebuilt. */
@@ -25,7 +26,7 @@ public final class NodeFolder {
 
     /** Returns whether a folder is missing, or holds nothing that formatting it could destroy. */
     public static boolean isEmpty(Path dir) {
-        if (!Files.exists(dir)) {
+        if (!Presence.exists(dir)) {
             return true;
         }
         try {
@@ -36,40 +37,40 @@ public final class NodeFolder {
             }
             return SegmentFiles.list(dir).isEmpty();
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be read: " + Causes.of(e)
-                + "; check its path and rights", e);
+            throw new RaftException("directory " + dir + " cannot be read: "
+                + FileFailures.explain(e, "check its path and rights"), e);
         }
     }
 
     /** Whether it is a stranger, or a directory, such as one on a volume of its own, that holds no others. */
     private static boolean isNothing(Path file) throws IOException {
         return Strangers.isStranger(file)
-            || Files.isDirectory(file) && RealDisk.REAL.list(file, "*").stream().allMatch(Strangers::isStranger);
+            || Presence.isDirectory(file) && RealDisk.REAL.list(file, "*").stream().allMatch(Strangers::isStranger);
     }
 
     /** Refuses a folder without a vote, a log and a snapshot, and names a node's directory nearby. */
     public static void require(Path dir) {
         DataFolder.requireVolumes(dir);
         try {
-            if (!isEmpty(dir) && (Files.exists(VoteFile.path(dir)) || !SegmentFiles.list(dir).isEmpty()
+            if (!isEmpty(dir) && (Presence.exists(VoteFile.path(dir)) || !SegmentFiles.list(dir).isEmpty()
                 || hasSnapshots(dir))) {
                 return;
             }
             throw new RaftException("directory " + dir + " holds no server; give the directory of a node"
                 + nearby(dir).map(node -> ", such as " + node).orElse(""));
         } catch (IOException e) {
-            throw new RaftException(
-                "directory " + dir + " cannot be read: " + Causes.of(e) + "; check its path and rights", e);
+            throw new RaftException("directory " + dir + " cannot be read: "
+                + FileFailures.explain(e, "check its path and rights"), e);
         }
     }
 
     private static boolean hasSnapshots(Path dir) throws IOException {
         final Path snapshots = SnapshotDirectory.of(dir);
-        return Files.isDirectory(snapshots) && !SnapshotDirectory.list(snapshots).isEmpty();
+        return Presence.isDirectory(snapshots) && !SnapshotDirectory.list(snapshots).isEmpty();
     }
 
     private static Optional<Path> nearby(Path dir) throws IOException {
-        if (!Files.isDirectory(dir)) {
+        if (!Presence.isDirectory(dir)) {
             return Optional.empty();
         }
         final Stream<Path> above = Stream.iterate(dir.toRealPath().getParent(), up -> up != null, Path::getParent);

@@ -2,7 +2,6 @@ package io.balsa.mmap.internal.directory;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +10,7 @@ import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.shared.DataFolder;
+import io.balsa.mmap.shared.Presence;
 
 /**
  * Removes a member's files durably, and can be repeated after a crash. The directory, its log and its snapshots may
@@ -29,7 +29,7 @@ public final class Removal {
     /** Refuses a dangling link and a bare mount point, since the files behind them would return with their volume. */
     public static void requireVolumes(Path dir) throws IOException {
         for (final Path folder : foldersOf(dir)) {
-            if (Files.isSymbolicLink(folder) && !Files.exists(folder)) {
+            if (Presence.isSymbolicLink(folder) && !Presence.exists(folder)) {
                 throw new FileSystemException(folder.toString(), null, "the link leads nowhere");
             }
         }
@@ -49,14 +49,14 @@ public final class Removal {
     public static void removeFolders(Path dir, Disk disk) throws IOException {
         for (final Path folder : foldersOf(dir)) {
             try {
-                if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+                if (Presence.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
                     disk.delete(folder);
                 }
             } catch (FileSystemException stays) {
                 // It is a mount point, or holds something that stays.
             }
         }
-        disk.forceDirectory(Files.exists(dir) ? dir : dir.toAbsolutePath().getParent());
+        disk.forceDirectory(Presence.exists(dir) ? dir : dir.toAbsolutePath().getParent());
     }
 
     private static List<Path> foldersOf(Path dir) {
@@ -64,7 +64,7 @@ public final class Removal {
     }
 
     private static void removeFrom(Path folder, String glob, Disk disk) throws IOException {
-        if (Files.isDirectory(folder)) {
+        if (Presence.isDirectory(folder)) {
             for (final Path entry : disk.list(folder, glob)) {
                 disk.deleteTree(entry);
             }

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.mmap.shared.Presence;
 import io.balsa.raft.spi.Storage;
 
 /**
@@ -50,7 +50,7 @@ public enum StoreMarker {
 
     /** Removes the file durably, if there is one. */
     public void erase(Path dir, Disk disk) throws IOException {
-        if (Files.exists(path(dir)) && disk.delete(path(dir))) {
+        if (Presence.exists(path(dir)) && disk.delete(path(dir))) {
             disk.forceDirectory(dir);
         }
     }

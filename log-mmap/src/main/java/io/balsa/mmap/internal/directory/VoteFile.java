@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
@@ -12,6 +11,8 @@ import java.util.zip.CRC32C;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.shared.Presence;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.LogCorruptException;
@@ -154,7 +155,7 @@ public final class VoteFile implements VoteStore, AutoCloseable {
 
     public static Slot read(Path dir, Disk disk) throws IOException {
         final Path file = path(dir);
-        if (!Files.exists(file)) {
+        if (!Presence.exists(file)) {
             throw new LogCorruptException(file + " is missing: this server's term and vote are lost; start it "
                 + "with BalsaNode.rebuild(true), so that its peers make it a voter again");
         }
@@ -171,7 +172,7 @@ public final class VoteFile implements VoteStore, AutoCloseable {
         }
     }
 
-    /** The same, where a slot that the disk does not give counts as one that fails its checksum. */
+    /** The same, where a slot that the device fails to read counts as one that fails its checksum. */
     public static Slots readableSlots(Path dir, Disk disk) throws IOException {
         final Path file = path(dir);
         try (FileChannel channel = disk.open(file, StandardOpenOption.READ)) {
@@ -179,10 +180,11 @@ public final class VoteFile implements VoteStore, AutoCloseable {
         }
     }
 
-    private static Optional<Slot> readable(Path file, FileChannel channel, int which, Disk disk) {
+    private static Optional<Slot> readable(Path file, FileChannel channel, int which, Disk disk) throws IOException {
         try {
             return read(file, channel, which, disk);
         } catch (IOException unreadable) {
+            FileFailures.rethrowUnlessDamage(unreadable);
             return Optional.empty();
         }
     }
@@ -293,7 +295,7 @@ public final class VoteFile implements VoteStore, AutoCloseable {
         } catch (IOException e) {
             failed = true;
             throw new StorageException(file + ": term " + next.currentTerm + " could not be made durable: "
-                + Causes.of(e) + "; stop this node and check the disk", e);
+                + FileFailures.explain(e, "stop this node and check the disk"), e);
         }
     }
 

@@ -3,9 +3,10 @@ package io.balsa.mmap.internal.disk;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+
+import io.balsa.mmap.shared.Presence;
 
 /**
  * Converts the digits in file names to 0 to 9. Earlier versions wrote the digits of the locale they ran under, such as
@@ -51,14 +52,14 @@ public final class FileNames {
      * @param names the pattern that the new name must match; other entries stay as they are
      */
     public static void makePlain(Path directory, Pattern names, Disk disk) throws IOException {
-        if (!Files.isDirectory(directory)) {
+        if (!Presence.isDirectory(directory)) {
             return;
         }
         for (final Path file : disk.list(directory, "*")) {
             final String plain = of(file);
             final Path target = directory.resolve(plain);
             if (!plain.equals(file.getFileName().toString()) && names.matcher(plain).matches()
-                && !Files.exists(target)) {
+                && !Presence.exists(target)) {
                 disk.rename(file, target);
             }
         }

@@ -15,7 +15,7 @@ import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.segment.SegmentSpace;
 import io.balsa.mmap.internal.segment.SegmentView;
 import io.balsa.mmap.internal.segment.UnreadableException;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftLog.EntryConsumer;
 import io.balsa.raft.spi.StorageException;
@@ -312,8 +312,8 @@ public final class ColdReader implements AutoCloseable {
         try {
             opened = SegmentView.open(file, segment, disk);
         } catch (IOException e) {
-            throw new StorageException(file + ": cannot be read: " + Causes.of(e)
-                + "; stop this node and check the disk", e);
+            throw new StorageException(file + ": cannot be read: "
+                + FileFailures.explain(e, "stop this node and check the disk"), e);
         }
         if (views[victim] != null) {
             views[victim].close();

@@ -13,6 +13,7 @@ import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.shared.DataFolder;
+import io.balsa.mmap.shared.Presence;
 import io.balsa.mmap.shared.Strangers;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Trees;
@@ -48,7 +49,7 @@ public final class DamagedFiles {
     }
 
     private static boolean isBegun(DataFolder folder, Path dir) {
-        return Files.isDirectory(unfinished(folder, dir), NOFOLLOW_LINKS);
+        return Presence.isDirectory(unfinished(folder, dir), NOFOLLOW_LINKS);
     }
 
     private static Path unfinished(DataFolder folder, Path dir) {
@@ -69,7 +70,7 @@ public final class DamagedFiles {
             }
         }
         for (final Path folder : plain) {
-            if (Files.isDirectory(folder) && !disk.list(folder, "*").stream().allMatch(Strangers::isStranger)) {
+            if (Presence.isDirectory(folder) && !disk.list(folder, "*").stream().allMatch(Strangers::isStranger)) {
                 move(folder);
             }
         }
@@ -112,7 +113,7 @@ public final class DamagedFiles {
     /** Moves a file or a plain folder to {@code damaged/}. The caller forces the node's directory. */
     void move(Path file) throws IOException {
         final Path damaged = dir.resolve(FOLDER);
-        if (Files.isSymbolicLink(damaged)) {
+        if (Presence.isSymbolicLink(damaged)) {
             disk.delete(damaged); // what is replaced below must be this directory's own
         }
         disk.createDirectories(damaged);
@@ -124,8 +125,8 @@ public final class DamagedFiles {
     /** Returns the links that an older version has moved to {@code damaged/}, and no start has replaced. */
     List<Path> movedLinks() {
         final Path damaged = dir.resolve(FOLDER);
-        return Files.isSymbolicLink(damaged) ? List.of()
+        return Presence.isSymbolicLink(damaged) ? List.of()
             : Stream.of(DataFolder.values()).filter(folder -> Files.notExists(folder.of(dir), NOFOLLOW_LINKS))
-                .map(folder -> folder.of(damaged)).filter(Files::isSymbolicLink).toList();
+                .map(folder -> folder.of(damaged)).filter(Presence::isSymbolicLink).toList();
     }
 }

@@ -16,6 +16,7 @@ import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
+import io.balsa.mmap.shared.Presence;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import org.agrona.BufferUtil;
@@ -44,7 +45,7 @@ public final class Housekeeping {
             writeAnew(newest.get(), disk);
         }
         final Path members = MembersFile.path(dir);
-        if (Files.exists(members)) {
+        if (Presence.exists(members)) {
             writeAnew(members, disk);
         }
     }
@@ -113,7 +114,7 @@ public final class Housekeeping {
             }
         }
         for (final Path run : SegmentFiles.runs(dir, disk)) {
-            if (!Files.isSymbolicLink(run)) {
+            if (!Presence.isSymbolicLink(run)) {
                 removeLeftovers(run, disk);
             }
         }

@@ -1,12 +1,12 @@
 package io.balsa.mmap.internal.recovery;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.internal.snapshot.SnapshotReader;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.LogCorruptException;
 
@@ -36,9 +36,8 @@ final class NeedlessSnapshots {
             return true;
         } catch (LogCorruptException damaged) {
             return false; // the start sets it aside
-        } catch (AccessDeniedException e) {
-            throw e;
         } catch (IOException unreadable) {
+            FileFailures.rethrowUnlessDamage(unreadable);
             final Path aside = SnapshotDirectory.damaged(file);
             disk.rename(file, aside);
             LOGGER.log(System.Logger.Level.WARNING, "snapshot " + file + " is not needed, and cannot be read: "

@@ -1,7 +1,6 @@
 package io.balsa.mmap.internal.recovery;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -13,6 +12,7 @@ import io.balsa.mmap.internal.segment.Records;
 import io.balsa.mmap.internal.segment.SegmentView;
 import io.balsa.mmap.internal.snapshot.SnapshotDirectory;
 import io.balsa.mmap.internal.snapshot.SnapshotReader;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftLog;
@@ -52,10 +52,10 @@ public final class ReadableMembers {
         for (final Path file : SnapshotDirectory.list(SnapshotDirectory.of(dir))) { // the newest last
             try (SnapshotReader reader = SnapshotReader.open(file, disk)) {
                 reader.summary().header().configuration().ifPresent(this::take);
-            } catch (AccessDeniedException e) {
-                throw e;
-            } catch (IOException | LogCorruptException unreadable) {
-                // the others may say it
+            } catch (LogCorruptException damaged) {
+                // the other files may name the members
+            } catch (IOException unreadable) {
+                FileFailures.rethrowUnlessDamage(unreadable);
             }
         }
     }

@@ -1,8 +1,6 @@
 package io.balsa.mmap.internal.recovery;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -25,8 +23,9 @@ import io.balsa.mmap.internal.snapshot.SnapshotReader;
 import io.balsa.mmap.record.RecordHeaderDecoder;
 import io.balsa.mmap.record.SegmentHeaderDecoder;
 import io.balsa.mmap.shared.DataFolder;
+import io.balsa.mmap.shared.Presence;
 import io.balsa.mmap.shared.Strangers;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.LogCorruptException;
@@ -110,15 +109,15 @@ public final class Rebuild {
                 held.close();
             }
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be prepared to be rebuilt: " + Causes.of(e)
-                + "; check its path, rights and space, and do it again", e);
+            throw new RaftException("directory " + dir + " cannot be prepared to be rebuilt: "
+                + FileFailures.explain(e, "check its path, rights and space, and do it again"), e);
         }
     }
 
     /** Undoes the last steps of an older version's unfinished rebuild, which would cost the node its volumes. */
     private void putLinksBack() throws IOException {
         final List<Path> links = damaged.movedLinks();
-        if (links.isEmpty() || !Files.exists(VoteFile.path(dir))) {
+        if (links.isEmpty() || !Presence.exists(VoteFile.path(dir))) {
             return;
         }
         final Optional<Identity> emptied = VoteFile.readableSlots(dir, disk).newest()
@@ -134,7 +133,7 @@ public final class Rebuild {
 
     /**
      * Whether a start would find all that it needs: the log, and the newest snapshot to its end or a mark that covers
-     * it. What cannot be read is lost; but what this process may not read is not, and nothing is emptied for that.
+     * it. It throws every failure that is no evidence of damage, so that nothing is emptied for it.
      */
     private boolean isSound() throws IOException {
         try {
@@ -146,9 +145,10 @@ public final class Rebuild {
             final Optional<Path> newest = SnapshotDirectory.newest(SnapshotDirectory.of(dir))
                 .filter(file -> mark.isEmpty() || SnapshotDirectory.indexOf(file) > markIndex());
             return newest.isPresent() ? isSound(newest.get(), firstIndex) : firstIndex - 1 <= markIndex();
-        } catch (AccessDeniedException e) {
-            throw e;
-        } catch (LogCorruptException | IOException unreadable) {
+        } catch (LogCorruptException damaged) {
+            return false;
+        } catch (IOException unreadable) {
+            FileFailures.rethrowUnlessDamage(unreadable);
             return false;
         }
     }
@@ -163,7 +163,7 @@ public final class Rebuild {
     }
 
     private void refuseStateOnDisk() throws IOException {
-        if (!Files.exists(StoreMarker.STATE_ON_DISK.path(dir)) || !Files.exists(VoteFile.path(dir))) {
+        if (!Presence.exists(StoreMarker.STATE_ON_DISK.path(dir)) || !Presence.exists(VoteFile.path(dir))) {
             return;
         }
         final Optional<VoteFile.Slot> slot = VoteFile.readableSlots(dir, disk).newest();
@@ -190,7 +190,7 @@ public final class Rebuild {
 
     private Standing prepare() throws IOException {
         final Path file = VoteFile.path(dir);
-        final Optional<VoteFile.Slots> slots = Files.exists(file) ? Optional.of(slots()) : Optional.empty();
+        final Optional<VoteFile.Slots> slots = Presence.exists(file) ? Optional.of(slots()) : Optional.empty();
         final Optional<VoteFile.Slot> newest = slots.flatMap(VoteFile.Slots::newest);
         if (newest.isPresent()) {
             checkOwner(file, newest.get().identity().clusterId(), newest.get().identity().nodeId());
@@ -208,7 +208,7 @@ public final class Rebuild {
         final boolean known = newest.isPresent() && slots.orElseThrow().bothSound()
             && newestRun <= newest.get().bootCounter() && !lacksVotes(newest.get());
         final VoteFile.Slot slot = newest.isPresent() ? kept(newest.get(), known, newestRun) : drawn();
-        if (newest.isEmpty() && Files.exists(file)) {
+        if (newest.isEmpty() && Presence.exists(file)) {
             damaged.move(file);
         }
         // First: what has a vote file is opened the next time, whatever became of this call.
@@ -224,9 +224,8 @@ public final class Rebuild {
     private VoteFile.Slots slots() throws IOException {
         try {
             return VoteFile.readSlots(dir, disk);
-        } catch (AccessDeniedException e) {
-            throw e;
         } catch (IOException unreadable) {
+            FileFailures.rethrowUnlessDamage(unreadable);
             LOGGER.log(System.Logger.Level.WARNING, VoteFile.path(dir)
                 + " cannot be read, so votes in it may be lost: " + unreadable);
             return VoteFile.readableSlots(dir, disk);
@@ -272,9 +271,10 @@ public final class Rebuild {
             try (SegmentView view = SegmentView.open(segment.getValue(), segment.getKey(), disk)) {
                 checkOwner(view);
                 members.read(view);
-            } catch (AccessDeniedException e) {
-                throw e;
             } catch (IOException | UnreadableException unreadable) {
+                if (!FileFailures.isDamage(unreadable)) {
+                    throw unreadable;
+                }
                 LOGGER.log(System.Logger.Level.WARNING, segment.getValue()
                     + " cannot be read to its end, so it may not say whose it is, or who the members are: "
                     + unreadable);

@@ -24,6 +24,7 @@ import io.balsa.mmap.internal.disk.FileNames;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.disk.SpareSpace;
 import io.balsa.mmap.shared.DataFolder;
+import io.balsa.mmap.shared.Presence;
 
 /**
  * Names and lists the log's files in {@code dir}, a node's directory. A segment is one numbered file of records. A run
@@ -127,13 +128,13 @@ public final class SegmentFiles {
      */
     public static List<Path> runs(Path dir, Disk disk) throws IOException {
         final Path log = logDirectory(dir);
-        if (!Files.isDirectory(log)) {
+        if (!Presence.isDirectory(log)) {
             return List.of();
         }
         final SortedMap<Long, Path> runs = new TreeMap<>();
         for (final Path file : disk.list(log, "*")) {
             final OptionalLong run = runOf(file);
-            if (run.isPresent() && Files.isDirectory(file)) {
+            if (run.isPresent() && Presence.isDirectory(file)) {
                 runs.put(run.getAsLong(), file);
             }
         }

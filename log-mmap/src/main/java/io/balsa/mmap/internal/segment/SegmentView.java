@@ -1,5 +1,6 @@
 package io.balsa.mmap.internal.segment;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -12,7 +13,9 @@ import java.util.zip.CRC32C;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.StorageException;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -31,7 +34,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>The file is read by system calls and is never mapped: an unreadable sector fails a system call, but
  * would end the process if a checksum met it in a mapping. Every method that reads the file may throw
- * {@link UnreadableException}. A parameter {@code payload} is a record's file offset. A view is not thread-safe.
+ * {@link UnreadableException} for damage, and {@link StorageException} for any other failure. A parameter
+ * {@code payload} is a record's file offset. A view is not thread-safe.
  */
 public final class SegmentView implements AutoCloseable {
     /** Stands for the offset of a payload when there is none. */
@@ -191,6 +195,7 @@ public final class SegmentView implements AutoCloseable {
      * end. If an interrupt closes the channel, it reopens the file and retries. The interrupt flag is preserved.
      */
     private int read(int position) {
+        final int filled = window.position();
         boolean interrupted = false;
         try {
             while (true) {
@@ -198,10 +203,15 @@ public final class SegmentView implements AutoCloseable {
                     return disk.read(channel, window, position);
                 } catch (ClosedByInterruptException e) {
                     interrupted |= Thread.interrupted();
+                    window.position(filled); // the interrupt may have come after the bytes
                     channel = disk.open(file, StandardOpenOption.READ);
                 }
             }
         } catch (IOException e) {
+            if (!FileFailures.isDamage(e)) {
+                throw new StorageException(file + " cannot be read at " + position + ": "
+                    + FileFailures.explain(e, "check the disk and its rights, and try again"), e);
+            }
             throw new UnreadableException(file, position, e);
         } finally {
             if (interrupted) {
@@ -295,7 +305,7 @@ public final class SegmentView implements AutoCloseable {
      */
     public int computedCrc(int payload) {
         if (!ensureLoaded(payload, (int) recordLength(payload))) {
-            throw new UnreadableException(file, payload, new IOException("the file ends at " + length + " now"));
+            throw new UnreadableException(file, payload, new EOFException("the file ends at " + length + " now"));
         }
         return crc(payload);
     }

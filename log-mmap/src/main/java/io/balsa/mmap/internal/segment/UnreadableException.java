@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 
-/** Reports that a read of a segment file has failed, with the offset and the cause. */
+/** Reports that damage to a segment or its device has failed a read, with the offset and the cause. */
 public final class UnreadableException extends RaftException {
     private static final long serialVersionUID = 1L;
 

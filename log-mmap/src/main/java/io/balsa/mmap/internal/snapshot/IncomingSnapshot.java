@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.snapshot.Pace;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.SnapshotStore.Receiving;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.StorageException;
@@ -70,8 +70,8 @@ final class IncomingSnapshot implements Receiving {
     }
 
     private static StorageException failed(Path file, IOException e) {
-        return new StorageException("snapshot " + file + " cannot be received: " + Causes.of(e)
-            + "; check the disk's space and health", e);
+        return new StorageException("snapshot " + file + " cannot be received: "
+            + FileFailures.explain(e, "check the disk's space and health"), e);
     }
 
     boolean goesOnWith(Snapshot announced) {

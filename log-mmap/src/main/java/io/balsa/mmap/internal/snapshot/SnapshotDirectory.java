@@ -1,7 +1,6 @@
 package io.balsa.mmap.internal.snapshot;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +12,7 @@ import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.FileNames;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Summary;
 import io.balsa.mmap.shared.DataFolder;
+import io.balsa.mmap.shared.Presence;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 
@@ -93,7 +93,7 @@ public final class SnapshotDirectory {
     }
 
     private static List<Path> list(Path directory, Pattern names) throws IOException {
-        if (!Files.isDirectory(directory)) {
+        if (!Presence.isDirectory(directory)) {
             return List.of();
         }
         final List<Path> found = Disk.filesIn(directory, "*");

@@ -19,6 +19,7 @@ import io.balsa.mmap.internal.disk.ForwardingDisk;
 import io.balsa.mmap.internal.snapshot.SnapshotFormat.Header;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.snapshot.Pace;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.LogCorruptException;
@@ -123,9 +124,9 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
             }
             return snapshot;
         } catch (IOException e) { // perhaps for a moment only, so the file keeps its name
-            throw new StorageException(
-                "snapshot " + file + " cannot be read: " + Causes.of(e) + "; check the disk and its rights, and start "
-                    + "this node with BalsaNode.rebuild(true) if it stays so, so that its peers restore what is lost",
+            throw new StorageException("snapshot " + file + " cannot be read: "
+                + FileFailures.explain(e, "check the disk and its rights, and start this node with"
+                    + " BalsaNode.rebuild(true) if it stays so, so that its peers restore what is lost"),
                 e);
         }
     }
@@ -204,8 +205,8 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
                 return snapshot;
             } catch (IOException e) {
                 throw new StorageException("snapshot of entry " + header.index() + " in " + directory
-                    + " cannot be saved: " + Causes.of(e)
-                    + "; the log stays as it is, check the disk's space and health", e);
+                    + " cannot be saved: " + Causes.of(e) + "; the log stays as it is, "
+                    + FileFailures.advice(e, "check the disk's space and health"), e);
             } finally {
                 deleteQuietly(unfinished);
             }
@@ -412,8 +413,8 @@ public final class SnapshotFiles implements SnapshotStore, AutoCloseable {
     }
 
     private static StorageException unreadable(Path file, IOException e) {
-        return new StorageException("snapshot " + file + " cannot be read: " + Causes.of(e)
-            + "; check the disk's health", e);
+        return new StorageException("snapshot " + file + " cannot be read: "
+            + FileFailures.explain(e, "check the disk's health"), e);
     }
 
     /** A snapshot below the mount point would let the log go, and be hidden once the volume is back. */

@@ -77,7 +77,7 @@ public final class SnapshotReader extends InputStream {
         final FileChannel channel = disk.open(file, StandardOpenOption.READ);
         try {
             return new SnapshotReader(file, channel, disk, remedy);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             channel.close();
             throw e;
         }
