@@ -3,6 +3,7 @@ package io.balsa.node;
 import static io.balsa.harness.Poll.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
@@ -16,6 +17,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Exit;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Poll;
 import io.balsa.raft.ExactlyOnce;
@@ -38,17 +40,28 @@ class HostMemoryTest {
     @Test
     @Tag("slow")
     void theGroupsOfAHostTakeTurnsAndGiveTheirMemoryBack() throws Exception {
-        run(1, 28, "-XX:MaxDirectMemorySize=64m");
+        run(1, 28, "-Xmx128m", 19);
     }
 
     @Test
     @Tag("processes")
     void soDoTheirFollowers() throws Exception {
-        run(3, 40, "-XX:MaxDirectMemorySize=192m");
+        run(3, 40, "-Xmx384m", 66);
     }
 
-    private void run(int hosts, int groups, String directMemory) throws Exception {
-        Jvm.withFlags(Service.class, "-Xmx" + 128 * hosts + "m", directMemory).with(temp, groups)
+    @Test
+    void hostsInOneJvmShareALimitFarBelowTheHeap() throws Exception {
+        run(2, 14, "-Xmx2g", 31);
+    }
+
+    @Test
+    void aHostSaysHowMuchItNeeds() throws Exception {
+        final String log = run(1, 0, "-Xmx128m", 8).output();
+        assertTrue(log.contains("set -XX:MaxDirectMemorySize to at least 12m"), log);
+    }
+
+    private Exit run(int hosts, int groups, String heap, int directMib) throws Exception {
+        return Jvm.withFlags(Service.class, heap, "-XX:MaxDirectMemorySize=" + directMib + "m").with(temp, groups)
             .with(Stream.generate(() -> "127.0.0.1:" + FreePorts.neighbours(2)).limit(hosts).toList()).run().expect(0);
     }
 

@@ -12,8 +12,10 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.internal.host.DirectMemory;
 import io.balsa.raft.internal.host.GroupTransport;
 import io.balsa.raft.internal.host.HostLoop;
+import io.balsa.raft.internal.host.HostMemory;
 import io.balsa.raft.internal.host.PeerHosts;
 import io.balsa.raft.internal.host.Visits;
 import io.balsa.raft.internal.peer.SilentHosts;
@@ -59,6 +61,8 @@ public final class HostRunner {
     private final String name;
     private final Transport transport;
     private final HostPools pools;
+    private final NodeLog log;
+    private final HostMemory memory = HostMemory.ofHeap();
     private final LoopIdle idle;
     private final HostLoop<PooledNodeRunner<?>> loop;
     private final PooledNodeRunner.Host shared;
@@ -90,17 +94,29 @@ public final class HostRunner {
                       System.Logger logger) {
         name = "host-" + id;
         this.transport = transport;
+        log = new NodeLog(logger, name);
         pools = new HostPools(name);
         idle = new LoopIdle(wake -> true, transport.bell(), false);
-        loop = new HostLoop<>(id, peers, transport, addressCheck, this::nowNs, idle::wake);
-        shared = new PooledNodeRunner.Host(loop, pools, this::nowNs, logger);
-        silentHosts = new SilentHosts(loop.hosts()::isHeard, this::nowNs, new NodeLog(logger, name));
+        loop = new HostLoop<>(id, peers, transport, addressCheck, this::nowNs, idle::wake, memory);
+        shared = new PooledNodeRunner.Host(loop, pools, this::nowNs, logger, this::countMembers);
+        silentHosts = new SilentHosts(loop.hosts()::isHeard, this::nowNs, log);
         watcher = Thread.ofPlatform().name(name + "-watch").unstarted(this::watch);
     }
 
     /** Starts the threads, which close the transport at their end. */
     public void start() {
-        watcher.start();
+        try {
+            DirectMemory.OF_JVM.open(memory).ifPresent(log::warn);
+            watcher.start();
+        } catch (RuntimeException | Error e) {
+            DirectMemory.OF_JVM.close(memory);
+            throw e;
+        }
+    }
+
+    /** Reports the members to {@link DirectMemory}. The monitor keeps an older count from replacing a newer one. */
+    private synchronized void countMembers() {
+        DirectMemory.OF_JVM.setMembers(memory, loop.members().size()).ifPresent(log::warn);
     }
 
     public PeerHosts hosts() {
@@ -165,6 +181,7 @@ public final class HostRunner {
                 member.logStartAndEvents();
                 loop.groupIds().add(member.id, member);
                 loop.add(member);
+                countMembers();
             }
             return member;
         } catch (RuntimeException | Error e) {
@@ -332,7 +349,11 @@ public final class HostRunner {
             }
         }
         Thread.interrupted();
-        transport.close();
+        try {
+            transport.close();
+        } finally {
+            DirectMemory.OF_JVM.close(memory);
+        }
     }
 
     /**

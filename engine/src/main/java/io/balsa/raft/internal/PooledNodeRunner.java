@@ -69,7 +69,8 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
     private int watchedPolls;
 
     /** Holds the parts that all members of a host share. */
-    record Host(HostLoop<PooledNodeRunner<?>> loop, HostPools pools, LongSupplier clock, System.Logger logger) {
+    record Host(HostLoop<PooledNodeRunner<?>> loop, HostPools pools, LongSupplier clock, System.Logger logger,
+                Runnable onMemberEnd) {
     }
 
     PooledNodeRunner(Host host, RaftConfig config, Storage storage, Visits visits, GroupTransport transport,
@@ -350,6 +351,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
     void afterEnd() {
         host.loop.remove(this);
         hostedCycle.close();
+        host.onMemberEnd.run();
     }
 
     /**

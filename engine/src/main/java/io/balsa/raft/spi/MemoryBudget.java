@@ -34,10 +34,12 @@ public final class MemoryBudget {
     /** {@code level} is stale once {@code softBytes / LEVEL_STEPS} bytes have been borrowed or repaid. */
     private static final int LEVEL_STEPS = 32;
 
-    private final long softBytes;
     private final LongSupplier clock;
     private final Set<Share> shares = new HashSet<>();
     private final Queue<Share> waiting = new ArrayDeque<>();
+    private volatile long softBytes;
+    /** From this use on, a stall lends no more, since the JVM would refuse the memory. */
+    private long ceilingBytes = Long.MAX_VALUE;
     private volatile long usedBytes;
     /** The number of shares whose {@code heldBytes} is above 0. */
     private volatile int holders;
@@ -72,6 +74,16 @@ public final class MemoryBudget {
         level = softBytes;
     }
 
+    /** Changes the budget's size, and the use up to which a stall may lend more. Any excess is recalled as usual. */
+    public synchronized void resize(long newSoftBytes, long newCeilingBytes) {
+        softBytes = newSoftBytes;
+        ceilingBytes = newCeilingBytes;
+        overdraftBytes = 0;
+        level = Math.min(level, newSoftBytes);
+        movedBytes = newSoftBytes; // makes level stale
+        serveWaiters();
+    }
+
     /** Returns an empty share, which its member must close. */
     public synchronized Share newShare() {
         final Share share = new Share(true);
@@ -95,11 +107,23 @@ public final class MemoryBudget {
             first.setHeldBytes(first.heldBytes + first.awaitedBytes);
             first.grantedBytes = first.awaitedBytes;
             first.awaitedBytes = 0;
+            first.holdsNeed = true;
             servedNs = clock.getAsLong();
         }
         hasWaiters = !waiting.isEmpty();
         if (usedBytes <= softBytes) {
             overdraftBytes = 0;
+        }
+    }
+
+    /**
+     * Lets one more request exceed the budget, up to {@code ceilingBytes}. One need is served even beyond that, since
+     * the holders of optional memory may be waiting for it.
+     */
+    private void endStall() {
+        servedNs = clock.getAsLong();
+        if (usedBytes < ceilingBytes || shares.stream().noneMatch(share -> share.holdsNeed && share.heldBytes > 0)) {
+            overdraftBytes = usedBytes - 2 * softBytes + 1;
         }
     }
 
@@ -129,6 +153,8 @@ public final class MemoryBudget {
         private volatile long awaitedBytes;
         /** The part of {@link #heldBytes} that was set aside for a need, and is yet to be fetched. */
         private long grantedBytes;
+        /** Whether a need was granted, and is yet to be repaid. */
+        private boolean holdsNeed;
 
         private Share(boolean isOpen) {
             this.isOpen = isOpen;
@@ -234,7 +260,7 @@ public final class MemoryBudget {
             if (waiting.isEmpty()) {
                 servedNs = clock.getAsLong();
             } else if (clock.getAsLong() - servedNs >= STALL_NS) {
-                overdraftBytes = usedBytes - 2 * softBytes + 1;
+                endStall();
             }
             if (awaitedBytes == 0) {
                 waiting.add(this);
@@ -260,6 +286,7 @@ public final class MemoryBudget {
                     awaitedBytes = 0;
                     grantedBytes = 0;
                 }
+                holdsNeed = grantedBytes > 0;
                 setHeldBytes(grantedBytes);
                 serveWaiters();
             }

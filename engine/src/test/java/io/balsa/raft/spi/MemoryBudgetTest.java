@@ -53,6 +53,21 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void beyondTheCeilingOneNeedIsServedAtATime() {
+        assertTrue(first.tryBorrow(1_000));
+        budget.resize(100, 300);
+        assertTrue(first.isRecalled());
+        assertFalse(second.borrowInTurn(300));
+        assertFalse(third.borrowInTurn(300));
+        nowNs += 1_000_000_000;
+        assertTrue(second.borrowInTurn(300));
+        nowNs += 1_000_000_000;
+        assertFalse(third.borrowInTurn(300));
+        second.repay(false);
+        assertTrue(third.borrowInTurn(300));
+    }
+
+    @Test
     void largeHoldersDivideWhatSmallOnesLeave() {
         first.hold(900);
         second.hold(600);

@@ -16,12 +16,14 @@ import io.balsa.raft.spi.MemoryShares;
  */
 public final class HostMemory {
     /** One member with the default sizes can grow all its buffers within this. */
-    private static final long MIN_BYTES = 12 << 20;
-    private static final int HEAP_PARTS = 16;
+    static final long MIN_BYTES = 12 << 20;
+    /** A budget is the limit for its kind of memory divided by this number. */
+    static final int PARTS = 16;
     /** The budget for copies of long entries is that for buffers divided by this number. */
     private static final int COPY_PARTS = 4;
 
     private final AtomicLong turnNs = new AtomicLong();
+    private final long frameBytes;
     private final MemoryBudget replies;
     private final MemoryBudget buffers;
     private final MemoryBudget copies;
@@ -32,6 +34,7 @@ public final class HostMemory {
      * long entries get a further quarter of {@code bytes}.
      */
     public HostMemory(long replyBytes, long bytes) {
+        frameBytes = bytes;
         replies = new MemoryBudget(replyBytes, this::nowNs);
         buffers = new MemoryBudget(bytes, this::nowNs);
         copies = new MemoryBudget(bytes / COPY_PARTS, this::nowNs);
@@ -40,11 +43,17 @@ public final class HostMemory {
 
     /**
      * Returns the budgets that suit the heap of this JVM. Buffers and frames each get a sixteenth of it, and at least
-     * {@code MIN_BYTES}. Replies get the default of {@code SessionLimits}.
+     * {@code MIN_BYTES}. Replies get the default of {@code SessionLimits}. {@link DirectMemory} resizes the buffers.
      */
-    static HostMemory ofHeap() {
+    public static HostMemory ofHeap() {
         return new HostMemory(SessionLimits.DEFAULT.replyBytes(),
-            Math.max(MIN_BYTES, Runtime.getRuntime().maxMemory() / HEAP_PARTS));
+            Math.max(MIN_BYTES, Runtime.getRuntime().maxMemory() / PARTS));
+    }
+
+    /** Resizes the budgets that take direct memory. Some copies are on the heap, so its budget bounds them too. */
+    void resizeBuffers(long bytes, long ceilingBytes) {
+        buffers.resize(bytes, ceilingBytes);
+        copies.resize(Math.min(bytes, frameBytes) / COPY_PARTS, ceilingBytes);
     }
 
     /** Returns how much the members hold of all budgets together. */

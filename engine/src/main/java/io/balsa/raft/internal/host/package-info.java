@@ -19,8 +19,8 @@
  * other hosts are, and {@code LeaderSpread} evens out the leaderships. {@code GroupNotices} tells a member that
  * another host has deleted its group, or runs that name under another cluster id.
  *
- * <p>{@code HostMemory} holds the budgets for all that grows in the members. {@code CommandWindow} holds commands back
- * while CPU is short.
+ * <p>{@code HostMemory} holds the budgets for all that grows in the members, and {@code DirectMemory} fits those of
+ * all hosts into the JVM's limit. {@code CommandWindow} holds commands back while CPU is short.
  */
 @NullMarked
 package io.balsa.raft.internal.host;
