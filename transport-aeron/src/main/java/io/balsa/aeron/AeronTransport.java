@@ -14,6 +14,7 @@ import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.RegistrationException;
 import io.balsa.aeron.internal.Endpoints;
 import io.balsa.aeron.internal.Streams;
+import io.balsa.aeron.internal.address.AddressComparison;
 import io.balsa.aeron.internal.address.AddressLookup;
 import io.balsa.aeron.internal.address.OwnAddress;
 import io.balsa.aeron.internal.buffer.BufferDirectory;
@@ -55,6 +56,7 @@ public final class AeronTransport implements Transport {
 
     private final AeronConfig config;
     private final AddressLookup.NameService names;
+    private final AddressComparison comparison;
     private final EmbeddedAeron.Tuning tuning;
     private final InetSocketAddress bound;
     private final String ownAddress;
@@ -102,6 +104,8 @@ public final class AeronTransport implements Transport {
     private AeronTransport(AeronConfig config, AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
         this.config = config;
         this.names = names;
+        comparison =
+            new AddressComparison(names, task -> Thread.ofPlatform().daemon().name("balsa-lookup").start(task));
         this.tuning = tuning;
         bound = AddressLookup.ask(config.bind(), names)
             .orElseThrow(() -> new TransportException(
@@ -345,6 +349,17 @@ public final class AeronTransport implements Transport {
         }
         lacksPublication = true;
         return true;
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>A name equals the address to which it resolves within two seconds. Neighbouring ports of one host overlap,
+     * since a member takes two. A wildcard address counts as malformed.
+     */
+    @Override
+    public AddressMatch compareAddresses(String wanted, String listed) {
+        return comparison.compare(wanted, listed, aeron.nowNs());
     }
 
     /**

@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
  * repeated, or sent by a former incarnation of a peer. Frames of one stream to one peer usually stay in order. What a
  * frame means, who sent it and whether it still fits is the engine's business, not the transport's.
  *
- * <p>All methods belong to the loop thread. None blocks.
+ * <p>All methods but {@link #compareAddresses} belong to the loop thread. None blocks.
  */
 public interface Transport extends AutoCloseable {
     /** The stream of small and urgent frames: votes, heartbeats, acknowledgements. */
@@ -118,6 +118,18 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Compares the address that a change of members names with that of a member. The leader refuses a change that would
+     * put two members at one address, or that takes a member to be where it is not. The default accepts every form, and
+     * compares the texts. The groups of a host call it from their own threads.
+     *
+     * @param listed a member's address; it may be empty or malformed, which is no error
+     * @throws IllegalArgumentException when {@code wanted} is malformed
+     */
+    default AddressMatch compareAddresses(String wanted, String listed) {
+        return wanted.equals(listed) ? AddressMatch.SAME : AddressMatch.DISTINCT;
+    }
+
+    /**
      * Returns whether frames may be offered to {@code member}. A node asks at its start, to refuse members that the
      * transport does not know. The default is true for every id.
      */
@@ -151,6 +163,18 @@ public interface Transport extends AutoCloseable {
 
     @Override
     void close();
+
+    /** Says how two addresses relate. */
+    enum AddressMatch {
+        /** Both lead to the same member, however they are spelt. */
+        SAME,
+        /** They differ, but two members at them would need the same port. */
+        OVERLAPPING,
+        /** Two members can have them. */
+        DISTINCT,
+        /** The transport is looking up a name, for a bounded time. The leader asks again in a later cycle. */
+        PENDING
+    }
 
     /** Lets the loop thread sleep, and wakes it when there is work. */
     interface Bell {

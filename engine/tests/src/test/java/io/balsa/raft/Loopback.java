@@ -76,11 +76,22 @@ final class Loopback {
     final class Port implements Transport {
         @Override
         public boolean locate(int peer, String address) {
+            requireForm(address);
+            located.put(peer, address);
+            return peer >= 1 && peer <= ports.size();
+        }
+
+        @Override
+        public AddressMatch compareAddresses(String wanted, String listed) {
+            requireForm(wanted);
+            return isLookingUp ? AddressMatch.PENDING
+                : wanted.equalsIgnoreCase(listed) ? AddressMatch.SAME : AddressMatch.DISTINCT;
+        }
+
+        private static void requireForm(String address) {
             if (address.contains(" ")) {
                 throw new IllegalArgumentException("no address: " + address);
             }
-            located.put(peer, address);
-            return peer >= 1 && peer <= ports.size();
         }
 
         @Override
@@ -90,6 +101,7 @@ final class Loopback {
 
         /** Where peers must look for this node; empty: they find it anywhere. */
         String at = "";
+        boolean isLookingUp;
         private final Map<Integer, String> located = new HashMap<>();
         private final int id;
         private final ManyToOneRingBuffer[] inbound = new ManyToOneRingBuffer[STREAMS];

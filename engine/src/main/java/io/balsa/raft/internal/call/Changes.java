@@ -259,10 +259,20 @@ public final class Changes {
 
     /** Answers the change if it is complete or refused, or begins it if it can. Returns whether it is answered. */
     private boolean poll(Asked one, long nowNs) {
+        try {
+            return advance(one, nowNs);
+        } catch (IllegalArgumentException e) {
+            return one.outcome.complete(new ChangeOutcome.Refused(e.getMessage()));
+        }
+    }
+
+    private boolean advance(Asked one, long nowNs) {
         final Members newest = (Members) configurations.newest();
         final long index = configurations.newestIndex();
         if (isDone(one.change, newest)) {
+            // A change that has begun was checked then. Its member may have announced another address since.
             return index <= core.commitIndex() && (one.begun || stillLeads(one))
+                && (one.begun || WantedAddress.checkListed(one.change, newest.membership(), transport))
                 && one.outcome.complete(new ChangeOutcome.Done(index, newest.membership()));
         }
         if (one.change.kind() == ChangeKind.CANCEL && newest.outgoing().length > 0) {
@@ -277,12 +287,8 @@ public final class Changes {
         if (one.begun || !core.administration().mayChange()) {
             return false; // step by step
         }
-        try {
-            begin(one, newest, nowNs);
-            return one.outcome.isDone();
-        } catch (IllegalArgumentException e) {
-            return one.outcome.complete(new ChangeOutcome.Refused(e.getMessage()));
-        }
+        begin(one, newest, nowNs);
+        return one.outcome.isDone();
     }
 
     /**
@@ -339,11 +345,15 @@ public final class Changes {
             "another change is under way, from voters " + Arrays.toString(newest.voters()) + " to "
                 + Arrays.toString(newest.next()) + ", and waits for a newcomer to catch up; wait for it, or cancel it");
         if (waits && one.change.kind() != ChangeKind.CANCEL) {
-            one.begun = true; // somebody else has asked for the same
+            // Another caller has asked for the same.
+            one.begun = WantedAddress.checkListed(one.change, newest.membership(), transport);
             return;
         }
         final Membership now = waits ? withLearnersAsBefore(newest.membership()) : newest.membership();
-        write(one, new Members(one.change.from(now)), nowNs);
+        final Members wanted = new Members(one.change.from(now));
+        if (WantedAddress.checkFree(one.change, now, transport)) {
+            write(one, wanted, nowNs);
+        }
     }
 
     /**

@@ -218,6 +218,11 @@ public final class GroupTransport implements Transport, MemoryShares.Source {
         return true;
     }
 
+    @Override
+    public AddressMatch compareAddresses(String wanted, String listed) {
+        return shared.hosts.compareAddresses(wanted, listed);
+    }
+
     /** Returns another host's recent report that this group is deleted or has another id. Any thread may call it. */
     public Optional<Mismatch> mismatch() {
         return Optional.ofNullable(mismatch);

@@ -176,6 +176,11 @@ public final class PeerHosts {
         return checked.equals(host.address);
     }
 
+    /** Asks the shared transport, which allows this call on any thread. */
+    Transport.AddressMatch compareAddresses(String wanted, String listed) {
+        return transport.compareAddresses(addressCheck.apply(wanted), listed);
+    }
+
     /** Decrements the host's reference count. At zero, {@link #poll} drops it unless the program has named it. */
     synchronized void release(PeerHost host) {
         host.users--;

@@ -476,6 +476,11 @@ public final class SimNetwork {
         }
 
         @Override
+        public AddressMatch compareAddresses(String wanted, String listed) {
+            return Transport.super.compareAddresses(Address.parse(wanted, nodes).toString(), listed);
+        }
+
+        @Override
         public void forget(int peer) {
             requirePeer(peer);
             known[peer] = null;

@@ -336,6 +336,17 @@ public abstract class TransportContract {
     }
 
     @Test
+    final void anAddressEqualsItselfAndNoMalformedOne() {
+        final Node a = start(A);
+        assumeLocates(a);
+        final String address = a.transport.addressOf(B);
+        assertEquals(Transport.AddressMatch.SAME, a.transport.compareAddresses(address, address));
+        for (final String other : List.of("", "nowhere")) {
+            assertEquals(Transport.AddressMatch.DISTINCT, a.transport.compareAddresses(address, other), other);
+        }
+    }
+
+    @Test
     final void whatIsNoAddressIsRefusedAndChangesNothing() {
         final Node a = start(A);
         assumeLocates(a);
