@@ -2,20 +2,24 @@ package io.balsa.mmap;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.balsa.mmap.internal.directory.DirectoryLock;
 import io.balsa.mmap.internal.directory.GenerationFile;
 import io.balsa.mmap.internal.directory.Removal;
+import io.balsa.mmap.internal.directory.Tombstones;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
+import io.balsa.mmap.internal.recovery.GroupInspection;
+import io.balsa.mmap.internal.recovery.StoredClusterId;
 import io.balsa.mmap.internal.segment.SegmentFiles;
-import io.balsa.raft.spi.Causes;
+import io.balsa.mmap.shared.GroupFolder;
+import io.balsa.mmap.shared.Presence;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
@@ -23,25 +27,22 @@ import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 
 /**
- * Deletes the directories of a host's groups, and keeps deleted generations from starting. A generation is a number
- * that tells apart the groups which have had one name. This class is the log's part of {@code BalsaHost}, and no API.
- * Calls for one name must not overlap.
+ * Lists and deletes the directories of a host's groups, and keeps deleted generations from starting. A generation is a
+ * number that tells apart the groups which have had one name. This class is the log's part of {@code BalsaHost}, and no
+ * API. Calls for one name must not overlap.
  *
  * <p>A deletion forces the tombstone {@code .deleted/NAME+removing}, removes the files, and replaces the tombstone by
  * {@code .deleted/NAME+removed}. The group is whole until the first step is durable, and gone from then on: every call
- * here first finishes a removal that was cut short.
+ * that writes first finishes a removal that was cut short.
  *
  * @hidden
  */
 @SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on a type
 public final class GroupDirectories {
     private static final System.Logger LOGGER = GuardedLogger.of(GroupDirectories.class);
-    /** No name of a group has a plus sign. */
-    private static final String REMOVING = "+removing";
-    private static final String REMOVED = "+removed";
 
     private final Path root;
-    private final Path tombstones;
+    private final Tombstones tombstones;
     private final int hostId;
     private final Consumer<GroupId> onDeleted;
     private final Disk disk;
@@ -56,33 +57,56 @@ public final class GroupDirectories {
         this.hostId = hostId;
         this.onDeleted = onDeleted;
         this.disk = disk;
-        tombstones = root.resolve(".deleted");
+        tombstones = new Tombstones(root.resolve(".deleted"), disk);
     }
 
     /**
      * Finishes the removals that were cut short, and passes every tombstone to {@code onDeleted}, the oldest first. A
-     * failure is only logged, so that the other groups can run.
+     * failure of the files is only logged, so that the other groups can run.
+     *
+     * @throws RaftException when the thread is interrupted, or the process lacks descriptors or memory
      */
     public void recover() {
-        final Map<String, FileTime> times = new HashMap<>();
         try {
-            if (Files.exists(tombstones)) {
-                for (final Path file : disk.list(tombstones, "*{" + REMOVING + "," + REMOVED + "}")) {
-                    times.put(file.getFileName().toString().split("\\+", -1)[0], Files.getLastModifiedTime(file));
-                }
-            }
+            tombstones.names().forEach(this::recover);
         } catch (IOException e) {
-            warn(failure(tombstones + " cannot be read", e).getMessage());
+            warnOrThrow(failure(tombstones.folder() + " cannot be read", e));
         }
-        times.entrySet().stream().sorted(Map.Entry.comparingByValue()).map(Map.Entry::getKey).forEach(name -> {
-            try {
-                finishedTombstone(name).ifPresent(onDeleted);
-            } catch (IOException e) {
-                warn(failure("the deletion of group " + name + " cannot be finished", e).getMessage());
-            } catch (RaftException e) {
-                warn(e.getMessage());
+    }
+
+    private void recover(String name) {
+        try {
+            finishedTombstone(name).ifPresent(onDeleted);
+        } catch (IOException e) {
+            warnOrThrow(failure("the deletion of group " + name + " cannot be finished", e));
+        } catch (RaftException e) {
+            warnOrThrow(e);
+        }
+    }
+
+    /** Returns the sorted names of all that lies in the host's directory, which need not exist. */
+    public List<String> names() {
+        try {
+            if (Files.notExists(root, LinkOption.NOFOLLOW_LINKS)) {
+                return List.of();
             }
-        });
+            return disk.list(root, "*").stream().map(entry -> entry.getFileName().toString()).sorted().toList();
+        } catch (IOException e) {
+            throw failure("the groups in " + root + " cannot be listed", e);
+        }
+    }
+
+    /**
+     * Reads the directory of a group, and changes nothing. Returns empty if it holds no member, or a deleted one.
+     *
+     * @throws RaftException when the thread is interrupted, or the process lacks descriptors or memory
+     */
+    public Optional<GroupFolder> inspect(String name) {
+        try {
+            return new GroupInspection(root, name, hostId, tombstones, disk).run();
+        } catch (IOException | OutOfMemoryError e) {
+            throw failure("group " + name + " in " + root + " cannot be listed", e);
+        }
     }
 
     /**
@@ -111,7 +135,8 @@ public final class GroupDirectories {
                     + stored.get().generation() + "; give that number to BalsaNode.generation, or, if this host has"
                     + " missed its deletion, call " + stored.get().deleteCall() + " first");
             }
-            if (!holdsOtherCluster(wanted)) {
+            // The note confirms the directory, so a wrong id must leave it alone even if the vote file is lost.
+            if (StoredClusterId.in(dir, disk).orElse(wanted.clusterId()) == wanted.clusterId()) {
                 noteGeneration(dir, wanted);
             }
         } catch (IOException e) {
@@ -142,20 +167,20 @@ public final class GroupDirectories {
             final long deletedUpTo = finishedTombstone(name).map(GroupId::generation).orElse(-1L);
             final Optional<GroupId> stored = stored(name, generation);
             if (deletedUpTo >= generation && stored.filter(id -> id.generation() <= generation).isEmpty()) {
-                disk.forceDirectory(tombstones); // An earlier call may have failed at this last step.
+                disk.forceDirectory(tombstones.folder()); // An earlier call may have failed at this last step.
                 return;
             }
             Removal.requireVolumes(dir);
-            MmapStorage.identityOf(dir).ifPresent(identity -> requireKnown(dir, identity, stored));
-            if (!Files.exists(root)) {
+            StoredClusterId.identityIn(dir, disk).ifPresent(identity -> requireKnown(dir, identity, stored));
+            if (!Presence.exists(root)) {
                 disk.createDirectories(root);
                 disk.forceDirectory(root.toRealPath().getParent());
             }
-            disk.createDirectories(tombstones);
+            disk.createDirectories(tombstones.folder());
             disk.forceDirectory(root);
             final GroupId named = GroupId.of(name, generation);
             if (stored.orElse(named).generation() > generation) {
-                GenerationFile.write(tombstones.resolve(name + REMOVED), named, disk);
+                GenerationFile.write(tombstones.removed(name), named, disk);
                 onDeleted.accept(named);
             } else {
                 remove(new GroupId(name, Math.max(generation, deletedUpTo), stored.orElse(named).clusterId()));
@@ -191,56 +216,44 @@ public final class GroupDirectories {
         if (noted.isEmpty() && !MmapStorage.isFormatted(dir) && SegmentFiles.list(dir).isEmpty()) {
             return Optional.empty();
         }
-        return noted.filter(id -> !holdsOtherCluster(id)).or(() -> derived(name, 0))
-            .or(() -> derived(name, likelyGeneration));
-    }
-
-    /**
-     * Returns the id whose cluster id is derived from the arguments, or empty if the directory has another cluster id.
-     */
-    private Optional<GroupId> derived(String name, long generation) {
-        return Optional.of(GroupId.of(name, generation)).filter(id -> !holdsOtherCluster(id));
+        final GroupId first = GroupId.of(name, 0);
+        for (final GroupId id : List.of(noted.orElse(first), first, GroupId.of(name, likelyGeneration))) {
+            if (!holdsOtherCluster(id)) {
+                return Optional.of(id);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Tells whether the directory of {@code id} has a readable vote file with a different cluster id. */
-    private boolean holdsOtherCluster(GroupId id) {
-        return MmapStorage.identityOf(root.resolve(id.name())).filter(found -> found.clusterId() != id.clusterId())
-            .isPresent();
+    private boolean holdsOtherCluster(GroupId id) throws IOException {
+        return StoredClusterId.identityIn(root.resolve(id.name()), disk)
+            .filter(found -> found.clusterId() != id.clusterId()).isPresent();
     }
 
     /** Finishes a removal that was cut short, and returns the last deleted generation of {@code name}, if any. */
     private Optional<GroupId> finishedTombstone(String name) throws IOException {
-        final Optional<GroupId> unfinished = readTombstone(tombstones.resolve(name + REMOVING), name);
+        final Optional<GroupId> unfinished = tombstones.unfinished(name);
         if (unfinished.isPresent()) {
             remove(unfinished.get());
         }
-        return readTombstone(tombstones.resolve(name + REMOVED), name);
-    }
-
-    /** Returns the group in the tombstone {@code file}, or empty if the file is missing. Throws if it is damaged. */
-    private Optional<GroupId> readTombstone(Path file, String name) throws IOException {
-        final Optional<GroupId> found = GenerationFile.read(file, name, disk);
-        if (found.isEmpty() && Files.exists(file)) {
-            throw new RaftException("the tombstone " + file + " is damaged; remove it, and call BalsaHost.delete again"
-                + " with the last deleted generation of group " + name);
-        }
-        return found;
+        return tombstones.finished(name);
     }
 
     /**
-     * Forces the {@code REMOVING} tombstone, tells {@code onDeleted}, deletes the group's files, and replaces the
-     * tombstone by {@code REMOVED}. A directory of another cluster id keeps its files. Throws if the directory is
+     * Forces the {@code removing} tombstone, tells {@code onDeleted}, deletes the group's files, and replaces the
+     * tombstone by {@code removed}. A directory of another cluster id keeps its files. Throws if the directory is
      * locked.
      */
     @SuppressWarnings("try") // The lock is only held.
     private void remove(GroupId id) throws IOException {
         final Path dir = root.resolve(id.name());
-        final Path removing = tombstones.resolve(id.name() + REMOVING);
+        final Path removing = tombstones.removing(id.name());
         // After a crash, an operator may have restored another group into this place.
-        final boolean hasFiles = Files.isDirectory(dir) && !holdsOtherCluster(id);
+        final boolean hasFiles = Presence.isDirectory(dir) && !holdsOtherCluster(id);
         try (DirectoryLock lock = hasFiles ? DirectoryLock.acquire(dir, disk) : null) {
-            if (Files.exists(removing)) {
-                disk.forceDirectory(tombstones);
+            if (Presence.exists(removing)) {
+                disk.forceDirectory(tombstones.folder());
             } else {
                 GenerationFile.write(removing, id, disk);
             }
@@ -257,14 +270,21 @@ public final class GroupDirectories {
                     + " them before the name is used again");
             }
         }
-        GenerationFile.write(tombstones.resolve(id.name() + REMOVED), id, disk);
+        GenerationFile.write(tombstones.removed(id.name()), id, disk);
         disk.delete(removing);
-        disk.forceDirectory(tombstones);
+        disk.forceDirectory(tombstones.folder());
     }
 
-    private static StorageException failure(String what, IOException cause) {
-        return new StorageException(what + ": " + Causes.of(cause)
-            + "; check that its volumes are mounted, and their space and rights, and try again", cause);
+    private static StorageException failure(String what, Throwable cause) {
+        return new StorageException(what + ": " + FileFailures.explain(cause,
+            "check that its volumes are mounted, and their space and rights, and try again"), cause);
+    }
+
+    private static void warnOrThrow(RaftException failure) {
+        if (FileFailures.isOfProcess(failure)) {
+            throw failure;
+        }
+        warn(String.valueOf(failure.getMessage()));
     }
 
     private static void warn(String line) {

@@ -148,6 +148,9 @@ class GroupDirectoriesTest {
         final StepDisk counter = new StepDisk();
         on(Directories.copy(machine, machine.resolveSibling("counted")), counter).delete("g", 1);
         for (int step = 0; step < counter.calls().size(); step++) {
+            if (counter.calls().get(step).equals("read vote")) {
+                continue; // The other slot has the identity too.
+            }
             final Path copy = Directories.copy(machine, machine.resolveSibling("step-" + step));
             final StepDisk disk = new StepDisk();
             disk.fail(step, StepDisk.Failure.AFTER);

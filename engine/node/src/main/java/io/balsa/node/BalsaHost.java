@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,13 +32,14 @@ import io.balsa.raft.spi.Threads;
  *
  * <pre>{@code
  * BalsaHost host = BalsaHost.of(id, hosts, dir).clusterKey(key).open();
- * BalsaNode member = host.group("orders-17").bootstrap(firstStart);
- * TypedNode<Add, Long> node = TypedNode.start(member, new Tally());
+ * for (StoredGroup stored : host.storedGroups()) {
+ *     nodes.put(stored.name(), TypedNode.start(stored.member(), new Tally()));
+ * }
  * }</pre>
  *
- * <p>The program starts each group on each of its hosts, at any time and after every restart. A member has the id and
- * the address of its host. The hosts spread the leaders evenly, except in groups that have priorities. Any thread may
- * call a host.
+ * <p>The program founds a {@linkplain #group(String) group} on each of its hosts, at any time, and starts the
+ * {@link #storedGroups} after every restart. A member has the id and the address of its host. The hosts spread the
+ * leaders evenly, except in groups that have priorities. Any thread may call a host.
  */
 public final class BalsaHost implements AutoCloseable {
     /** Identifies hosts in the handshake of encrypted datagrams, so the value must never change. */
@@ -136,7 +138,12 @@ public final class BalsaHost implements AutoCloseable {
                     final AeronTransport transport = AeronTransport.open(config, "host-" + id);
                     final RaftHost host =
                         RaftHost.open(id, config.peers().keySet(), transport, BalsaHost::canonicalAddress);
-                    return new BalsaHost(this, new Hosting(host, transport, new Generations(host, id, dir)));
+                    try {
+                        return new BalsaHost(this, new Hosting(host, transport, new Generations(host, id, dir)));
+                    } catch (RuntimeException | Error e) {
+                        host.stop(CLOSE_TIMEOUT);
+                        throw e;
+                    }
                 });
             } finally {
                 GuardedLogger.flush(); // the program may exit now
@@ -237,6 +244,42 @@ public final class BalsaHost implements AutoCloseable {
         addresses.keySet().removeIf(host -> host != id && !members.contains(host));
         return BalsaNode.of(id, addresses, dir.resolve(name)).cluster(name).hostedBy(hosting)
             .withoutStoredMembers(checkMembers);
+    }
+
+    /**
+     * Lists the groups that have a member on this host's disk, running or not, in the order of their names. Damaged and
+     * unconfirmed ones are listed with their {@linkplain StoredGroup#trouble trouble}. Deleted generations, empty
+     * folders and other files are left out. An empty list may also mean a lost disk, so it is no reason to
+     * {@linkplain BalsaNode#bootstrap bootstrap}.
+     *
+     * <p>The call changes nothing. It reads the whole log and the newest snapshot of each member that is not running,
+     * and waits while another thread opens or deletes that member.
+     *
+     * @throws RaftException when the host's directory cannot be read, the thread is interrupted meanwhile, or the
+     *     process lacks descriptors or memory
+     */
+    public List<StoredGroup> storedGroups() {
+        return hosting.generations().names().stream().filter(NAME.asMatchPredicate())
+            .flatMap(name -> storedGroup(name).stream()).toList();
+    }
+
+    /**
+     * Returns the group that {@link #storedGroups} would list under {@code name}, and reads no other.
+     *
+     * @throws IllegalArgumentException when {@code name} is invalid
+     * @throws RaftException when the thread is interrupted meanwhile, or the process lacks descriptors or memory
+     */
+    public Optional<StoredGroup> storedGroup(String name) {
+        requireValidName(name);
+        return hosting.generations().inspect(name).map(folder -> new StoredGroup(this, folder));
+    }
+
+    /**
+     * Returns the builder of a stored member. One that has joined, or whose directory was emptied since the listing,
+     * looks for its group on all hosts, since the founders may all have left it.
+     */
+    BalsaNode storedMember(String name, Set<Integer> founders) {
+        return founders.contains(id) && !MmapStorage.isEmpty(dir.resolve(name)) ? group(name, founders) : group(name);
     }
 
     /** Throws unless {@code name} is valid for a group's directory. The group need not exist. */

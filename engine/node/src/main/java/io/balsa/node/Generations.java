@@ -1,19 +1,22 @@
 package io.balsa.node;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 import io.balsa.mmap.GroupDirectories;
+import io.balsa.mmap.shared.GroupFolder;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.spi.GroupId;
 import io.balsa.raft.spi.Threads;
 
 /**
- * Opens and deletes the members of a host, one call at a time for each group name. A generation is a number that tells
- * a group from deleted groups of the same name. Any thread may call it.
+ * Lists, opens and deletes the members of a host, one call at a time for each group name. A generation is a number that
+ * tells a group from deleted groups of the same name. Any thread may call it.
  */
 final class Generations {
     private final RaftHost host;
@@ -28,6 +31,17 @@ final class Generations {
         this.host = host;
         directories = new GroupDirectories(dir, hostId, host::addDeleted);
         directories.recover();
+    }
+
+    /** Returns the sorted names of all that lies in the host's directory. */
+    List<String> names() {
+        return directories.names();
+    }
+
+    /** Reads a group's directory. Returns empty if it holds no member, a deleted one, or half of a restore. */
+    Optional<GroupFolder> inspect(String name) {
+        return Threads.uninterrupted(() -> inTurn(name, () -> directories.inspect(name)))
+            .filter(folder -> folder.isConfirmed() || !name.endsWith(NewDirectories.UNFINISHED));
     }
 
     /**

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * files one by one, so it has a {@link RestoreJournal}, by which the next restore undoes one that was killed.
  */
 final class NewDirectories implements AutoCloseable {
-    private static final String UNFINISHED = ".restoring";
+    static final String UNFINISHED = ".restoring";
     private static final Pattern UNFINISHED_SUFFIX = Pattern.compile("\\.[0-9a-f]{16}" + Pattern.quote(UNFINISHED));
     private static final String VOTE = "vote";
 

@@ -29,6 +29,11 @@ public final class DirectoryLock implements AutoCloseable {
         return dir.resolve("lock");
     }
 
+    /** Returns whether this process holds the lock of {@code dir}, and leaves the lock file unopened. */
+    public static boolean isHeldByThisProcess(Path dir) throws IOException {
+        return HELD.contains(dir.toRealPath());
+    }
+
     public static DirectoryLock acquire(Path dir, Disk disk) throws IOException {
         final Path directory = dir.toRealPath();
         if (!HELD.add(directory)) {

@@ -3,6 +3,7 @@ package io.balsa.mmap.internal.directory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -23,10 +24,15 @@ public final class GenerationFile {
 
     /** Returns what the file says of the group {@code name}; empty if the file is missing, damaged or another's. */
     public static Optional<GroupId> read(Path file, String name, Disk disk) throws IOException {
-        if (Files.notExists(file) || !Files.isDirectory(file.getParent())) {
+        if (Files.notExists(file) || Files.isRegularFile(file.getParent())) {
             return Optional.empty();
         }
-        final String line = MembersFile.read(file, disk);
+        final String line;
+        try {
+            line = MembersFile.read(file, disk);
+        } catch (NoSuchFileException missing) { // notExists is also false when it fails
+            return Optional.empty();
+        }
         final String[] words = line.split(" ", -1);
         try {
             return words.length != 3 ? Optional.empty()
