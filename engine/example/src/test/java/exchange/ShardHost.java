@@ -12,6 +12,7 @@ import io.balsa.client.ClientPort;
 import io.balsa.client.Query;
 import io.balsa.node.BalsaHost;
 import io.balsa.node.BalsaNode;
+import io.balsa.node.StoredGroup;
 import io.balsa.raft.spi.Codec;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.typed.TypedNode;
@@ -21,27 +22,38 @@ final class ShardHost implements AutoCloseable {
     static final List<String> SHARDS = IntStream.range(0, 8).mapToObj(shard -> "tally-" + shard).toList();
     static final Query<String, Long> SUM = new Query<>("sum", Codec.STRING, Codec.LONG);
 
-    private final BalsaHost host;
+    final BalsaHost host;
+
+    private final String address;
     private final ClientPort port;
 
     ShardHost(int id, Map<Integer, String> hosts, Path dir, ClusterKey key, String address, ClientKeys keys,
-              Map<String, String> restoredIds, boolean firstStart) {
+              boolean firstStart) {
+        this.address = address;
         host = BalsaHost.of(id, hosts, dir).clusterKey(key).open();
         ClientPort.Builder shards = ClientPort.on(address).keys(keys);
-        for (String name : SHARDS) {
-            Tally tally = new Tally();
-            BalsaNode member = host.group(name).bootstrap(firstStart).raft(raft -> raft.advertise(address));
-            if (restoredIds.containsKey(name)) {
-                member.clusterId(restoredIds.get(name));
-            }
-            try {
-                TypedNode<Add, Long> node = TypedNode.start(member, tally);
-                shards.serve(node).answer(node, SUM, whose -> tally.sums.get(whose));
-            } catch (RaftException e) { // The other shards start, and the other hosts serve this one.
-                System.getLogger("shards").log(System.Logger.Level.ERROR, name + " does not start: " + e.getMessage());
+        if (firstStart) {
+            SHARDS.forEach(name -> serve(host.group(name).bootstrap(true), shards));
+        } else {
+            for (StoredGroup shard : host.storedGroups()) {
+                try {
+                    serve(shard.member(), shards);
+                } catch (RaftException e) { // The other shards start, and the other hosts serve this one.
+                    System.getLogger("shards").log(System.Logger.Level.ERROR, shard.name() + ": " + e.getMessage());
+                }
             }
         }
         port = shards.start();
+    }
+
+    private void serve(BalsaNode member, ClientPort.Builder shards) {
+        Tally tally = new Tally();
+        TypedNode<Add, Long> node = TypedNode.start(member.raft(raft -> raft.advertise(address)), tally);
+        shards.serve(node).answer(node, SUM, whose -> tally.sums.get(whose));
+    }
+
+    void add(BalsaNode member) { // a shard that is new, restored or rebuilt
+        port.add(more -> serve(member, more));
     }
 
     @Override

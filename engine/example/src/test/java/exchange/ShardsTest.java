@@ -35,14 +35,12 @@ class ShardsTest {
         final ClientKey clientKey = ClientKey.generate();
         final ClientKeys keys = ClientKeys.parse("shop " + clientKey.text() + " query,submit,admin tally-");
         final List<String> names = List.of("a", "b", "c", "d", "e", "f", "g", "h"); // one in each shard
-        final Map<String, String> ids = Map.of("tally-1", "9f3c51e07ab2d864");
         final List<ShardHost> running = new ArrayList<>();
         BalsaClient client = BalsaClient.of(addresses).key(clientKey).open();
         ShardClient tally = new ShardClient(client, new ConcurrentHashMap<>(), Duration.ofMinutes(1));
         try (client) {
             for (int id = 0; id < 3; id++) {
-                running.add(
-                    new ShardHost(id, hosts, dir.resolve("host-" + id), key, addresses.get(id), keys, ids, true));
+                running.add(new ShardHost(id, hosts, dir.resolve("host-" + id), key, addresses.get(id), keys, true));
             }
             names.forEach(name -> assertEquals(5, tally.add(name, 5)));
             running.removeLast().close();
@@ -50,10 +48,14 @@ class ShardsTest {
             names.forEach(name -> assertEquals(7, tally.sum(name)));
 
             Files.delete(dir.resolve("host-2/tally-0/vote"));
-            running.add(new ShardHost(2, hosts, dir.resolve("host-2"), key, addresses.get(2), keys, ids, false));
+            running.add(new ShardHost(2, hosts, dir.resolve("host-2"), key, addresses.get(2), keys, false));
             names.forEach(name -> assertEquals(8, tally.add(name, 1)));
-            final RaftStatus status = client.group("tally-1").admin().status(addresses.get(2), Duration.ofMinutes(1));
-            assertEquals(0x9f3c51e07ab2d864L, status.clusterId());
+            final ShardHost restarted = running.getLast();
+            restarted.add(restarted.host.storedGroup("tally-0").orElseThrow().member().rebuild(true));
+            for (final String shard : ShardHost.SHARDS) {
+                final RaftStatus status = client.group(shard).admin().status(addresses.get(2), Duration.ofMinutes(1));
+                assertEquals(2, status.nodeId());
+            }
         } finally {
             running.forEach(ShardHost::close);
         }
