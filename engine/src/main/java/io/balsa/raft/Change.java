@@ -55,7 +55,10 @@ public sealed interface Change {
     record Upgrade() implements Change {
     }
 
-    /** Returns a change that makes the server {@code id} a voter, whether it is new or a learner. */
+    /**
+     * Returns a change that makes the server {@code id} a voter, whether it is new or a learner. For a listed voter the
+     * leader waits up to two election timeouts to hear it, and refuses if it runs on a directory that never votes.
+     */
     static Change add(int id, String address) {
         return new Add(id, address);
     }

@@ -66,6 +66,9 @@ import org.jspecify.annotations.NullMarked;
  *                          their operations; a command waits up to that long. Zero, the default, turns it off. At most
  *                          the heartbeat interval and half of {@code diskStallTimeout}. It has no effect under
  *                          {@link io.balsa.raft.spi.Durability#MEMORY_QUORUM}
+ * @param rebuild           whether a storage that began empty under a voter's id, and so would never vote, becomes
+ *                          {@link io.balsa.raft.spi.Storage.Standing#VOTE_LOST} and regains the vote from its peers.
+ *                          Every other storage is left as it is. {@code BalsaNode.rebuild} sets it
  */
 @NullMarked
 public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electionTimeout, Duration heartbeatInterval,
@@ -73,7 +76,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
                          int windowBytes, int proposalBytes, int maxPending, Duration applyBudget, int stateHashEvery,
                          long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
                          Duration diskStallTimeout, String advertise, boolean unsafeRecovery,
-                         boolean thrifty, Set<EntryId> passedOver, Duration batchInterval) {
+                         boolean thrifty, Set<EntryId> passedOver, Duration batchInterval, boolean rebuild) {
     /** Checks each value against its bounds. It keeps unmodifiable copies of {@code members} and {@code passedOver}. */
     public RaftConfig {
         passedOver = Set.copyOf(passedOver);
@@ -106,6 +109,24 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             "batchInterval: 0 to the heartbeatInterval of " + heartbeatInterval + ", not " + batchInterval);
         require(batchInterval.multipliedBy(2).compareTo(diskStallTimeout) <= 0,
             "batchInterval " + batchInterval + " is more than half of diskStallTimeout " + diskStallTimeout);
+    }
+
+    /**
+     * Creates a configuration without a rebuild.
+     *
+     * @deprecated Use {@link #builder}.
+     */
+    @Deprecated
+    public RaftConfig(int nodeId, SortedSet<Integer> members, Duration electionTimeout, Duration heartbeatInterval,
+                      boolean preVote, boolean checkQuorum, boolean noOpPerTerm, int maxCommandBytes, int windowBytes,
+                      int proposalBytes, int maxPending, Duration applyBudget, int stateHashEvery,
+                      long snapshotEveryBytes, long keepLogBytes, long snapshotBytesPerSecond,
+                      Duration diskStallTimeout, String advertise, boolean unsafeRecovery, boolean thrifty,
+                      Set<EntryId> passedOver, Duration batchInterval) {
+        this(nodeId, members, electionTimeout, heartbeatInterval, preVote, checkQuorum, noOpPerTerm, maxCommandBytes,
+            windowBytes, proposalBytes, maxPending, applyBudget, stateHashEvery, snapshotEveryBytes, keepLogBytes,
+            snapshotBytesPerSecond, diskStallTimeout, advertise, unsafeRecovery, thrifty, passedOver, batchInterval,
+            false);
     }
 
     /**
@@ -153,7 +174,8 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             .windowBytes(windowBytes).proposalBytes(proposalBytes).maxPending(maxPending).applyBudget(applyBudget)
             .stateHashEvery(stateHashEvery).snapshotEveryBytes(snapshotEveryBytes).keepLogBytes(keepLogBytes)
             .snapshotBytesPerSecond(snapshotBytesPerSecond).diskStallTimeout(diskStallTimeout).advertise(advertise)
-            .unsafeRecovery(unsafeRecovery).thrifty(thrifty).passedOver(passedOver).batchInterval(batchInterval);
+            .unsafeRecovery(unsafeRecovery).thrifty(thrifty).passedOver(passedOver).batchInterval(batchInterval)
+            .rebuild(rebuild);
     }
 
     /** Returns the defaults for member {@code nodeId} of {@code members}. */
@@ -298,6 +320,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
         private Duration diskStallTimeout = Duration.ofSeconds(5);
         private String advertise = "";
         private boolean unsafeRecovery;
+        private boolean rebuild;
         private boolean thrifty;
         private Set<EntryId> passedOver = Set.of();
         private Duration batchInterval = Duration.ZERO;
@@ -462,6 +485,12 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return this;
         }
 
+        /** Lets a storage that began empty under a voter's id regain that vote: see {@link RaftConfig#rebuild()}. */
+        public Builder rebuild(boolean rebuild) {
+            this.rebuild = rebuild;
+            return this;
+        }
+
         /**
          * Returns the configuration.
          *
@@ -471,7 +500,7 @@ public record RaftConfig(int nodeId, SortedSet<Integer> members, Duration electi
             return new RaftConfig(nodeId, members, electionTimeout, heartbeatInterval, preVote, checkQuorum,
                 noOpPerTerm, maxCommandBytes, windowBytes, proposalBytes, maxPending, applyBudget, stateHashEvery,
                 snapshotEveryBytes, keepLogBytes, snapshotBytesPerSecond, diskStallTimeout, advertise, unsafeRecovery,
-                thrifty, passedOver, batchInterval);
+                thrifty, passedOver, batchInterval, rebuild);
         }
     }
 }

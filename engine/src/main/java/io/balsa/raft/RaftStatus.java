@@ -17,7 +17,8 @@ import org.jspecify.annotations.NullMarked;
  * @param durableIndex   the last index forced to this node's disk
  * @param voter          false while this node neither votes nor counts towards a quorum
  * @param durability     when an entry is acknowledged
- * @param quorumTrouble  why no quorum can be formed as far as this node knows, and what an operator must do
+ * @param quorumTrouble  why no quorum can be formed, or which listed voter never votes, as far as this node knows, and
+ *                       what an operator must do
  * @param elections      how many elections this node has won since it started
  * @param peers          the other members; progress fields are 0 unless this node leads
  * @param framesDropped  how many received frames were dropped because they were malformed, or belonged to another

@@ -333,7 +333,7 @@ public final class MmapStorage implements Storage {
 
     @Override
     public Identity identity() {
-        return identity;
+        return votes.wasDemoted() ? identity.with(Standing.VOTE_LOST) : identity;
     }
 
     @Override

@@ -133,7 +133,10 @@ class MmapStorageTest {
     @Test
     void aDemotedDirectoryIsNoFoundersAnyMore() {
         final Path dir = Directories.formatted(temp.resolve("founder"));
-        Directories.use(dir, storage -> storage.votes().demote(1));
+        Directories.use(dir, storage -> {
+            storage.votes().demote(1);
+            assertEquals(Storage.Standing.VOTE_LOST, storage.identity().standing());
+        });
         Directories.use(dir, storage -> assertFalse(storage.upgradesByItself()));
     }
 

@@ -32,6 +32,12 @@ public final class DirectoryNotices {
      */
     public static List<String> of(String name, Path dir, OpenNode node, boolean rebuild) {
         final DirectoryNotices notices = new DirectoryNotices(name, dir, node.storage().identity());
+        final Storage.Standing standing = notices.identity.standing();
+        if (rebuild && node.preparation() == OpenNode.Preparation.NONE
+            && (standing == Storage.Standing.FOLLOWER || standing == Storage.Standing.JOINING)) {
+            return List.of("directory " + dir + " is sound and has never voted: if it stands in for a voter's lost "
+                + "directory, " + name + " votes once it has caught up and all other voters have answered");
+        }
         notices.addPreparation(node.preparation(), rebuild);
         notices.addStanding();
         return notices.lines;
@@ -39,8 +45,8 @@ public final class DirectoryNotices {
 
     /** Returns what to do about a member whose standing is {@link Storage.Standing#FOLLOWER}. */
     public static String neverVotes(String name) {
-        return name + " never votes, since it first started on an empty directory: stop it, empty its directory, and "
-            + "start it with --rebuild, or with --bootstrap if the whole group is new";
+        return name + " never votes, since it first started on an empty directory: stop it, and start it with "
+            + "--rebuild; if the whole group is new, empty its directory and give --bootstrap";
     }
 
     private void addPreparation(OpenNode.Preparation preparation, boolean rebuild) {

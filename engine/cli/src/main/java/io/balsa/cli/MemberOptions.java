@@ -41,8 +41,8 @@ public final class MemberOptions {
 
     @Option(names = "--rebuild",
         description = "the directory is damaged or was wiped: set aside what it holds and let the other nodes fill it "
-            + "again; until then this node neither votes nor counts. A sound directory is left as it is. Not for two "
-            + "nodes at once")
+            + "again; until then this node neither votes nor counts. A sound directory keeps its data; a voter that "
+            + "first started on it without this option regains its vote. Not for two nodes at once")
     private boolean rebuild;
 
     @Option(names = "--cluster-id", paramLabel = "HEX", converter = Hexadecimal.class,

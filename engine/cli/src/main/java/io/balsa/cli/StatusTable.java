@@ -84,7 +84,7 @@ public final class StatusTable {
         Optional.ofNullable(node.failure()).ifPresent(failure -> lines.add(name + " has stopped: " + failure));
         if (node.removed()) {
             lines.add(name + " was removed from the cluster; it may be stopped");
-        } else if (Json.name(Storage.Standing.FOLLOWER).equals(node.standing())) {
+        } else if (node.quorumTrouble() == null && Json.name(Storage.Standing.FOLLOWER).equals(node.standing())) {
             lines.add(DirectoryNotices.neverVotes(name));
         }
     }

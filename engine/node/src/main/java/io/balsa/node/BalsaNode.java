@@ -213,9 +213,13 @@ public final class BalsaNode {
 
     /**
      * Sets whether a damaged or wiped directory is to be emptied, and filled again by the peers; see
-     * {@link MmapStorage#rebuildIfDamaged(Path, long, int, Durability)}. An intact directory is left as it is. Set
+     * {@link MmapStorage#rebuildIfDamaged(Path, long, int, Durability)}. An intact directory keeps its data. Set
      * {@link #cluster} and {@link #durability} as well, where they are not the defaults: a wiped directory no longer
      * tells them.
+     *
+     * <p>It also brings back the vote of a listed voter that was started on an empty directory, with {@link #joining}
+     * or without {@link #bootstrap}. That member votes once it has caught up and all other voters have answered it.
+     * Learners, newcomers, and directories that were removed or replaced stay as they are.
      *
      * <p>A state {@link OnDisk} is kept, and the member resumes from its {@linkplain StateMark checkpoint mark}. That
      * state is <b>deleted</b>, not moved aside, if it has no mark, or if the directory has lost its identity or is an
@@ -344,10 +348,12 @@ public final class BalsaNode {
         try (OpenNode node = open(machine.onDisk())) {
             if (node.preparation() == OpenNode.Preparation.FORMATTED && !bootstrap && !joining) {
                 warn("directory " + dir + " was empty: node " + id + " follows but does not vote, since it may have "
-                    + "forgotten votes; start with bootstrap(true) only when the whole group is new");
+                    + "forgotten votes; start it with rebuild(true), or with bootstrap(true) only when the whole group"
+                    + " is new");
             } else if (bootstrap && node.storage().identity().standing() == Storage.Standing.FOLLOWER) {
                 warn("directory " + dir + " was first started without bootstrap: node " + id + " still does not vote;"
-                    + " if the group has never had a leader, delete all its directories and start it again");
+                    + " if the group has never had a leader, delete all its directories and start it again; else"
+                    + " start this node with rebuild(true)");
             }
             return runAfterStart(node.start(machine));
         }
@@ -544,7 +550,7 @@ public final class BalsaNode {
      * Returns a new builder with the host's defaults, if there is a host, and then the program's {@code raftChange}.
      */
     private RaftConfig.Builder raftBuilder(Set<Integer> ids) {
-        final RaftConfig.Builder builder = RaftConfig.builder(id, ids);
+        final RaftConfig.Builder builder = RaftConfig.builder(id, ids).rebuild(rebuild);
         if (hosting.isPresent()) {
             Hosting.setDefaults(builder, log);
         }

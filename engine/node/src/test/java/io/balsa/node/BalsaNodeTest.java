@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import io.balsa.aeron.Endpoint;
 import io.balsa.harness.Poll;
 import io.balsa.mmap.MmapConfig;
+import io.balsa.mmap.MmapStorage;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts real members, on UDP of the loopback interface and in temporary directories. */
 @Tag("system")
@@ -89,6 +92,30 @@ final class BalsaNodeTest {
                 () -> nodes.getFirst().status().members().membership().level() == Levels.newest());
         } finally {
             nodes.forEach(RaftNode::close);
+        }
+    }
+
+    @ParameterizedTest(name = "it was started with joining({0})")
+    @ValueSource(booleans = {false, true})
+    void oneStartWithRebuildGivesAWipedVoterItsVoteBack(boolean joining) {
+        final Map<Integer, String> members = Loopback.members(3);
+        final BalsaNode wiped = BalsaNode.of(2, members, dir(3));
+        try (RaftNode<Long> first = founder(0, members); RaftNode<Long> second = founder(1, members)) {
+            try (RaftNode<Long> lost = founder(2, members)) {
+                Poll.await("the directories are listed",
+                    () -> List.of(first, second, lost).stream().allMatch(node -> node.status().members().index() > 0));
+            }
+            try (RaftNode<Long> stranded = wiped.joining(joining).start(new Counter())) {
+                Poll.await("the member names its cure",
+                    () -> stranded.status().quorumTrouble().orElse("").contains("BalsaNode.rebuild(true)"));
+            }
+        }
+        wiped.joining(false).rebuild(true).start(new Counter()).close();
+        assertEquals(Storage.Standing.VOTE_LOST, MmapStorage.identityOf(dir(3)).orElseThrow().standing());
+        try (RaftNode<Long> first = founder(0, members); RaftNode<Long> second = founder(1, members);
+             RaftNode<Long> cured = wiped.rebuild(false).start(new Counter())) {
+            Poll.await("all vote, and none reports trouble", () -> List.of(first, second, cured).stream()
+                .allMatch(node -> node.status().voter() && node.status().quorumTrouble().isEmpty()));
         }
     }
 

@@ -34,6 +34,11 @@ public final class Belonging {
         return rights.asksToBeNamed();
     }
 
+    /** Lets this server, which has never voted, regain a predecessor's vote. The storage has recorded that first. */
+    public void onVoteLost() {
+        rights.onVoteLost();
+    }
+
     /** Returns the id of this follower's leader if it was heard within an election timeout, and otherwise -1. */
     public int leaderHeard() {
         return state.is(Role.FOLLOWER) && election.leaderIsAliveNow() ? state.leaderId : RaftState.NOBODY;

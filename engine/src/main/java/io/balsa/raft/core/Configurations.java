@@ -133,7 +133,8 @@ public final class Configurations {
             || contains(configuration.next(), server) || contains(configuration.learners(), server);
     }
 
-    static boolean contains(int[] servers, int server) {
+    /** Returns whether {@code server} is among {@code servers}, without allocating. */
+    public static boolean contains(int[] servers, int server) {
         for (final int one : servers) {
             if (one == server) {
                 return true;

@@ -16,7 +16,7 @@ package io.balsa.raft.core;
 final class Readmission implements Rows.Table {
     private final RaftState state;
     private final Electorate electorate;
-    private final boolean forgotVotes;
+    private boolean forgotVotes;
     /** The mask of the peers, voters or not, whose terms {@code onTerm} has recorded in {@code termOf}. */
     private long heardRows;
     private boolean pending;
@@ -47,6 +47,13 @@ final class Readmission implements Rows.Table {
     void onTerm(int row, long term) {
         heardRows |= 1L << row;
         termOf[row] = Math.max(termOf[row], term);
+    }
+
+    /** Begins the wait of a server that has lost its vote. Each voter must report its term anew. */
+    void beginWithoutVotes() {
+        pending = true;
+        forgotVotes = true;
+        heardRows = 0;
     }
 
     /** Returns whether this server waits to become a voter again. */

@@ -49,6 +49,15 @@ final class VotingRights {
         return (state.voter || joining && admitted) && unsafeRecovery.admits(lastLogIndex, lastLogTerm);
     }
 
+    /** Lets a server that has never voted wait for {@link Readmission}, as one that has lost its vote. */
+    void onVoteLost() {
+        if (state.voter) {
+            throw new SafetyViolation("a running voter cannot be rebuilt");
+        }
+        joining = false;
+        readmission.beginWithoutVotes();
+    }
+
     /** Makes this newcomer a voter, and stores that durably with its term and vote. */
     void join() {
         joining = false;

@@ -67,8 +67,8 @@ final class CallParts<R> {
         state.applier.answerTo(proposals);
         handOvers = new HandOvers(core);
         passedOn = new ForwardedChanges(core, peers.links, peers.credentials, peers.outbox, heartbeatNs);
-        changes = new Changes(core, configurations, identity.registrar, identity.upgrades, transport,
-            log.maxCommandLength(), config.electionTimeout(), reads, passedOn,
+        changes = new Changes(core, configurations, identity.registrar, identity.upgrades, identity.missingVotes,
+            transport, log.maxCommandLength(), config.electionTimeout(), reads, passedOn,
             waitedNs -> time.isEmpty() || time.get().precedeUpgrade(waitedNs));
         peerChanges = new PeerChanges(core, peers.links, peers.outbox, changes);
     }

@@ -202,6 +202,8 @@ public final class DutyCycle {
         if (sessions != null) {
             sessions.submissions.checkTimers(nowNs, applier.appliedIndex());
         }
+        parts.identity.reinstatement.poll(core, peers.links, !core.isVoter() && parts.isCaughtUp());
+        peers.trouble.onMissingVotes(parts.identity.missingVotes.describe(nowNs), nowNs);
         if (core.belonging().isOut()) {
             peers.trouble.onOut(core.belonging().isSecondFounding());
         } else {
@@ -513,7 +515,7 @@ public final class DutyCycle {
      */
     void keepCommitted() {
         final long index = core.commitIndex();
-        if (failure.isEmpty() && index > 0) {
+        if (failure.isEmpty() && index > 0 && parts.identity.reinstatement.mayKeepCommitted(core)) {
             parts.storage.keepCommitted(new Storage.Committed(index, core.termAt(index)));
         }
     }

@@ -10,7 +10,9 @@ import io.balsa.raft.internal.identity.HandshakeReceiver;
 import io.balsa.raft.internal.identity.HandshakeTimers;
 import io.balsa.raft.internal.identity.Introduction;
 import io.balsa.raft.internal.identity.MissingFounders;
+import io.balsa.raft.internal.identity.MissingVotes;
 import io.balsa.raft.internal.identity.Registrar;
+import io.balsa.raft.internal.identity.Reinstatement;
 import io.balsa.raft.internal.identity.StorageFence;
 import io.balsa.raft.internal.identity.Upgrades;
 import io.balsa.raft.spi.Foundings;
@@ -25,6 +27,8 @@ final class IdentityParts {
     final Registrar registrar;
     final HandshakeReceiver receiver;
     final HandshakeTimers timers;
+    final Reinstatement reinstatement;
+    final MissingVotes missingVotes;
     /** Only a hosted founder has this part. */
     final Optional<MissingFounders> missingFounders;
 
@@ -49,10 +53,12 @@ final class IdentityParts {
             ? Optional.of(new MissingFounders(configurations, peers.links, peers.credentials, peers.trouble,
                 2 * electionTimeoutNs))
             : Optional.empty();
+        reinstatement = startup.reinstatement;
+        missingVotes = new MissingVotes(core, configurations, peers.links, fence, reinstatement, electionTimeoutNs);
         receiver = new HandshakeReceiver(core, peers.links, peers.outbox, peers.trouble, storage, peers.credentials,
             fence, founding, peers.addresses, configurations);
         peers.outbox.introduceItself(new Introduction(core, configurations, peers.credentials, fence, founding,
-            peers.addresses, identity, startup.recovers(), address), core::persistedIndex);
+            peers.addresses, reinstatement, startup.recovers(), address), core::persistedIndex);
         timers = new HandshakeTimers(core, configurations, peers.links, peers.outbox, peers.trouble, peers.addresses,
             transport, electionTimeoutNs);
     }

@@ -12,6 +12,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Rows;
 import io.balsa.raft.core.Settings;
 import io.balsa.raft.internal.apply.MarkedState;
+import io.balsa.raft.internal.identity.Reinstatement;
 import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
@@ -38,6 +39,7 @@ final class Startup {
     final Optional<StateMark> mark;
     final Configurations configurations;
     final long commitIndex;
+    final Reinstatement reinstatement;
     private final RaftConfig config;
     private final Storage storage;
     private final VoteStore votes;
@@ -46,7 +48,7 @@ final class Startup {
     /**
      * Recovers the member, and opens its state on disk if it has one. It may write to {@code storage}: it notes whether
      * the state is on disk, may store the founders, and resets a log that lacks the last entry of the initial state.
-     * Throws if the storage does not suit {@code config}, or entries are missing.
+     * A rebuild may change the standing. Throws if the storage does not suit {@code config}, or entries are missing.
      */
     Startup(RaftConfig config, Storage storage, VoteStore votes, StateMachine<?> stateMachine) {
         requireFit(config, storage);
@@ -54,7 +56,6 @@ final class Startup {
         this.storage = storage;
         this.votes = votes;
         final RaftLog log = storage.log();
-        settings = settings(config, storage.identity());
         onDisk = stateMachine.onDisk().map(disk -> new MarkedState(stateMachine, disk, storage.identity()));
         mark = onDisk.flatMap(state -> mark(storage, state, votes.currentTerm()));
         final Optional<Storage.Committed> origin = origin(storage, mark);
@@ -67,6 +68,8 @@ final class Startup {
             origin.ifPresent(entry -> log.reset(entry.index(), entry.term()));
         }
         commitIndex = commitIndex(storage, terms, origin);
+        reinstatement = new Reinstatement(storage, configurations, commitIndex, config.rebuild());
+        settings = settings(config, reinstatement.identity());
     }
 
     /**

@@ -164,7 +164,7 @@ public final class Wiring<R> {
      * once it has committed an entry of its term. So with {@code noOpPerTerm}, the last committed entry must be of the
      * current term. It is false while no leader is heard.
      */
-    private boolean isCaughtUp() {
+    boolean isCaughtUp() {
         return core.commitIndex() >= inbox.meters().leaderCommitIndex().orElse(Long.MAX_VALUE)
             && (!config.noOpPerTerm() || core.termAt(core.commitIndex()) == core.currentTerm());
     }

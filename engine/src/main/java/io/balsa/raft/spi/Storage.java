@@ -19,7 +19,7 @@ public interface Storage extends AutoCloseable {
         VOTER,
         /**
          * The directory was formatted without a bootstrap, and a server with this id may have voted before. Its server
-         * follows, neither votes nor counts, and stays so.
+         * follows, neither votes nor counts, and stays so until it is started with a rebuild.
          */
         FOLLOWER,
         /**
@@ -46,7 +46,8 @@ public interface Storage extends AutoCloseable {
      * @param clusterId equal on all members, in every frame
      * @param nodeId    this member
      * @param storeId   random, drawn when the directory was formatted: a wiped directory has another one
-     * @param standing  as of when the directory was opened; {@link VoteStore#promote} may have raised it since
+     * @param standing  as of when the directory was opened or demoted; {@link VoteStore#promote} may have raised it
+     *                  since
      * @param durability when an entry is acknowledged; equal on all members
      */
     record Identity(long clusterId, int nodeId, long storeId, Standing standing, Durability durability) {

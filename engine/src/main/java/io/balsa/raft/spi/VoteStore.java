@@ -30,8 +30,9 @@ public interface VoteStore {
     void promote(long currentTerm, int votedFor);
 
     /**
-     * The directory has turned out to be an older copy of itself: makes durable that it has lost votes, from the next
-     * open on, and that its runs are counted from {@code bootCounter} on at least.
+     * The directory has turned out to be an older copy of itself, or to succeed a lost one: makes durable that it has
+     * lost votes, and that its runs are counted from {@code bootCounter} on at least. In the second case the server
+     * runs on, and later calls {@link #promote}.
      */
     void demote(long bootCounter);
 }

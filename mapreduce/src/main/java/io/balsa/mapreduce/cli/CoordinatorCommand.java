@@ -143,10 +143,10 @@ final class CoordinatorCommand implements Callable<Integer> {
                 final Supplier<GroupMembers> list = () -> ask(member.join(), clusterKey, Group::list);
                 final GroupMembers group =
                     hadData ? list.get() : ClusterWait.await(list, CoordinatorUnavailable.class, Main::say);
-                joins = hadData || !member.rebuild() || !newcomer.get().votesIn(group);
+                joins = !member.rebuild() || !newcomer.get().votesIn(group);
                 if (!joins) {
-                    Main.say("directory " + data + " is empty and coordinator " + id + " is a voter of cluster "
-                        + group.clusterId() + ": it is rebuilt from the others");
+                    Main.say("directory " + data + (hadData ? " has never voted" : " is empty") + " and coordinator "
+                        + id + " is a voter of cluster " + group.clusterId() + ": it is rebuilt from the others");
                 } else {
                     newcomer.get().refusal(group, member.join().getFirst(), "mr").ifPresent(reason -> {
                         throw new UsageException(reason);
@@ -158,6 +158,7 @@ final class CoordinatorCommand implements Callable<Integer> {
                 if (!hadData) { // else it was told before, and may know all it needs
                     throw e;
                 }
+                joins = !member.rebuild();
             }
         }
         return new CoordinatorNode.Options(id, places, listen, data, bootstrap, lab, lease, clusterKey,

@@ -108,13 +108,13 @@ public final class CoordinatorNode implements AutoCloseable {
     private final Opened opened;
 
     /** Holds what the start found out, before the directory and the ports became the Raft node's. */
-    private record Opened(Storage.Standing standing, AeronTransport peers, String raftAddress, String advertised,
+    private record Opened(Storage storage, AeronTransport peers, String raftAddress, String advertised,
                           List<String> notices) {
         static Opened of(Options options, OpenNode node) {
             final String raftAddress = node.members().get(options.id());
             final Endpoint link = Endpoint.parse(options.link());
             final String host = Addresses.advertisedHost(link.host(), Endpoint.parse(raftAddress).host());
-            return new Opened(node.storage().identity().standing(), node.transport(), raftAddress,
+            return new Opened(node.storage(), node.transport(), raftAddress,
                 new Endpoint(host, link.port()).toString(), notices(options, node));
         }
 
@@ -170,7 +170,7 @@ public final class CoordinatorNode implements AutoCloseable {
             final CompletableFuture<RequestLink> link = new CompletableFuture<>(); // it is asked before open returns
             final Supplier<SealStatus> seal = () -> link.join().sealStatus().plus(opened.peers.sealStatus());
             final RequestHandler requests = new GroupRequests(raft, replica, opened.advertised,
-                () -> status(raft.metrics(), opened.standing, seal.get()),
+                () -> status(raft.metrics(), opened.storage.identity().standing(), seal.get()),
                 coordinator.handler());
             final Endpoint endpoint = Endpoint.parse(options.link());
             link.complete(RequestLink.open(endpoint.host(), endpoint.port(), AeronConfig.defaultDirectoryBase(),

@@ -69,6 +69,9 @@ final class CoordinatorsTest {
         assertTrue(ok("status").contains("node 2 never votes"));
         assertEquals(ExitStatus.NEGATIVE, mr("status", "--check", "--all").status());
         stop(2);
+        start(2, 2, founders, "wiped", start(Optional.empty(), false, true, OptionalLong.empty()));
+        awaitAllWell();
+        stop(2);
 
         final CoordinatorNode rebuilt =
             start(2, 2, founders, "wiped-again", start(Optional.empty(), false, true, OptionalLong.empty()));

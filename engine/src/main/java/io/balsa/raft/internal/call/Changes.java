@@ -21,6 +21,7 @@ import io.balsa.raft.core.Administration;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.internal.identity.MissingVotes;
 import io.balsa.raft.internal.identity.Registrar;
 import io.balsa.raft.internal.identity.Upgrades;
 import io.balsa.raft.internal.peer.ChangeFields;
@@ -50,6 +51,7 @@ public final class Changes {
     private final Configurations configurations;
     private final Registrar registrar;
     private final Upgrades upgrades;
+    private final MissingVotes missingVotes;
     private final LongPredicate precedeUpgrade;
     private final Transport transport;
     private final int longestEntry;
@@ -79,6 +81,8 @@ public final class Changes {
         private long foundersDeadlineNs = Long.MAX_VALUE;
         /** Since when an upgrade has waited for the time to be written. */
         private long readyNs = Long.MAX_VALUE;
+        /** When this leader first looked at the change. */
+        private long askedNs = Long.MAX_VALUE;
 
         private Asked(ChangeFields change, long turn) {
             this.change = change;
@@ -94,8 +98,8 @@ public final class Changes {
      *     precede the upgrade's entry; it returns false if the upgrade is to wait longer
      */
     public Changes(RaftCore core, Configurations configurations, Registrar registrar, Upgrades upgrades,
-                   Transport transport, int longestEntry, Duration electionTimeout, Reads reads,
-                   ForwardedChanges forwarded, LongPredicate precedeUpgrade) {
+                   MissingVotes missingVotes, Transport transport, int longestEntry, Duration electionTimeout,
+                   Reads reads, ForwardedChanges forwarded, LongPredicate precedeUpgrade) {
         this.electionTimeout = electionTimeout;
         this.reads = reads;
         this.forwarded = forwarded;
@@ -103,6 +107,7 @@ public final class Changes {
         this.configurations = configurations;
         this.registrar = registrar;
         this.upgrades = upgrades;
+        this.missingVotes = missingVotes;
         this.precedeUpgrade = precedeUpgrade;
         this.transport = transport;
         this.longestEntry = longestEntry;
@@ -239,6 +244,7 @@ public final class Changes {
         if (!hadBegun && one.turn != ANY_TURN && one.turn != turn) {
             return one.outcome.complete(new ChangeOutcome.NotLeader(core.leaderId()));
         }
+        one.askedNs = Math.min(one.askedNs, nowNs);
         final boolean answered = poll(one, nowNs);
         if (answered || one.begun != hadBegun) {
             turn = turn + 1;
@@ -273,7 +279,7 @@ public final class Changes {
             // A change that has begun was checked then. Its member may have announced another address since.
             return index <= core.commitIndex() && (one.begun || stillLeads(one))
                 && (one.begun || WantedAddress.checkListed(one.change, newest.membership(), transport))
-                && one.outcome.complete(new ChangeOutcome.Done(index, newest.membership()));
+                && answerDone(one, new ChangeOutcome.Done(index, newest.membership()), nowNs);
         }
         if (one.change.kind() == ChangeKind.CANCEL && newest.outgoing().length > 0) {
             return one.outcome.complete(new ChangeOutcome.Refused("it is too late to cancel: nodes "
@@ -298,6 +304,19 @@ public final class Changes {
     private boolean isDone(ChangeFields change, Members newest) {
         return change.kind() == ChangeKind.UPGRADE ? newest.level() >= Math.max(upgrades.target(), Levels.MEMBERS)
             : change.isDone(newest.membership());
+    }
+
+    /**
+     * Answers a change that the membership fulfils, and returns false if that must wait. The caller who adds a listed
+     * voter wants its vote, which a wiped directory under that id lacks.
+     */
+    private boolean answerDone(Asked one, ChangeOutcome.Done done, long nowNs) {
+        if (one.begun || one.change.kind() != ChangeKind.ADD) {
+            return one.outcome.complete(done);
+        }
+        final int voter = one.change.member();
+        return !missingVotes.awaitsPeer(voter, one.askedNs, nowNs) && one.outcome
+            .complete(missingVotes.describePeer(voter).<ChangeOutcome>map(ChangeOutcome.Refused::new).orElse(done));
     }
 
     /**

@@ -26,6 +26,7 @@ public final class Introduction implements Outbox.HandshakeWriter {
     private final StorageFence fence;
     private final Optional<FoundingFence> founding;
     private final PeerAddresses addresses;
+    private final Reinstatement reinstatement;
     private final CountsWhen countsWhen;
     private final boolean recovers;
     private final String address;
@@ -40,8 +41,10 @@ public final class Introduction implements Outbox.HandshakeWriter {
      * @param address  where its peers find it
      */
     public Introduction(RaftCore core, Configurations configurations, Credentials credentials, StorageFence fence,
-                        Optional<FoundingFence> founding, PeerAddresses addresses, Identity identity, boolean recovers,
-                        String address) {
+                        Optional<FoundingFence> founding, PeerAddresses addresses, Reinstatement reinstatement,
+                        boolean recovers, String address) {
+        final Identity identity = reinstatement.identity();
+        this.reinstatement = reinstatement;
         this.founding = founding;
         this.fence = fence;
         this.core = core;
@@ -77,7 +80,7 @@ public final class Introduction implements Outbox.HandshakeWriter {
     @Override
     public long flags() {
         final Members committed = (Members) configurations.at(configurations.committedIndex(core.commitIndex()));
-        return ((long) committed.level() << Credentials.LEVEL_SHIFT) | fence.flags()
+        return ((long) committed.level() << Credentials.LEVEL_SHIFT) | fence.flags() | reinstatement.flags()
             | (founding.isPresent() ? FoundingFence.STATES_FOUNDERS : 0);
     }
 

@@ -67,9 +67,13 @@ public final class StorageFence implements Rows.Table {
      * @param joins    whether it was made for a newcomer, and has never had a vote
      * @param votes    whether it votes now, so that it is not being rebuilt
      * @param founded  whether it was made to found a group, and has replaced no other directory
+     * @param recovers whether it takes part in an unsafe recovery
+     * @param onlyFollows as {@link Reinstatement#ONLY_FOLLOWS}
+     * @param rebuilds as {@link Reinstatement#REBUILDS}
      */
     record Claim(long store, long index, boolean hasVoted, boolean wasNamed, boolean isOpen, boolean joins,
-                 boolean knowsItIsOut, boolean votes, boolean founded) {
+                 boolean knowsItIsOut, boolean votes, boolean founded, boolean recovers, boolean onlyFollows,
+                 boolean rebuilds) {
         /** Reads a handshake. In an unsafe recovery the sender counts as never having voted, as the operator asked. */
         static Claim of(HelloDecoder hello, long flags) {
             final boolean wasNamed = (flags & WAS_NAMED) != 0;
@@ -79,7 +83,8 @@ public final class StorageFence implements Rows.Table {
                 hello.configurationIndex() > 0 && (flags & HAS_NO_OPEN_NAMING) == 0,
                 hello.wish() == Wish.TO_JOIN, (flags & KNOWS_IT_IS_OUT) != 0,
                 hello.votes() == BooleanType.YES && hello.recovers() == BooleanType.NO,
-                (flags & Credentials.IS_FOUNDER) != 0);
+                (flags & Credentials.IS_FOUNDER) != 0, hello.recovers() == BooleanType.YES,
+                (flags & Reinstatement.ONLY_FOLLOWS) != 0, (flags & Reinstatement.REBUILDS) != 0);
         }
     }
 
@@ -126,6 +131,11 @@ public final class StorageFence implements Rows.Table {
             }
         }
         claims[row] = claim;
+    }
+
+    /** Returns this peer's last accepted claim; null before its handshake, and for a program of level 1. */
+    Claim claimOf(int row) {
+        return claims[row];
     }
 
     /** Moves the storage id to the front, so that two which alternate evict no third one. */

@@ -15,7 +15,7 @@ import io.balsa.raft.spi.Durability;
 /**
  * Explains why this member cannot help to form a quorum, if an operator must act: too many members ended without a
  * clean stop under {@link Durability#MEMORY_QUORUM}, members differ in their durability or in their founding members,
- * the group was founded twice, or a new hosted group waits for a founder.
+ * the group was founded twice, a new hosted group waits for a founder, or listed voters cannot get their votes.
  */
 public final class QuorumTrouble implements Rows.Table {
     private static final int NO_STRANGER = -1;
@@ -47,6 +47,9 @@ public final class QuorumTrouble implements Rows.Table {
     private String disagreement;
     private List<Integer> missingFounders = List.of();
     private volatile Optional<String> foundingTrouble = Optional.empty();
+    /** The last finding of {@link #onMissingVotes}, and since when it has been the same. */
+    private Optional<String> missingVotes = Optional.empty();
+    private long missingVotesSinceNs;
     private boolean suspected;
     private long suspectedSinceNs;
     private Optional<String> words = Optional.empty();
@@ -127,6 +130,14 @@ public final class QuorumTrouble implements Rows.Table {
         return foundingTrouble;
     }
 
+    /** Takes the words for voters that cannot get their votes. Any other trouble is reported in their place. */
+    public void onMissingVotes(Optional<String> found, long nowNs) {
+        if (!found.equals(missingVotes)) {
+            missingVotes = found;
+            missingVotesSinceNs = nowNs;
+        }
+    }
+
     /** Notes a founder that tries to lead, for whose id this log lists another storage id. */
     public void onRivalFounder(int nodeId, long nowNs) {
         onStranger(nodeId, nowNs);
@@ -149,8 +160,7 @@ public final class QuorumTrouble implements Rows.Table {
         final boolean lacksMembers = mayLackAQuorum || !missingFounders.isEmpty();
         if (!lacksMembers && stranger == NO_STRANGER && !someDiffer()) { // nearly always, and without garbage
             suspected = false;
-            words = Optional.empty();
-            warningToLog = null;
+            report(Optional.empty(), nowNs);
             return;
         }
         final Optional<String> found = describe(mayLackAQuorum);
@@ -158,7 +168,11 @@ public final class QuorumTrouble implements Rows.Table {
             suspectedSinceNs = nowNs;
         }
         suspected = found.isPresent();
-        words = found.filter(any -> nowNs - suspectedSinceNs >= settleNs);
+        report(found.filter(any -> nowNs - suspectedSinceNs >= settleNs), nowNs);
+    }
+
+    private void report(Optional<String> settled, long nowNs) {
+        words = settled.isEmpty() && nowNs - missingVotesSinceNs >= settleNs ? missingVotes : settled;
         warningToLog = words.orElse(null);
     }
 

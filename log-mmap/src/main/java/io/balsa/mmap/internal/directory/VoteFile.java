@@ -82,6 +82,7 @@ public final class VoteFile implements VoteStore, AutoCloseable {
     // Written by whichever thread persists, read by the loop thread.
     private volatile Slot slot;
     private volatile boolean failed;
+    private volatile boolean wasDemoted;
 
     private VoteFile(Path file, FileChannel channel, Disk disk, Slot slot) {
         this.file = file;
@@ -212,6 +213,12 @@ public final class VoteFile implements VoteStore, AutoCloseable {
             .with(Standing.VOTE_LOST));
         final Slot demoted = slot;
         store(demoted.next(demoted.currentTerm, demoted.votedFor, demoted.bootCounter, demoted.durableRecords));
+        wasDemoted = true;
+    }
+
+    /** Returns whether {@link #demote} has succeeded since the file was opened. */
+    public boolean wasDemoted() {
+        return wasDemoted;
     }
 
     @Override
