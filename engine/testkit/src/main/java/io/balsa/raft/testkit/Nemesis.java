@@ -3,6 +3,7 @@ package io.balsa.raft.testkit;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 import io.balsa.raft.testkit.page.Recording;
@@ -208,11 +209,11 @@ final class Nemesis<R> {
         }
     }
 
-    /** Has this node crash and be rebuilt on a new disk, if the group can bear that. */
-    void rebuildElsewhere(SimNode<R> node) {
+    /** Has this node crash and lose its disk to {@code loss}, if the group can bear that. */
+    void replaceDisk(SimNode<R> node, String how, Consumer<SimDisk> loss) {
         if (!isCalm() && node.isUp() && mayLose(node) && !node.disk().isDamaged()) {
-            node.crash("crashes, and is rebuilt on another disk");
-            node.disk().rebuild(true);
+            node.crash(how);
+            loss.accept(node.disk());
         }
     }
 

@@ -38,7 +38,8 @@ final class Outsider<R> {
 
     private void start() {
         transport = plug.get();
-        agent = new RaftAgent<>(node.config(), disk.open(), transport,
+        world.story().beforeStart(node, disk);
+        agent = new RaftAgent<>(disk.startOptions(node.config()), disk.open(), transport,
             world.story().wrap(world.newMachine(disk, new KillSwitch())),
             disk.isFounding() ? task -> {} : Runnable::run, random, node.clock());
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -56,27 +57,29 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
     }
 
     SimCluster(Simulation<R> simulation, long seed, boolean transcribed, boolean mayHaveLink) {
-        this(simulation, seed, transcribed, mayHaveLink, Optional.empty(), UnaryOperator.identity());
+        this(simulation, seed, transcribed, mayHaveLink, Optional.empty(), UnaryOperator.identity(), false);
     }
 
     /** Makes a group whose members change the settings that the seed has drawn. */
     SimCluster(Simulation<R> simulation, long seed, UnaryOperator<RaftConfig> settings) {
-        this(simulation, seed, false, true, Optional.empty(), settings);
+        this(simulation, seed, false, true, Optional.empty(), settings, false);
     }
 
     /** Makes one of several groups on hosts. The caller takes it through the steps of {@link #run}. */
     SimCluster(Simulation<R> simulation, SimHosting hosting, boolean transcribed) {
-        this(simulation, hosting.plan().seed(), transcribed, false, Optional.of(hosting), UnaryOperator.identity());
+        this(simulation, hosting.plan().seed(), transcribed, false, Optional.of(hosting), UnaryOperator.identity(),
+            false);
     }
 
     private SimCluster(Simulation<R> simulation, long seed, boolean transcribed, boolean mayHaveLink,
-                       Optional<SimHosting> hosting, UnaryOperator<RaftConfig> settings) {
+                       Optional<SimHosting> hosting, UnaryOperator<RaftConfig> settings, boolean isBrief) {
         this.hosting = hosting;
         this.simulation = simulation;
         final SplittableRandom random = new SplittableRandom(seed);
         final Plan drawn = hosting.map(SimHosting::plan).orElseGet(() -> Plan.draw(seed, random.split(),
             simulation.groupSizes(), simulation.durability(), simulation.newcomers(), mayHaveLink));
-        final Plan adapted = simulation.commands() instanceof SimWorkload.Source source ? source.adapt(drawn) : drawn;
+        final Plan adapted = simulation.commands() instanceof SimWorkload.Source source ? source.adapt(drawn)
+            : isBrief ? drawn.brief() : drawn;
         this.plan = isOverloaded() ? adapted.roomy() : adapted;
         this.transcript = new Transcript(transcribed);
         this.world =
@@ -114,6 +117,16 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
         this.backups = simulation.features().contains(Simulation.Feature.SLOW_VIEWS)
             ? Optional.of(new SimBackups<>(world, plan.timeoutNs())) : Optional.empty();
         backups.ifPresent(workloads::add);
+    }
+
+    /** Makes a group that plays the {@linkplain Plan#brief brief} form of its seed's plan. */
+    static <R> SimCluster<R> brief(Simulation<R> simulation, long seed, boolean transcribed) {
+        return new SimCluster<>(simulation, seed, transcribed, true, Optional.empty(), UnaryOperator.identity(), true);
+    }
+
+    /** Adds a test's own workload, before the run. */
+    void add(SimWorkload<R> workload) {
+        workloads.add(workload);
     }
 
     /** Returns the callers of an overload, in a run that has one. */
@@ -253,7 +266,12 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
 
     /** Has this node crash and be rebuilt on a new disk, if the group can bear that. */
     void rebuildElsewhere(SimNode<R> node) {
-        nemesis.rebuildElsewhere(node);
+        nemesis.replaceDisk(node, "crashes, and is rebuilt on another disk", disk -> disk.rebuild(true));
+    }
+
+    /** Has this node crash and lose its disk to {@code loss}, if the group can bear that. */
+    void replaceDisk(SimNode<R> node, Consumer<SimDisk> loss) {
+        nemesis.replaceDisk(node, "crashes, and gets an empty disk", loss);
     }
 
     /** Asks this node for a change of the members, in a group that has newcomers. */
@@ -311,6 +329,11 @@ public final class SimCluster<R> implements SimWorld.Story<R> {
             world.transfers().handedOver(), nodes.stream().mapToLong(node -> node.disk().snapshots().cutShort()).sum(),
             world.fingerprint(), operator.map(Operator::done).orElse(0L),
             operator.map(Operator::handedOver).orElse(0L));
+    }
+
+    @Override
+    public void beforeStart(SimNode<R> node, SimDisk disk) {
+        workloads.forEach(workload -> workload.beforeStart(node, disk));
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
@@ -71,6 +72,8 @@ public final class SimDisk implements CommittedLog.Disk {
     private Storage.Standing standing = Storage.Standing.VOTER;
     private Durability durability = Durability.FORCED;
     private boolean recoversUnsafely;
+    private boolean rebuilds;
+    private Runnable beforeDemotion = () -> {};
     private long logForceNs;
     private long voteForceNs;
     private boolean damaged;
@@ -125,8 +128,27 @@ public final class SimDisk implements CommittedLog.Disk {
         recoversUnsafely = told;
     }
 
-    boolean recoversUnsafely() {
-        return recoversUnsafely;
+    /** Sets whether its next processes are started with {@link RaftConfig#rebuild}. */
+    void setRebuilds(boolean told) {
+        rebuilds = told;
+    }
+
+    boolean rebuilds() {
+        return rebuilds;
+    }
+
+    /** Adds to {@code config} what the operator has asked of this directory's next start. */
+    RaftConfig startOptions(RaftConfig config) {
+        return config.toBuilder().unsafeRecovery(recoversUnsafely).rebuild(rebuilds).build();
+    }
+
+    /** Sets a check that runs before each {@link VoteStore#demote}. */
+    void beforeDemotion(Runnable check) {
+        beforeDemotion = check;
+    }
+
+    Storage.Standing standing() {
+        return standing;
     }
 
     /**
@@ -575,6 +597,7 @@ public final class SimDisk implements CommittedLog.Disk {
 
         @Override
         public void demote(long bootCounter) {
+            beforeDemotion.run();
             standing = Storage.Standing.VOTE_LOST;
             foundingStoreId = 0;
             boots = Math.max(boots, bootCounter);

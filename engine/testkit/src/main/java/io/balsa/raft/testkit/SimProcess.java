@@ -64,13 +64,13 @@ final class SimProcess<R> implements StateMachine<R> {
         this.killSwitch = new KillSwitch(() -> world.story().mayDie(node));
         this.machine = world.newMachine(node.disk(), killSwitch);
         this.progress = new NodeProgress(node.id(), node.disk());
+        world.story().beforeStart(node, node.disk());
         final Storage storage =
             node.disk().open(killSwitch, this::wake, this::hold, node.config().batchInterval().isPositive());
         this.log = node.disk().openLog();
         this.transport = world.connect(node.id(), killSwitch, this::wake);
         this.slowCalls = new SlowCalls(world, node, this::runOffLoop, this::wake);
-        this.agent = new RaftAgent<>(node.config().toBuilder().unsafeRecovery(node.disk().recoversUnsafely()).build(),
-            storage, transport,
+        this.agent = new RaftAgent<>(node.disk().startOptions(node.config()), storage, transport,
             world.story().wrap(machine instanceof Timed timed ? new TimedProcess<>(this, timed, node) : this),
             world.story().isOverloaded() || hosting.isPresent() ? slowCalls : this::runOffLoop, random, node.clock());
         this.status = agent.status();

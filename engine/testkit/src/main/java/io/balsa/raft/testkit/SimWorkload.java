@@ -26,6 +26,10 @@ interface SimWorkload<R> {
     /** Checks that the recovered group serves them. */
     void requireService(Supplier<List<SimNode<R>>> members);
 
+    /** A process is about to open {@code disk} under this node's id. */
+    default void beforeStart(SimNode<R> node, SimDisk disk) {
+    }
+
     /** A command with this digest was applied for the first time in the group. */
     default void onFirstApplied(SimNode<R> node, long index, long content) {
     }

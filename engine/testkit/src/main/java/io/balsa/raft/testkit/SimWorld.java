@@ -60,6 +60,10 @@ final class SimWorld<R> {
             return Optional.empty();
         }
 
+        /** A process is about to open {@code disk} under this node's id: the node's own, or an outsider's. */
+        default void beforeStart(SimNode<R> node, SimDisk disk) {
+        }
+
         /** The process of this node has ended, whatever the reason. */
         default void onDown(SimNode<R> node) {
         }
