@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.RaftException;
 
 /**
  * Remembers across restarts which committed membership has listed a newcomer's directory, or that none has yet. The
@@ -39,8 +41,12 @@ final class AdmissionMarker {
                 index = Long.parseLong(text.substring(owner.length()).strip());
                 exists = true;
             }
-        } catch (IOException | NumberFormatException absent) {
+        } catch (NumberFormatException damaged) {
             exists = false;
+        } catch (IOException e) {
+            if (!FileFailures.isDamage(e)) { // without its marker, a removed member would ask to join again
+                throw new RaftException(file + " cannot be read: " + FileFailures.explain(e, "check its rights"), e);
+            }
         }
     }
 

@@ -1,12 +1,12 @@
 package io.balsa.cli;
 
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.spi.Levels;
+import io.balsa.raft.spi.Threads;
 
 /** Waits for the cluster of {@code --join}, on behalf of an empty directory. */
 public final class ClusterWait {
@@ -24,7 +24,7 @@ public final class ClusterWait {
      */
     public static GroupMembers await(Supplier<GroupMembers> members, Class<? extends RuntimeException> silence,
                                      Consumer<String> out) {
-        return await(members, silence, out, () -> LockSupport.parkNanos(PAUSE.toNanos()));
+        return await(members, silence, out, () -> Threads.pause(PAUSE.toNanos()));
     }
 
     static GroupMembers await(Supplier<GroupMembers> members, Class<? extends RuntimeException> silence,

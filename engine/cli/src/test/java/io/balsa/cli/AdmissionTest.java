@@ -2,9 +2,11 @@ package io.balsa.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,7 @@ import io.balsa.node.GroupMembers;
 import io.balsa.node.GroupMembers.Member;
 import io.balsa.node.GroupMembers.Role;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.RaftException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +43,14 @@ class AdmissionTest {
         return () -> {
             throw new Admission.Refusal(new IllegalArgumentException(reason));
         };
+    }
+
+    @Test
+    void aMarkerThatCannotBeOpenedDoesNotCountAsAbsent() throws Exception {
+        final Path marker = dir.resolve(".admitted");
+        Files.createSymbolicLink(marker, marker);
+        final RaftException refused = assertThrows(RaftException.class, () -> start(false));
+        assertTrue(refused.toString().contains(marker + " cannot be read"), refused::toString);
     }
 
     @Test

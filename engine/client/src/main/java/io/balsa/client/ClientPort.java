@@ -189,7 +189,12 @@ public final class ClientPort implements AutoCloseable {
             final Dispatcher dispatcher = new Dispatcher(groups.stream().map(Served::group).toList());
             final ClientPort port = new ClientPort(RequestLink.openForClients(address.host(), address.port(),
                 bufferDirectory, maxBufferBytes, keys, dispatcher), dispatcher);
-            groups.forEach(port::serve);
+            try {
+                groups.forEach(port::serve);
+            } catch (RuntimeException | Error e) {
+                port.close();
+                throw e;
+            }
             return port;
         }
 

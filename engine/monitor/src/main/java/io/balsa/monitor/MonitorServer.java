@@ -61,8 +61,13 @@ public final class MonitorServer implements AutoCloseable {
 
     private static MonitorServer listen(HttpSettings settings, Optional<Supplier<SSLEngine>> tls) {
         try {
-            return new MonitorServer(new HttpPort(new InetSocketAddress(settings.bind(), settings.port()), tls),
-                settings, tls.isPresent() ? "https" : "http");
+            final HttpPort port = new HttpPort(new InetSocketAddress(settings.bind(), settings.port()), tls);
+            try {
+                return new MonitorServer(port, settings, tls.isPresent() ? "https" : "http");
+            } catch (RuntimeException | Error e) {
+                port.close();
+                throw e;
+            }
         } catch (IOException e) {
             throw cannotListen(settings, e);
         }

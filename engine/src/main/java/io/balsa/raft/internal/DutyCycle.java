@@ -9,6 +9,7 @@ import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
+import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage;
@@ -487,26 +488,15 @@ public final class DutyCycle {
     }
 
     /**
-     * Runs {@code resign} and {@code answerAll}, closes the transport, runs {@code keepCommitted} and
-     * {@code closeState}, and closes the storage, all on the calling thread. It does nothing after an earlier
-     * {@code close} or {@code resign}.
+     * Shuts the member down on the calling thread. Each step runs even if an earlier one throws. It does nothing after
+     * an earlier {@code close} or {@code resign}.
      */
     public void close() {
         if (closed) {
             return;
         }
-        try {
-            resign();
-            answerAll();
-        } finally {
-            try {
-                parts.transport.close();
-                keepCommitted();
-                closeState();
-            } finally {
-                parts.storage.close();
-            }
-        }
+        Cleanup.all(this::resign, this::answerAll, parts.transport::close, this::keepCommitted, this::closeState,
+            parts.storage::close);
     }
 
     /**

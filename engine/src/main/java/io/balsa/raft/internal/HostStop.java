@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.raft.Outcome;
 import io.balsa.raft.internal.call.HandOvers;
@@ -56,7 +55,7 @@ final class HostStop {
         try {
             final HostStop stop = new HostStop(members, timeout);
             while (stop.poll()) {
-                Threads.uninterrupted(() -> LockSupport.parkNanos(stop, POLL_NS));
+                Threads.pause(POLL_NS);
             }
         } catch (OutOfMemoryError e) {
             // The members end without their hand-overs, which frees memory.

@@ -12,7 +12,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -374,7 +373,7 @@ public abstract class NodeRunner<R extends @Nullable Object> {
         final boolean mayWait = !holdsUpLoop();
         long pollNs = STATUS_POLL_NS;
         while (statusAnswered < asked && !ended && mayWait && nowNs() - deadline < 0) {
-            LockSupport.parkNanos(this, pollNs);
+            Threads.pause(pollNs);
             pollNs += pollNs / 8; // a loop that hangs must not keep its monitor busy
         }
         return status;

@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -361,7 +360,7 @@ final class PooledNodeRunner<R extends @Nullable Object> extends NodeRunner<R> i
     @Override
     boolean awaitThreads() {
         if (!ended || !threads().isEmpty()) {
-            Threads.uninterrupted(() -> LockSupport.parkNanos(this, POLL_NS));
+            Threads.pause(POLL_NS);
         }
         return ended && threads().stream().allMatch(NodeThread::isExiting);
     }

@@ -167,6 +167,7 @@ public final class SingleRunner<R extends @Nullable Object> extends NodeRunner<R
         long sinceNs = 0;
         int polls = 0;
         while (!ended) {
+            Thread.interrupted(); // A factory's thread may have its interrupt flag set, which ends each sleep.
             if (!loop.isInUserCode()) {
                 parts.loopOwner.awaitCall(REST_NS);
             }

@@ -51,8 +51,13 @@ final class FactoryThread {
         made = thread;
         thread.start();
         final long startedNs = System.nanoTime();
+        boolean interrupted = false;
         while (!taken.get() && thread.isAlive() && System.nanoTime() - startedNs < timeoutNs) {
+            interrupted |= Thread.interrupted(); // with the flag set, each park would end at once
             LockSupport.parkNanos(this, POLL_INTERVAL_NS);
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
         }
         if (!taken.compareAndSet(false, true)) {
             return thread;

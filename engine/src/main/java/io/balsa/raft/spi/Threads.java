@@ -2,6 +2,7 @@ package io.balsa.raft.spi;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -55,6 +56,21 @@ public final class Threads {
             Thread.currentThread().interrupt();
         }
         return ended;
+    }
+
+    /**
+     * Sleeps between two polls of a wait that an interrupt does not end, and keeps the interrupt flag. A plain park
+     * returns at once while that flag is set, so the wait would spin.
+     */
+    public static void pause(long nanos) {
+        final boolean interrupted = Thread.interrupted();
+        if (interrupted) {
+            LockSupport.parkNanos(1); // takes the permit that came with the interrupt
+        }
+        LockSupport.parkNanos(nanos);
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /**

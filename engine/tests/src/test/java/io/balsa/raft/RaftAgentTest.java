@@ -1,12 +1,15 @@
 package io.balsa.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 
 import io.balsa.harness.OwnThread;
 import io.balsa.raft.core.Role;
@@ -14,6 +17,7 @@ import io.balsa.raft.internal.Resources;
 import io.balsa.raft.internal.Wiring;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
+import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Transport;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -24,6 +28,35 @@ import org.junit.jupiter.api.Test;
 class RaftAgentTest {
     private static AgentGroup group(int maxCommandBytes) {
         return new AgentGroup(3, 256, maxCommandBytes, 64 << 10, (index, term, command, offset, length) -> index);
+    }
+
+    @Test
+    void aCloseGoesOnAfterTheTransportHasThrown() {
+        final List<String> calls = new ArrayList<>();
+        final Error broken = new OutOfMemoryError("the same for both closes");
+        final Consumer<String> before = call -> {
+            calls.add(call);
+            if (call.equals("close")) {
+                throw broken;
+            }
+        };
+        final RaftAgent<Long> agent = new RaftAgent<>(RaftConfig.builder(1, List.of(1)).maxCommandBytes(64).build(),
+            watched(Storage.class, new MemoryStorage(1, new RingLog(256, 64)), before),
+            watched(Transport.class, new Loopback(1, 4 << 10).port(1), before),
+            (index, term, command, offset, length) -> index, Runnable::run, new SplittableRandom(1), 0);
+        for (long nowNs = 1; agent.status().commitIndex() == 0; nowNs += 1_000_000) {
+            agent.doWork(nowNs);
+        }
+        calls.clear();
+        assertSame(broken, assertThrows(Error.class, agent::close));
+        assertEquals(List.of("close", "keepCommitted", "close"), calls);
+    }
+
+    private static <T> T watched(Class<T> type, T target, Consumer<String> before) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
+            before.accept(method.getName());
+            return method.invoke(target, args);
+        }));
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.balsa.client.ClientException.Kind;
 import io.balsa.raft.FuturePool;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.TransportException;
 import org.jspecify.annotations.Nullable;
 
@@ -173,7 +174,7 @@ public final class ClientRunner {
     /** Waits until the agent has passed its last outcomes to the pool, and the pool has completed their futures. */
     void awaitFutures(long deadlineNs) {
         while (turns.isRunning() && System.nanoTime() - deadlineNs < 0) {
-            LockSupport.parkNanos(this, POLL_INTERVAL_NS);
+            Threads.pause(POLL_INTERVAL_NS);
         }
         share.await(deadlineNs - System.nanoTime());
     }

@@ -4,7 +4,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.raft.spi.Threads;
 
 /**
  * Runs the turns of an agent on one thread at a time. The thread that finds the agent at rest runs it, which saves a
@@ -41,13 +42,8 @@ final class Turns {
 
     /** Holds back a caller that is faster than the agent. It must be outside a turn. */
     void awaitRoom() {
-        boolean wasInterrupted = false;
         while (queued.get() >= MAX_QUEUED) {
-            wasInterrupted |= Thread.interrupted(); // a thread with the interrupt flag would spin instead of parking
-            LockSupport.parkNanos(this, POLL_INTERVAL_NS);
-        }
-        if (wasInterrupted) {
-            Thread.currentThread().interrupt();
+            Threads.pause(POLL_INTERVAL_NS);
         }
     }
 

@@ -92,6 +92,7 @@ public final class OffLoopVotes implements VoteStore, AutoCloseable {
         asked = true;
         LockSupport.unpark(writer);
         while (asked) {
+            Thread.interrupted(); // A factory's thread may have its interrupt flag set, which ends each sleep.
             transport.doWork();
             if (bell.isPresent()) {
                 bell.get().await(MAX_SLEEP_NS);

@@ -4,7 +4,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.raft.spi.Threads;
 
 /**
  * Runs one group's tasks on a pool that groups share. The group has one place in the pool's queue at most, so a
@@ -74,7 +75,7 @@ public final class PoolShare implements Executor {
         final long deadlineNs = System.nanoTime() + timeoutNs;
         while ((!tasks.isEmpty() || runningThreads.stream().anyMatch(thread -> thread != Thread.currentThread()))
             && System.nanoTime() - deadlineNs < 0) {
-            LockSupport.parkNanos(this, POLL_NS);
+            Threads.pause(POLL_NS);
         }
     }
 }
