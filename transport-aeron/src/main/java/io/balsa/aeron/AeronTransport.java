@@ -21,6 +21,7 @@ import io.balsa.aeron.internal.buffer.BufferDirectory;
 import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.buffer.SocketBuffers;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.aeron.internal.driver.NetworkStart;
 import io.balsa.aeron.internal.driver.UdpOffload;
 import io.balsa.aeron.internal.peer.Peer;
 import io.balsa.aeron.internal.peer.PeerPorts;
@@ -130,15 +131,16 @@ public final class AeronTransport implements Transport {
         gates.exposure(bound).ifPresent(tuning.threads()::warn);
         aeron = EmbeddedAeron.launch(config.faults().map(faults -> faults::losesNext), gates,
             BufferDirectory.choose(config, sockets, loopback, tuning.space()), tuning, false, tuning.threads()::warn);
-        plan = aeron.directory().plan();
-        shortestDatagram = plan.controlMtu();
-        if (config.udpOffload()) {
-            aeron.sockets().offload.enable(plan.offHost(config.mtu()).appendMtu(), tuning::intercept,
-                tuning.threads()::warn);
-        }
-        description = aeron.directory().description() + UdpOffload.missingFlag()
-            .filter(flag -> config.udpOffload() && !loopback).map(flag -> "; UDP offload needs " + flag).orElse("");
         try {
+            plan = aeron.directory().plan();
+            shortestDatagram = plan.controlMtu();
+            if (config.udpOffload()) {
+                aeron.sockets().offload.enable(plan.offHost(config.mtu()).appendMtu(), tuning::intercept,
+                    tuning.threads()::warn);
+            }
+            description = aeron.directory().description() + UdpOffload.missingFlag()
+                .filter(flag -> config.udpOffload() && !loopback)
+                .map(flag -> "; UDP offload needs " + flag).orElse("");
             final Aeron client = aeron.client();
             clock = client.context().nanoClock();
             final String own = Endpoints.channel(bound);
@@ -150,7 +152,7 @@ public final class AeronTransport implements Transport {
             nextPeerCheckNs = nowNs;
             config.peers().forEach((id, endpoint) -> add(id, endpoint, Optional.ofNullable(known.get(id)), nowNs));
             awaitOpen();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             aeron.close();
             throw e;
         }
@@ -180,7 +182,7 @@ public final class AeronTransport implements Transport {
     static AeronTransport open(AeronConfig config, AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
         LibraryVersions.require();
         requireAccessToMemory();
-        return new AeronTransport(config, names, tuning);
+        return NetworkStart.run(config.bind().toString(), () -> new AeronTransport(config, names, tuning));
     }
 
     /**

@@ -28,6 +28,7 @@ import io.balsa.aeron.internal.buffer.Channel;
 import io.balsa.aeron.internal.buffer.SocketBuffers;
 import io.balsa.aeron.internal.driver.ConnectionCap;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
+import io.balsa.aeron.internal.driver.NetworkStart;
 import io.balsa.aeron.internal.driver.Origin;
 import io.balsa.aeron.internal.link.KeyWatch;
 import io.balsa.aeron.internal.link.LinkDirectory;
@@ -40,6 +41,7 @@ import io.balsa.aeron.internal.link.LinkStreams;
 import io.balsa.aeron.internal.link.PendingAnswer;
 import io.balsa.aeron.internal.stream.FrameCounters;
 import io.balsa.aeron.internal.stream.Outbound;
+import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Threads;
@@ -233,6 +235,12 @@ public final class RequestLink implements AutoCloseable {
      */
     static RequestLink open(String host, int port, Path base, LinkRole role, AddressLookup.NameService names,
                             EmbeddedAeron.Tuning tuning) {
+        return NetworkStart.run(port == ANY_PORT ? host : host + ":" + port,
+            () -> bind(host, port, base, role, names, tuning));
+    }
+
+    private static RequestLink bind(String host, int port, Path base, LinkRole role, AddressLookup.NameService names,
+                                    EmbeddedAeron.Tuning tuning) {
         final Endpoint bind = port == ANY_PORT ? SocketBuffers.freePort(host) : new Endpoint(host, port);
         final InetAddress address = AddressLookup.ask(bind, names)
             .orElseThrow(() -> new TransportException(
@@ -414,16 +422,17 @@ public final class RequestLink implements AutoCloseable {
                 e instanceof TransportException ? null : e);
         } finally {
             ended = true;
-            keys.ifPresent(KeyWatch::stop);
-            aeron.close();
-            directory.close();
-            outgoing.forEach(message -> {
-                if (message instanceof Question question) {
-                    question.answer.completeExceptionally(closed());
-                }
-            });
-            questions.values().forEach(question -> question.answer.completeExceptionally(closed()));
+            Cleanup.all(() -> keys.ifPresent(KeyWatch::stop), aeron, directory, this::failQuestions);
         }
+    }
+
+    private void failQuestions() {
+        outgoing.forEach(message -> {
+            if (message instanceof Question question) {
+                question.answer.completeExceptionally(closed());
+            }
+        });
+        questions.values().forEach(question -> question.answer.completeExceptionally(closed()));
     }
 
     /**

@@ -92,6 +92,8 @@
  * <tr><td>{@code SocketBell} <td>{@code FeedbackDelayGenerator} <td>a retry's delay is asked for with each NAK
  * <tr><td>{@code LogAllocator}, {@code MappedLog} <td>{@code LogFactory}, its package-private setter, {@code RawLog}
  * <td>the layout of a log; an image's log exists before its congestion control
+ * <tr><td>{@code DriverStart} <td>the context's package-private getters of its two pollers <td>a failed launch leaves
+ * only their selectors open
  * <tr><td>{@code EmbeddedAeron}, {@code AeronDefaults} <td>{@code MediaDriver.Context} <td>no thread is started, an
  * idle turn counts no work, and every property has a setter
  * </table>

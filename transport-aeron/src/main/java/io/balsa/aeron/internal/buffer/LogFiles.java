@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.TransportException;
 import io.balsa.raft.spi.Trees;
 
@@ -43,7 +44,7 @@ public final class LogFiles {
      * Creates a log's file.
      *
      * @param isWhole false to reserve only what Aeron reads of an unused log, and leave the rest to {@link #fill}
-     * @throws NoRoomException when neither place has room
+     * @throws NoRoomException when neither place has room, or the process lacks descriptors or memory
      */
     Path create(Path name, int term, boolean isWhole) {
         final long spare = space.freeBytes(directory.place()) - BufferPlan.log(term);
@@ -115,6 +116,9 @@ public final class LogFiles {
                 throw new UncheckedIOException(e); // RemovedFolders learns of it
             }
             Trees.deleteQuietly(file);
+            if (FileFailures.isOfProcess(e)) { // the other place would fail alike
+                throw new NoRoomException(FileFailures.explain(e, "try again"));
+            }
             return Optional.empty();
         }
     }

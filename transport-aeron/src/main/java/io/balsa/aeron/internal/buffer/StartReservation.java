@@ -6,7 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+
+import io.balsa.raft.spi.Threads;
 
 /**
  * Holds the room for a driver's own files while the driver starts. Aeron insists on creating its control file, and
@@ -46,7 +47,7 @@ public final class StartReservation implements AutoCloseable {
     public boolean acquire() throws IOException {
         if (space.freeBytes(directory.place()) < PLENTY) {
             for (int pauses = 0; pauses < MAX_PAUSES && fits() && !takeTurn(); pauses++) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MS));
+                Threads.pause(TimeUnit.MILLISECONDS.toNanos(PAUSE_MS));
             }
         }
         if (!fits()) {

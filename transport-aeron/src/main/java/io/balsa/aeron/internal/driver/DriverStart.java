@@ -2,9 +2,11 @@ package io.balsa.aeron.internal.driver;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 
 import io.aeron.CncFileDescriptor;
@@ -14,6 +16,7 @@ import io.balsa.aeron.internal.buffer.BufferDirectory;
 import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.aeron.internal.buffer.Space;
 import io.balsa.aeron.internal.buffer.StartReservation;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.CloseHelper;
@@ -43,19 +46,42 @@ final class DriverStart {
         } catch (IOException | InternalError full) {
             // Another program has taken the room. The JVM reports a mapped page that it cannot get as InternalError.
             abandon(driver, context, directory);
-            if (full instanceof IOException && directory.isLastPlaceAndHasRoom(space)) {
+            if (full instanceof IOException
+                && (FileFailures.isOfProcess(full) || directory.isLastPlaceAndHasRoom(space))) {
                 throw new TransportException("cannot make " + BufferPlan.mebibytes(directory.plan().total())
                     + " of network buffers in " + directory.path() + ": " + Causes.of(full)
                     + "; check the quota and the limit of open files", full);
             }
             return Optional.empty();
+        } catch (RuntimeException | Error e) {
+            close(driver, context);
+            throw e;
+        }
+    }
+
+    private static void close(MediaDriver driver, MediaDriver.Context context) {
+        if (driver == null) {
+            closePollers(context);
+        }
+        CloseHelper.quietCloseAll(driver, context::close);
+    }
+
+    /** Closes the selectors of a failed launch. Aeron's context opens them, but only a running driver closes them. */
+    private static void closePollers(MediaDriver.Context context) {
+        try {
+            for (final String poller : List.of("dataTransportPoller", "controlTransportPoller")) {
+                final Method getter = MediaDriver.Context.class.getDeclaredMethod(poller);
+                getter.setAccessible(true);
+                CloseHelper.quietClose((AutoCloseable) getter.invoke(context));
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this release of Aeron has other pollers", e);
         }
     }
 
     private static void abandon(MediaDriver driver, MediaDriver.Context context, BufferDirectory directory) {
         try {
-            CloseHelper.quietClose(driver);
-            context.close();
+            close(driver, context);
             // After a fault Aeron has lost the mapping, which would hold its pages until a garbage collection.
             Files.newOutputStream(directory.ofDriver().resolve(CncFileDescriptor.CNC_FILE),
                 StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS).close();

@@ -24,6 +24,7 @@ import io.balsa.aeron.internal.buffer.Shortage;
 import io.balsa.aeron.internal.buffer.Space;
 import io.balsa.aeron.internal.flow.Flows;
 import io.balsa.aeron.internal.seal.Gates;
+import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.TransportException;
 import org.agrona.CloseHelper;
@@ -133,11 +134,11 @@ public final class EmbeddedAeron implements AutoCloseable {
             clientContext.driverAgentInvoker(driver.sharedAgentInvoker());
             return Optional.of(
                 new EmbeddedAeron(directory, logs, driver, Aeron.connect(clientContext), errors, sockets));
-        } catch (RuntimeException | InternalError e) {
+        } catch (RuntimeException | Error e) {
             CloseHelper.quietCloseAll(driver, bell);
             directory.remove();
-            if (e instanceof TransportException explained) {
-                throw explained;
+            if (e instanceof TransportException || (e instanceof Error && !(e instanceof InternalError))) {
+                throw e;
             }
             throw new TransportException("cannot start the media driver in " + directory.path() + ": "
                 + Causes.of(e) + "; check free space and permissions there", e);
@@ -250,8 +251,8 @@ public final class EmbeddedAeron implements AutoCloseable {
      */
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(client, driver, sockets.bell);
-        directory.remove();
+        Cleanup.all(() -> CloseHelper.quietClose(client), () -> CloseHelper.quietClose(driver),
+            () -> CloseHelper.quietClose(sockets.bell), directory::remove);
     }
 
     /** Returns the exception that reports a stopped driver. A null {@code cause} stands for an interrupt. */

@@ -68,9 +68,15 @@ public final class LinkDirectory implements AutoCloseable {
                 final Path folder = base.resolve(ownPrefix() + HexFormat.of().toHexDigits(RANDOM.nextInt()));
                 final FileChannel lock = FileChannel.open(lockOf(folder), StandardOpenOption.CREATE_NEW,
                     StandardOpenOption.WRITE);
-                // Until it is locked, another process may take the file for a leftover: then it is locked, or gone.
-                if (lock.tryLock() != null && Files.exists(lockOf(folder))) {
-                    return new LinkDirectory(folder, lock);
+                final LinkDirectory claimed = new LinkDirectory(folder, lock);
+                try {
+                    // Until it is locked, another process may take the file for a leftover: then it is locked, or gone.
+                    if (lock.tryLock() != null && Files.exists(lockOf(folder))) {
+                        return claimed;
+                    }
+                } catch (IOException | RuntimeException | Error e) {
+                    claimed.close();
+                    throw e;
                 }
                 lock.close();
             }
