@@ -28,7 +28,7 @@ import io.balsa.mmap.SnapshotCopy;
 import io.balsa.node.BackupFile;
 import io.balsa.node.Rescue;
 import io.balsa.node.Restore;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
@@ -190,7 +190,8 @@ public final class Backup {
         try {
             return contents(SnapshotCopy.of(file), progress);
         } catch (IOException e) {
-            throw new RaftException(file + " cannot be read: " + Causes.of(e) + "; check its path and rights", e);
+            throw new RaftException(
+                file + " cannot be read: " + FileFailures.explain(e, "check its path and rights"), e);
         }
     }
 

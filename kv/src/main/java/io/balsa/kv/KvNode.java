@@ -32,6 +32,7 @@ import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
@@ -332,9 +333,7 @@ public final class KvNode implements AutoCloseable {
                     final Replica replica = Replica.of(raft, node.storage(), node.transport()::sealStatus);
                     final RespServer server = RespServer.start(clients, replica, machine,
                         NodeParts.settings(options, places), protection.withUsersIndex(usersIndex), advertised);
-                    server.watchWayToLeader(options.electionTimeout());
-                    ExposedPort.warnWhenKnown(options, server.confirmedUsers());
-                    http.serve(raft, server, options.dir());
+                    watch(options, raft, server, http);
                     return new KvNode(raft, server, http, advertised, raftAddress, notices,
                         // not multipliedBy, which initialises BigDecimal: that is slow on JDK 25
                         Duration.ofNanos(options.electionTimeout().toNanos() * HAND_OVER_TIMEOUTS));
@@ -345,6 +344,18 @@ public final class KvNode implements AutoCloseable {
             }
         } catch (RuntimeException | Error e) {
             RespServer.release(clients);
+            throw e;
+        }
+    }
+
+    /** Starts the checks and the monitoring of {@code server}, and closes the server if that fails. */
+    private static void watch(Options options, RaftNode<KvReply> raft, RespServer server, NodeHttp http) {
+        try {
+            server.watchWayToLeader(options.electionTimeout());
+            ExposedPort.warnWhenKnown(options, server.confirmedUsers());
+            http.serve(raft, server, options.dir());
+        } catch (RuntimeException | Error e) {
+            server.close();
             throw e;
         }
     }
@@ -390,14 +401,15 @@ public final class KvNode implements AutoCloseable {
      */
     @Override
     public void close() {
+        Cleanup.all(this::handOverBeforeClose, server, raft, http);
+    }
+
+    private void handOverBeforeClose() {
         final Leadership known = raft.leadership();
         // programs of level 1 do not take over when they are told to
         final boolean handsOver = known.leads() && known.level() >= Levels.MEMBERS;
         if (handsOver) { // while clients are still served, and passed on to the next leader
             raft.handOver(OptionalInt.empty(), handOverTimeout);
         }
-        server.close();
-        raft.close();
-        http.close();
     }
 }

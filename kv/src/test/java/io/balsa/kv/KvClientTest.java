@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
@@ -51,6 +52,21 @@ class KvClientTest {
     @AfterEach
     void stop() {
         nodes.close();
+    }
+
+    @Test
+    void anInterruptEndsTheCallOfAVirtualThread() throws Exception {
+        try (KvClient client = client()) {
+            final FutureTask<Boolean> keepsFlag = new FutureTask<>(() -> {
+                Thread.currentThread().interrupt();
+                final KvException ended = assertThrows(KvException.class, () -> client.set(bytes("a"), bytes("1")));
+                assertEquals("not executed: the caller was interrupted", ended.getMessage());
+                return Thread.interrupted();
+            });
+            Thread.startVirtualThread(keepsFlag);
+            assertTrue(keepsFlag.get());
+            assertFalse(client.exists(bytes("a")));
+        }
     }
 
     @Test

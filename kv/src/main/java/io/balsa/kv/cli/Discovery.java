@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -14,6 +13,7 @@ import io.balsa.kv.KvException;
 import io.balsa.kv.KvNode.Options;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.mmap.MmapStorage;
+import io.balsa.raft.spi.Threads;
 
 /**
  * Decides what an empty directory is: that of a member whose disk was lost, or that of a founder. Silent peers prove
@@ -44,7 +44,7 @@ final class Discovery {
     Options await(Options options) {
         Optional<Options> decided = decide(options);
         while (decided.isEmpty()) {
-            LockSupport.parkNanos(PAUSE.toNanos());
+            Threads.pause(PAUSE.toNanos());
             decided = decide(options);
         }
         return decided.get();

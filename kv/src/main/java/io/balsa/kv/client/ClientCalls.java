@@ -226,6 +226,12 @@ public final class ClientCalls implements AutoCloseable {
         }
 
         @Override
+        boolean endsByInterrupt() {
+            // The JDK closes each socket on which an interrupted virtual thread would wait. Other threads can go on.
+            return Thread.currentThread().isVirtual() && Thread.currentThread().isInterrupted();
+        }
+
+        @Override
         KvReply ask(HostPort address) throws IOException {
             if (connection == null) {
                 final long answerByNs = systemDeadlineNs(clock.nowNs() + attemptTimeoutNs);

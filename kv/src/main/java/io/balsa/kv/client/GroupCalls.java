@@ -76,8 +76,12 @@ public final class GroupCalls {
 
         @Override
         boolean hasTime() {
-            return System.nanoTime() - deadlineNs < 0 && clockNs.getAsLong() - giveUpNs < 0
-                && !Thread.currentThread().isInterrupted();
+            return System.nanoTime() - deadlineNs < 0 && clockNs.getAsLong() - giveUpNs < 0;
+        }
+
+        @Override
+        boolean endsByInterrupt() {
+            return Thread.currentThread().isInterrupted();
         }
 
         @Override

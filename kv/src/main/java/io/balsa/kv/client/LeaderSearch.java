@@ -55,6 +55,9 @@ abstract class LeaderSearch {
     /** Whether another attempt may begin. */
     abstract boolean hasTime();
 
+    /** Returns whether an interrupt of the caller rules out another attempt. */
+    abstract boolean endsByInterrupt();
+
     /** Makes one attempt, and calls {@link #sending} before its first byte leaves. */
     abstract KvReply ask(HostPort node) throws IOException;
 
@@ -74,6 +77,9 @@ abstract class LeaderSearch {
 
     final KvReply run() {
         while (hasTime()) {
+            if (endsByInterrupt()) {
+                throw timedOut("the caller was interrupted");
+            }
             final HostPort node = route.hasHint() ? route.hint : route.next;
             final KvReply reply = attempt(node);
             if (reply != null) {

@@ -49,7 +49,7 @@ public final class RedisConnection implements AutoCloseable {
                     user.equals(User.DEFAULT_NAME) ? words("AUTH", password) : words("AUTH", user, password));
             }
             prepare(address, database == 0 ? words("DBSIZE") : words("SELECT", database));
-        } catch (IOException | CallException e) {
+        } catch (IOException | RuntimeException | Error e) {
             socket.close();
             throw e;
         }

@@ -1,6 +1,6 @@
 package io.balsa.kv.resp;
 
-import java.util.concurrent.locks.LockSupport;
+import io.balsa.raft.spi.Threads;
 
 /** Measures the deadlines of calls and the pauses between their attempts. For any thread. */
 public interface CallClock {
@@ -13,7 +13,7 @@ public interface CallClock {
 
         @Override
         public void pause(long durationNs) {
-            LockSupport.parkNanos(durationNs);
+            Threads.pause(durationNs);
         }
 
         @Override

@@ -81,7 +81,7 @@ public record Connector(Optional<TlsContext> tls, Login login) {
                     case Login.Key(ClusterKey key) -> prove(key, connection, address, nextAnswerByNs);
                 }
                 return connection;
-            } catch (IOException e) {
+            } catch (IOException | RuntimeException | Error e) {
                 connection.close();
                 throw e;
             }

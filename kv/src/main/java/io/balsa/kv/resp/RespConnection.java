@@ -55,7 +55,7 @@ public final class RespConnection implements AutoCloseable {
                 ? secured.getSession().getPeerCertificates()[0].getPublicKey().getEncoded() : new byte[0];
             out = outer.getOutputStream();
             replies = new ReplyReader(outer.getInputStream(), ReplyReader.Sender.MEMBER);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException | Error e) {
             socket.close();
             throw e;
         }

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 
 import io.balsa.kv.resp.CallClock;
 import io.balsa.kv.resp.HostPort;
@@ -106,6 +106,21 @@ public final class RespServer implements AutoCloseable {
                 forwarder.dispatch();
             }), reads);
         }
+
+        /** Opens as many loops as suit the processors. A failure closes those that are open by then. */
+        static List<Loop> openAll(Replica replica, Forwarder forwarder) {
+            final int count = Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_PER_LOOP, 1, MAX_LOOPS);
+            final List<Loop> loops = new ArrayList<>(count);
+            try {
+                for (int i = 0; i < count; i++) {
+                    loops.add(new Loop("resp-" + i, new SharedReads(replica), forwarder));
+                }
+                return List.copyOf(loops);
+            } catch (RuntimeException | Error e) {
+                loops.forEach(loop -> loop.sockets.close());
+                throw e;
+            }
+        }
     }
 
     private final ServerSocket serverSocket;
@@ -149,9 +164,7 @@ public final class RespServer implements AutoCloseable {
             node, clock);
         machine.shareHeapWith(shared.budget()::used);
         router.answerScriptsBy(request -> NodeCommands.answerScript(shared, request));
-        this.loops =
-            IntStream.range(0, Math.clamp(Runtime.getRuntime().availableProcessors() / CORES_PER_LOOP, 1, MAX_LOOPS))
-                .mapToObj(i -> new Loop("resp-" + i, new SharedReads(replica), router.forwarder())).toList();
+        this.loops = Loop.openAll(replica, router.forwarder());
         // Not virtual: the connections may have work for every carrier.
         this.acceptor = Thread.ofPlatform().daemon().name("resp-accept").unstarted(this::accept);
         this.loginChecker = Thread.ofVirtual().name("resp-idle").unstarted(this::closeUnauthenticated);
@@ -230,11 +243,16 @@ public final class RespServer implements AutoCloseable {
                             Protection protection, HostPort advertised, CallClock clock, LongSupplier stallClockNs) {
         final RespServer server =
             new RespServer(bound, replica, machine, settings, protection, advertised, clock, stallClockNs);
-        server.loops.forEach(loop -> loop.sockets.start());
-        server.acceptor.start();
-        server.loginChecker.start();
-        server.followersPoller.start();
-        Thread.ofVirtual().name("resp-users").start(server::confirmUsers);
+        try {
+            server.loops.forEach(loop -> loop.sockets.start());
+            server.acceptor.start();
+            server.loginChecker.start();
+            server.followersPoller.start();
+            Thread.ofVirtual().name("resp-users").start(server::confirmUsers);
+        } catch (RuntimeException | Error e) {
+            server.close();
+            throw e;
+        }
         return server;
     }
 

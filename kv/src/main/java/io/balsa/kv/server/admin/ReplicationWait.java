@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 import io.balsa.admin.NodeStatus;
 import io.balsa.kv.data.KvReply;
@@ -23,6 +22,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Membership;
+import io.balsa.raft.spi.Threads;
 
 /**
  * Answers {@code WAIT} and {@code WAITAOF} with the number of followers that are known to hold the client's writes. An
@@ -78,7 +78,7 @@ public final class ReplicationWait {
         long pauseNs = 0;
         while ((leaders < request.leaders() || followers < request.followers()) && leftNs > 0
             && !socket.clientHasLeft()) {
-            LockSupport.parkNanos(Math.min(pauseNs, leftNs));
+            Threads.pause(Math.min(pauseNs, leftNs));
             progress().ifPresent(this::count);
             pauseNs = Math.clamp(2 * pauseNs, FIRST_PAUSE_NS, MAX_PAUSE_NS);
             leftNs = timeoutNs - (System.nanoTime() - startNs);

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import io.balsa.kv.data.KvReply;
@@ -15,6 +14,7 @@ import io.balsa.kv.server.forward.Forwarder;
 import io.balsa.kv.server.net.Response;
 import io.balsa.raft.Leadership;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.spi.Threads;
 
 /**
  * Answers as a Redis Sentinel would: the leader is the master, and every member is a sentinel. The list of replicas is
@@ -68,7 +68,7 @@ public final class SentinelCommands {
     private Leadership awaitLeader() {
         final long startNs = System.nanoTime();
         while (leader(replica.leadership(), self).isEmpty() && System.nanoTime() - startNs < ELECTION_NS) {
-            LockSupport.parkNanos(POLL_NS);
+            Threads.pause(POLL_NS);
         }
         return replica.leadership();
     }

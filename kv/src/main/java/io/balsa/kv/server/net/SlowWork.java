@@ -29,8 +29,8 @@ public final class SlowWork {
      * end, even beyond the deadline.
      *
      * @param deadlineNs a value of {@link System#nanoTime}
-     * @throws TimeoutException if the work has not begun by the deadline, and so is dropped; or after an interrupt, in
-     *     which case it may still run
+     * @throws TimeoutException if the work has not begun by the deadline, and so is dropped; or after an interrupt,
+     *     which also drops work that has yet to begin
      * @throws IllegalStateException if {@code work} throws
      */
     public <T> T run(Supplier<T> work, long deadlineNs) throws TimeoutException {
@@ -46,6 +46,7 @@ public final class SlowWork {
                 return task.get();
             }
         } catch (InterruptedException e) {
+            executor.remove(task);
             Thread.currentThread().interrupt();
             throw new TimeoutException("interrupted");
         } catch (ExecutionException e) {

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
+import org.agrona.CloseHelper;
 
 /**
  * Serves many connections on one selector thread, which never blocks for any of them. A command thus costs one read and
@@ -195,5 +196,8 @@ public final class SocketLoop implements AutoCloseable {
     public void close() {
         closed = true;
         selector.wakeup();
+        if (thread.getState() == Thread.State.NEW) { // a started thread closes it at its end
+            CloseHelper.quietClose(selector);
+        }
     }
 }

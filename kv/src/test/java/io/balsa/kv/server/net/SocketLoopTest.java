@@ -1,5 +1,6 @@
 package io.balsa.kv.server.net;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,6 +32,13 @@ final class SocketLoopTest {
         public void abandon() {
             isAbandoned = true;
         }
+    }
+
+    @Test
+    void aLoopThatNeverStartedFreesItsSelector() {
+        final SocketLoop loop = new SocketLoop("unstarted", () -> {});
+        loop.close();
+        assertFalse(loop.selector().isOpen());
     }
 
     @Test
