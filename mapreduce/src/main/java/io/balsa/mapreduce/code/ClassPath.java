@@ -1,5 +1,6 @@
 package io.balsa.mapreduce.code;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -11,8 +12,10 @@ import java.util.Set;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
+import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.GuardedLogger;
 
 /** Lists jars and folders of classes with all that their manifests add, in the order of search. */
@@ -74,6 +77,9 @@ final class ClassPath {
             try {
                 classPathOf(named);
             } catch (final IOException e) {
+                if (!(e.getCause() instanceof ZipException) && Files.isReadable(named)) {
+                    FileFailures.rethrowUnlessDamage(e);
+                }
                 warn(jar, named, "is no readable jar; build it again if the job needs it"); // the JVM skips it too
                 return;
             }
@@ -101,9 +107,23 @@ final class ClassPath {
         }
     }
 
+    /** Reads the bytes first, since the JDK reports a malformed manifest in the same way as a failed read. */
+    private static Manifest manifestOf(JarFile jar) throws IOException {
+        final ZipEntry entry = jar.getEntry(JarFile.MANIFEST_NAME);
+        if (entry == null) {
+            return jar.getManifest(); // its name may be in lower case
+        }
+        final byte[] bytes = jar.getInputStream(entry).readAllBytes();
+        try {
+            return new Manifest(new ByteArrayInputStream(bytes));
+        } catch (final IOException malformed) {
+            throw new ZipException(malformed.getMessage());
+        }
+    }
+
     private static String classPathOf(Path jar) throws IOException {
         try (JarFile file = new JarFile(jar.toFile(), false)) {
-            final Manifest manifest = file.getManifest();
+            final Manifest manifest = manifestOf(file);
             return manifest == null ? ""
                 : Objects.toString(manifest.getMainAttributes().getValue(Attributes.Name.CLASS_PATH), "");
         } catch (final ZipException e) {

@@ -32,6 +32,7 @@ import io.balsa.mapreduce.wire.JobStatus;
 import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.TaskKind;
 import io.balsa.mapreduce.wire.WorkerStatus;
+import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
@@ -302,8 +303,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
         running = false;
         LockSupport.unpark(thread);
         Threads.join(thread);
-        replica.close();
-        answerAll(new Answer.NotLeader(""));
+        Cleanup.all(replica::close, () -> answerAll(new Answer.NotLeader("")));
     }
 
     private void answerAll(Answer answer) {

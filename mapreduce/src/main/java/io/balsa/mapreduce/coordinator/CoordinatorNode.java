@@ -33,6 +33,7 @@ import io.balsa.node.OpenNode;
 import io.balsa.raft.RaftMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.Cleanup;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.StateMachine;
@@ -162,12 +163,12 @@ public final class CoordinatorNode implements AutoCloseable {
             node.advertise(opened.advertised); // so that its peers can send clients here
             raft = node.start(around.apply(machine));
         }
-        final RaftReplica replica = new RaftReplica(raft, machine);
-        final Coordinator coordinator =
-            new Coordinator(replica, options.endsWithJobs(), options.lease(), replica::look, System::nanoTime);
+        final CompletableFuture<RequestLink> link = new CompletableFuture<>(); // it is asked before open returns
         try {
+            final RaftReplica replica = new RaftReplica(raft, machine);
+            final Coordinator coordinator =
+                new Coordinator(replica, options.endsWithJobs(), options.lease(), replica::look, System::nanoTime);
             replica.look(); // before the first request
-            final CompletableFuture<RequestLink> link = new CompletableFuture<>(); // it is asked before open returns
             final Supplier<SealStatus> seal = () -> link.join().sealStatus().plus(opened.peers.sealStatus());
             final RequestHandler requests = new GroupRequests(raft, replica, opened.advertised,
                 () -> status(raft.metrics(), opened.storage.identity().standing(), seal.get()),
@@ -178,6 +179,9 @@ public final class CoordinatorNode implements AutoCloseable {
             coordinator.start();
             return new CoordinatorNode(raft, coordinator, link.join(), opened);
         } catch (RuntimeException | Error e) {
+            if (link.isDone()) {
+                link.join().close();
+            }
             raft.close();
             throw e;
         }
@@ -233,8 +237,7 @@ public final class CoordinatorNode implements AutoCloseable {
 
     @Override
     public void close() {
-        link.close();
-        coordinator.close();
+        Cleanup.all(link, coordinator);
     }
 
     private static NodeStatus status(RaftMetrics metrics, Storage.Standing opened, SealStatus seal) {

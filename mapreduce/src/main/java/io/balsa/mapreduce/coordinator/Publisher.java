@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 import io.balsa.mapreduce.data.Publication;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 
 /**
  * Gives outputs their names. Any coordinator may do it, again and at any time: names are given only to files that bear
@@ -30,8 +30,8 @@ final class Publisher {
             Publication.publish(Path.of(outDir), job.outputs());
             return "";
         } catch (IOException | RuntimeException e) { // whatever it was: untold, the job would wait for ever
-            return "outputs cannot be named in " + outDir + ": " + Causes.of(e)
-                + "; check the disk and the folder's rights";
+            return "outputs cannot be named in " + outDir + ": "
+                + FileFailures.explain(e, "check the disk and the folder's rights");
         }
     }
 }

@@ -3,15 +3,18 @@ package io.balsa.mapreduce.data;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** Changes an output folder of this machine. */
 record LocalFolder(Path directory) implements OutputFolder {
@@ -21,13 +24,18 @@ record LocalFolder(Path directory) implements OutputFolder {
     }
 
     @Override
-    public List<String> names() {
+    public List<String> names() throws IOException {
         return namesIn(directory);
     }
 
-    private static List<String> namesIn(Path folder) {
-        final String[] names = folder.toFile().list();
-        return names == null ? List.of() : List.of(names);
+    private static List<String> namesIn(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.map(entry -> entry.getFileName().toString()).toList();
+        } catch (final NoSuchFileException | NotDirectoryException absent) {
+            return List.of();
+        } catch (final UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     @Override

@@ -2,7 +2,9 @@ package io.balsa.mapreduce.streaming;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -13,6 +15,7 @@ import java.util.stream.Stream;
 
 import io.balsa.mapreduce.JobSpec;
 import io.balsa.mapreduce.code.ReadOnlyCopies;
+import io.balsa.raft.shared.FileFailures;
 
 /** The side files as commands meet them: programs that win over the system's, and copies that all tasks share. */
 public final class SideFiles {
@@ -77,7 +80,10 @@ public final class SideFiles {
         try (InputStream file = Files.newInputStream(folder.resolve(name))) {
             return new String(file.readNBytes(MAX_FIRST_LINE_LENGTH), StandardCharsets.ISO_8859_1).split("\n", 2)[0];
         } catch (final IOException e) {
-            return ""; // the shell reports a file that cannot be read
+            if (e instanceof AccessDeniedException || FileFailures.isDamage(e)) {
+                return ""; // the shell reports a file that cannot be read
+            }
+            throw new UncheckedIOException(e); // the system's program of this name would run in its place
         }
     }
 

@@ -29,6 +29,7 @@ import io.balsa.mapreduce.wire.Request;
 import io.balsa.mapreduce.wire.Request.Claimant;
 import io.balsa.mapreduce.wire.RequestCodec;
 import io.balsa.mapreduce.wire.TaskKind;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Levels;
 
 /** Takes one task after the other, on a thread of its own. */
@@ -193,6 +194,9 @@ final class Slot {
             return plan.isEmpty() ? MapInput.of(map.split())
                 : plan.get().read(JobFiles.submittedDir(spec, map.attempt().job()), map.attempt().task());
         } catch (IOException e) {
+            if (FileFailures.isOfProcess(e)) {
+                throw new TaskFailed(control.name() + ": " + Reason.of(e), e);
+            }
             throw new TaskFailed(control.name() + ": the list of its inputs is lost: " + Reason.of(e)
                 + "; submit the job again, with a --work that all workers share", e);
         }

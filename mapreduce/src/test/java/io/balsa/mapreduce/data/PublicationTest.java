@@ -36,6 +36,14 @@ final class PublicationTest {
     }
 
     @Test
+    void aFolderThatCannotBeListedDoesNotCountAsEmpty() throws Exception {
+        final Path folder = directory.resolve("out");
+        assertEquals(List.of(), new LocalFolder(folder).names());
+        Files.createSymbolicLink(folder, folder);
+        assertThrows(IOException.class, new LocalFolder(folder)::names);
+    }
+
+    @Test
     void furtherOutputsOfTheJobBeforeAreRemovedAndNothingElse() throws Exception {
         Files.writeString(directory.resolve("sales-out-2024"), "mine");
         publish("mr-out-0", "big-out-0", "big-out-1", "odd-out-1");

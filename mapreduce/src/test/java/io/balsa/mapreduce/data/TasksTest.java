@@ -171,6 +171,19 @@ final class TasksTest {
         assertEquals(List.of(), outputs());
     }
 
+    @Test
+    void aRunThatCannotBeOpenedForNowIsNotLost() throws Exception {
+        final JobSpec spec = job().spec();
+        final ReduceTask reduce = reduceTask(spec, maps(spec), 0);
+        final Path run = reduce.run(1);
+        final Path aside = Files.move(run, directory.resolve("aside"));
+        Files.createSymbolicLink(run, run); // fails the open without evidence of damage, as a lack of descriptors does
+        final TaskFailed failed = assertThrows(TaskFailed.class, () -> tasks.runReduce(reduce, TaskControl.ALONE));
+        assertTrue(failed.toString().contains(run + " cannot be opened"), failed::toString);
+        Files.move(aside, run, StandardCopyOption.REPLACE_EXISTING);
+        assertFalse(tasks.runReduce(reduce, TaskControl.ALONE).outputs().isEmpty());
+    }
+
     private static void flip(Path file, byte[] bytes, int at) throws Exception {
         bytes[at] ^= 4;
         Files.write(file, bytes);

@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
+import io.balsa.raft.shared.FileFailures;
+
 /** Reads input from the file system of this machine. */
 final class LocalFiles implements InputFiles {
     private static final String BASIC = "size,lastModifiedTime,isDirectory,isRegularFile,isSymbolicLink";
@@ -85,13 +87,16 @@ final class LocalFiles implements InputFiles {
     }
 
     /** A bad entry matters only to a job that asks for it. */
-    private static Status entry(Path entry) {
+    private static Status entry(Path entry) throws IOException {
         try {
             return Path.of(entry.toString()).equals(entry) ? status(entry)
                 : new Status(entry.toString(), Kind.MISNAMED, 0, 0);
         } catch (final InvalidPathException e) {
             return new Status(entry.toString(), Kind.MISNAMED, 0, 0);
         } catch (final IOException e) {
+            if (FileFailures.isOfProcess(e)) {
+                throw e;
+            }
             return new Status(entry.toString(), Kind.UNREADABLE, 0, 0);
         }
     }

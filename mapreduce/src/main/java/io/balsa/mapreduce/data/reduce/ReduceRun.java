@@ -148,6 +148,9 @@ public final class ReduceRun {
             } catch (final DamagedRunException e) {
                 merge.close();
                 throw lost(input, e);
+            } catch (final IOException | RuntimeException | Error e) {
+                merge.close();
+                throw e;
             }
         }
         return merge;

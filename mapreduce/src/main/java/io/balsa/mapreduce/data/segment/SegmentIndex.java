@@ -8,8 +8,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-import io.balsa.mapreduce.data.scope.Reason;
-
 /**
  * Ends a file of segments with an index, so that one checksum vouches for all of them and a reader needs one entry.
  * <pre>
@@ -69,7 +67,7 @@ public final class SegmentIndex {
         final ByteBuffer part = ByteBuffer.allocate(length);
         try (FileChannel file = open(path)) {
             while (part.hasRemaining()) {
-                if (file.read(part, position + part.position()) < 0) {
+                if (readAt(path, file, part, position + part.position()) < 0) {
                     throw new DamagedRunException(path + " has fewer bytes than it had");
                 }
             }
@@ -77,11 +75,20 @@ public final class SegmentIndex {
         return part.flip();
     }
 
-    private static FileChannel open(Path path) throws DamagedRunException {
+    private static FileChannel open(Path path) throws IOException {
         try {
             return FileChannel.open(path, StandardOpenOption.READ);
         } catch (final IOException e) {
-            throw new DamagedRunException(path + " cannot be opened: " + Reason.of(e), e);
+            throw DamagedRunException.ifDamage(path + " cannot be opened", e);
+        }
+    }
+
+    /** Reads as {@link FileChannel#read(ByteBuffer, long)} does, and reports a device's error as damage. */
+    static int readAt(Path path, FileChannel file, ByteBuffer into, long position) throws IOException {
+        try {
+            return file.read(into, position);
+        } catch (final IOException e) {
+            throw DamagedRunException.ifDamage(path + " cannot be read", e);
         }
     }
 

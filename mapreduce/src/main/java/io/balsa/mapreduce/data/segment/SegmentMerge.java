@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 
+import io.balsa.raft.shared.Cleanup;
+
 /** Goes through the pairs of several segments in the order of keys; of equal ones, in the order of the segments. */
 public final class SegmentMerge implements Closeable {
     private final boolean sortValues;
@@ -66,12 +68,12 @@ public final class SegmentMerge implements Closeable {
             }
             prefixes[reader] = pairs.prefix();
             return true;
-        } catch (final IOException e) {
+        } catch (final DamagedRunException e) {
             throw new DamagedSegment(reader, e);
         }
     }
 
-    /** One of the merged segments is damaged, or cannot be read. */
+    /** One of the merged segments is damaged, or its device cannot read it. */
     public static final class DamagedSegment extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -138,8 +140,6 @@ public final class SegmentMerge implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (int i = 0; i < opened; i++) {
-            readers[i].close();
-        }
+        Cleanup.all(Arrays.copyOf(readers, opened));
     }
 }

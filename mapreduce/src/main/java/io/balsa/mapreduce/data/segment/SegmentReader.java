@@ -10,8 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
-import io.balsa.mapreduce.data.scope.Reason;
-
 /** Reads the pairs of a segment in their order, and verifies each block before the first of its pairs is seen. */
 final class SegmentReader implements PairCursor {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -38,13 +36,17 @@ final class SegmentReader implements PairCursor {
         try {
             file = FileChannel.open(path, StandardOpenOption.READ);
         } catch (final IOException e) {
-            throw new DamagedRunException("run " + path + " cannot be opened: " + Reason.of(e), e);
+            throw DamagedRunException.ifDamage("run " + path + " cannot be opened", e);
         }
-        if (file.size() < segment.position() + segment.bytes()) {
+        try {
             final long size = file.size();
+            if (size < segment.position() + segment.bytes()) {
+                throw new DamagedRunException("run " + path + " has " + size + " bytes of "
+                    + (segment.position() + segment.bytes()));
+            }
+        } catch (final IOException e) {
             file.close();
-            throw new DamagedRunException("run " + path + " has " + size + " bytes of "
-                + (segment.position() + segment.bytes()));
+            throw e;
         }
     }
 
@@ -109,7 +111,7 @@ final class SegmentReader implements PairCursor {
     private void fill(byte[] into, int length) throws IOException {
         final ByteBuffer bytes = ByteBuffer.wrap(into, 0, length);
         while (bytes.hasRemaining()) {
-            if (file.read(bytes, segment.position() + read + bytes.position()) < 0) {
+            if (SegmentIndex.readAt(path, file, bytes, segment.position() + read + bytes.position()) < 0) {
                 throw damaged("fewer bytes than it had");
             }
         }
