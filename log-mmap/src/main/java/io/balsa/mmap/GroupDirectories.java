@@ -12,6 +12,7 @@ import io.balsa.mmap.internal.directory.DirectoryLock;
 import io.balsa.mmap.internal.directory.GenerationFile;
 import io.balsa.mmap.internal.directory.Removal;
 import io.balsa.mmap.internal.directory.Tombstones;
+import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.recovery.GroupInspection;
@@ -213,7 +214,7 @@ public final class GroupDirectories {
             return Optional.empty();
         }
         final Optional<GroupId> noted = GenerationFile.read(GenerationFile.in(dir), name, disk);
-        if (noted.isEmpty() && !MmapStorage.isFormatted(dir) && SegmentFiles.list(dir).isEmpty()) {
+        if (noted.isEmpty() && !Presence.exists(VoteFile.path(dir)) && SegmentFiles.list(dir).isEmpty()) {
             return Optional.empty();
         }
         final GroupId first = GroupId.of(name, 0);

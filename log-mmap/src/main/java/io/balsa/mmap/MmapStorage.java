@@ -315,7 +315,12 @@ public final class MmapStorage implements Storage {
                 + (Mounts.shareSpace(logDirectory, DataFolder.SNAPSHOTS.of(dir)) ? 2L * config.segmentBytes() : 0);
             final MmapRaftLog log = LogWiring.open(dir, group, config.withWriter(choice.writer()), logThread, pools,
                 votes, snapshots, spare, timing);
-            return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock, reserveBytes);
+            try {
+                return new MmapStorage(dir, group, disk, votes, log, choice, snapshots, lock, reserveBytes);
+            } catch (RuntimeException | Error e) {
+                log.close();
+                throw e;
+            }
         } catch (IOException e) {
             release(snapshots, votes, lock);
             throw new StorageException("the log in " + dir + " cannot be opened: "
@@ -327,6 +332,10 @@ public final class MmapStorage implements Storage {
                 + FileFailures.explain(e, "check the disk's health and space"), e);
         } catch (RuntimeException | Error e) {
             release(snapshots, votes, lock);
+            if (!(e instanceof RaftException || e instanceof OutOfMemoryError) && FileFailures.isOfProcess(e)) {
+                throw new StorageException("the log in " + dir + " cannot be opened: " // in Chronicle Queue
+                    + FileFailures.explain(e, "try again"), e);
+            }
             throw e;
         }
     }

@@ -142,7 +142,7 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
         link(target);
         try {
             disk.forceDirectory(target.toAbsolutePath().getParent());
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException | Error e) {
             withdraw(target, disk, e);
             throw e;
         }
@@ -167,7 +167,7 @@ public record SnapshotCopy(Path file, long clusterId, SortedSet<Integer> members
      * Deletes {@code target} after {@code why}, a failure to force its name. If that fails too, it throws an exception
      * which says that the file remains.
      */
-    private static void withdraw(Path target, Disk disk, IOException why) throws IOException {
+    private static void withdraw(Path target, Disk disk, Throwable why) throws IOException {
         try {
             disk.delete(target);
         } catch (IOException e) {

@@ -12,10 +12,12 @@ import java.util.Optional;
 import io.balsa.mmap.internal.directory.VoteFile;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.LogCorruptException;
+import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.Storage.Identity;
 import io.balsa.raft.spi.Storage.Standing;
 import io.balsa.raft.spi.StorageException;
+import io.balsa.raft.spi.ThreadOptions;
 import io.balsa.raft.spi.VoteStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -102,6 +104,25 @@ class MemoryQuorumStorageTest {
         assertEquals(Standing.REBUILDING, standing(killed));
         final Path killedAtTheStart = killedWhile(killed, storage -> {});
         assertEquals(Standing.REBUILDING, standing(killedAtTheStart));
+    }
+
+    @Test
+    @Tag("system")
+    void aFailedStartCostsNoVoteAndExcusesNoKill() {
+        Directories.use(dir, storage -> Directories.appendDurably(storage.log(), 1, 3, 100));
+        failStart(dir);
+        failStart(dir);
+        final Path killed = killedWhile(dir, storage -> assertEquals(IN_MEMORY, storage.identity()));
+        failStart(killed);
+        assertEquals(Standing.REBUILDING, standing(killed));
+    }
+
+    /** Fails at the last step, when the run has its first segment. */
+    private static void failStart(Path of) {
+        final ThreadOptions noThread = ThreadOptions.defaults().withFactory(task -> {
+            throw new IllegalStateException("no thread");
+        });
+        assertThrows(RaftException.class, () -> MmapStorage.open(of, Directories.SMALL, "failing", noThread));
     }
 
     @Test

@@ -39,7 +39,9 @@ public final class OwnerOnly {
 
     /** As {@link Files#createDirectories}. */
     public static Path createDirectories(Path directory) throws IOException {
-        return Files.createDirectories(directory, where(directory, DIRECTORY));
+        // The JDK reports a failed look at an existing directory as "exists already".
+        return Presence.isDirectory(directory) ? directory
+            : Files.createDirectories(directory, where(directory, DIRECTORY));
     }
 
     private static FileAttribute<?>[] where(Path place, FileAttribute<?> rights) {

@@ -5,7 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.StorageException;
@@ -30,11 +32,17 @@ public final class Presence {
         return attributes(file, LinkOption.NOFOLLOW_LINKS).filter(BasicFileAttributes::isSymbolicLink).isPresent();
     }
 
+    /** Returns whether a regular file is known to stand where {@code path} needs a folder. */
+    public static boolean liesBelowAFile(Path path) {
+        return Stream.iterate(path.getParent(), Objects::nonNull, Path::getParent).anyMatch(Files::isRegularFile);
+    }
+
     private static Optional<BasicFileAttributes> attributes(Path file, LinkOption... options) {
         try {
             return Optional.of(Files.readAttributes(file, BasicFileAttributes.class, options));
         } catch (IOException e) {
-            if (FileFailures.isDamage(e)) {
+            // The locale may translate "Not a directory".
+            if (FileFailures.isDamage(e) || liesBelowAFile(file)) {
                 return Optional.empty();
             }
             throw new StorageException(

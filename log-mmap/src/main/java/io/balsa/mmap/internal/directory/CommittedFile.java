@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 import io.balsa.mmap.internal.disk.Disk;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Storage;
@@ -18,7 +19,7 @@ import io.balsa.raft.spi.Storage.Standing;
 
 /**
  * Keeps {@link Storage#committed} in the file {@code .committed}. The name is hidden, since older versions leave hidden
- * files alone. Losing the file loses no data, so a failure is only logged. Big endian:
+ * files alone. Losing the file loses no data, so a failure of the disk is only logged. Big endian:
  *
  * <pre>
  *  | storeId 8 | boot counter 8 | index 8 | term 8 | crc32c 4 |
@@ -59,7 +60,7 @@ public final class CommittedFile {
     }
 
     private Optional<Committed> read() {
-        if (!Files.exists(dir.resolve(NAME))) {
+        if (Files.notExists(dir.resolve(NAME))) {
             return Optional.empty();
         }
         final ByteBuffer found = ByteBuffer.allocate(CHECKED_BYTES + Integer.BYTES);
@@ -68,6 +69,9 @@ public final class CommittedFile {
                 // until the end of the file
             }
         } catch (IOException e) {
+            if (FileFailures.isOfProcess(e)) {
+                throw MembersFile.unreadable(dir.resolve(NAME), e);
+            }
             warn("read", e);
             return Optional.empty();
         }
@@ -103,6 +107,7 @@ public final class CommittedFile {
     private void warn(String verb, IOException e) {
         LOGGER.log(System.Logger.Level.WARNING, dir.resolve(NAME) + " cannot be " + verb + " (" + Causes.of(e)
             + "): until it has"
-            + " a leader, a restarted node shows only its newest snapshot; check the disk's space and rights");
+            + " a leader, a restarted node shows only its newest snapshot; "
+            + FileFailures.advice(e, "check the disk's space and rights"));
     }
 }

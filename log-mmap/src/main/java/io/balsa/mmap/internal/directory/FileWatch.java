@@ -10,17 +10,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.segment.SegmentTable;
 import io.balsa.mmap.internal.snapshot.SnapshotFiles;
 import io.balsa.mmap.internal.tail.Progress;
+import io.balsa.mmap.shared.Presence;
 
 /**
  * Ends the log when its names no longer lead to its files. An open file takes writes and forces after it has lost its
@@ -184,13 +183,8 @@ public final class FileWatch {
         } catch (NoSuchFileException e) {
             return Optional.of(GONE);
         } catch (IOException e) {
-            return liesBelowAFile(path) ? Optional.of(GONE) : Optional.empty();
+            return Presence.liesBelowAFile(path) ? Optional.of(GONE) : Optional.empty();
         }
-    }
-
-    /** The JDK has no exception of its own for ENOTDIR. */
-    private static boolean liesBelowAFile(Path path) {
-        return Stream.iterate(path.getParent(), Objects::nonNull, Path::getParent).anyMatch(Files::isRegularFile);
     }
 
     private void lose(Path path, String what) {

@@ -15,8 +15,10 @@ import java.util.stream.Collectors;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
+import io.balsa.raft.spi.StorageException;
 
 /**
  * Says in the file {@code members} what a server's directory knows of the members while neither log nor snapshot names
@@ -58,7 +60,7 @@ public final class MembersFile {
                 return;
             }
             if (!kept.matches(IDS)) {
-                throw new RaftException(file + " is damaged; remove it if the cluster's member ids were always "
+                throw new LogCorruptException(file + " is damaged; remove it if the cluster's member ids were always "
                     + given.strip());
             }
             if (!kept.equals(given)) {
@@ -120,7 +122,7 @@ public final class MembersFile {
     }
 
     static RaftException unreadable(Path file, IOException e) {
-        return new RaftException(file + " cannot be read: "
+        return new StorageException(file + " cannot be read: "
             + FileFailures.explain(e, "check the disk's health and the file's rights"), e);
     }
 
@@ -149,7 +151,7 @@ public final class MembersFile {
             disk.rename(unfinished, dir.resolve(name));
             disk.forceDirectory(dir);
         } catch (IOException e) {
-            throw new RaftException("directory " + dir + " cannot be written: "
+            throw new StorageException("directory " + dir + " cannot be written: "
                 + FileFailures.explain(e, "check the disk's space, health and rights"), e);
         }
     }

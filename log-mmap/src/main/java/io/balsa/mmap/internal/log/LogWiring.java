@@ -14,6 +14,7 @@ import io.balsa.mmap.internal.disk.SpareSpace;
 import io.balsa.mmap.internal.recovery.Housekeeping;
 import io.balsa.mmap.internal.recovery.Recovered;
 import io.balsa.mmap.internal.recovery.Recovery;
+import io.balsa.mmap.internal.recovery.UnusedRun;
 import io.balsa.mmap.internal.segment.SegmentFiles;
 import io.balsa.mmap.internal.snapshot.SnapshotFiles;
 import io.balsa.mmap.internal.tail.Progress;
@@ -53,18 +54,19 @@ public final class LogWiring {
         final Recovery.Findings findings = readAndWriteAnew(dir, votes, disk);
         final Recovered recovered = findings.recovered();
         Housekeeping.force(dir, findings, disk);
-        if (votes.identity().durability() == Durability.MEMORY_QUORUM && !findings.endsWithCleanStop()) {
+        final boolean countsInMemory = votes.identity().durability() == Durability.MEMORY_QUORUM;
+        if (countsInMemory && !findings.endsWithCleanStop() && !UnusedRun.isNewest(dir, disk)) {
             votes.distrust(); // before anything goes by which this would be seen
         }
         // Before anything is removed: the number promised must never be more than a crash right now would leave.
         votes.raiseBoot(recovered.lastRecordSeq());
+        final Path runDirectory = SegmentFiles.runDirectory(dir, votes.bootCounter());
         final Progress progress = new Progress();
         // At once: a start that fails later, on a full disk, must not leave the next to write the whole log anew.
         final LogLength length =
             LogLength.begin(dir, votes, recovered.lastRecordSeq(), disk, progress, timing.clock());
         try {
             Housekeeping.tidy(dir, findings, disk);
-            final Path runDirectory = SegmentFiles.runDirectory(dir, votes.bootCounter());
             disk.createDirectory(runDirectory);
             disk.forceDirectory(SegmentFiles.logDirectory(dir));
             final FileWatch watch = new FileWatch(dir, recovered.segments(), snapshots, progress, System.nanoTime());
@@ -72,6 +74,9 @@ public final class LogWiring {
                 progress, length, new LogLevel(votes), watch, logThread, pools, disk, timing);
         } catch (IOException | RuntimeException | Error e) {
             length.close();
+            if (countsInMemory) {
+                UnusedRun.mark(runDirectory, disk, e);
+            }
             throw e;
         }
     }
@@ -147,11 +152,14 @@ public final class LogWiring {
             }
             return log;
         } catch (IOException | RuntimeException | Error e) {
-            preparer.stop();
-            if (writer != null) {
-                writer.release();
-            } else if (journal != null) {
-                journal.close();
+            try {
+                preparer.stop();
+            } finally {
+                if (writer != null) {
+                    writer.release();
+                } else if (journal != null) {
+                    journal.close();
+                }
             }
             throw e;
         }

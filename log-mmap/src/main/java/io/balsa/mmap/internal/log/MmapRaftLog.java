@@ -819,7 +819,17 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
             return;
         }
         closed = true;
-        areFilesInPlace(); // a loss in the last second makes this no clean stop
+        try {
+            areFilesInPlace(); // a loss in the last second makes this no clean stop
+        } finally {
+            stop();
+        }
+        if (!progress.failureTold()) {
+            progress.checkHealthy();
+        }
+    }
+
+    private void stop() {
         endBatch();
         progress.close();
         if (writerTask != null) {
@@ -831,9 +841,6 @@ public final class MmapRaftLog implements RaftLog, MemoryBudget.Borrower {
         coldReader.close();
         preparer.stop();
         ChronicleLibrary.forgetEndedThreads();
-        if (!progress.failureTold()) {
-            progress.checkHealthy();
-        }
     }
 
     /** Checks now that the log's files were not deleted or replaced. If one was, it fails the log and returns false. */

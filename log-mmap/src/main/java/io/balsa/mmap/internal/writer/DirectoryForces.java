@@ -5,7 +5,7 @@ import java.nio.file.Path;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.tail.Progress;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 
 /**
  * Forces the directories of a log, for all of its threads. After one failure it refuses every later force, and the log
@@ -36,8 +36,8 @@ public final class DirectoryForces {
             disk.forceDirectory(directory);
         } catch (IOException e) {
             failure = e;
-            progress.poison(directory + ": the names in it could not be made durable: " + Causes.of(e)
-                + "; stop this node and check the disk", e);
+            progress.poison(directory + ": the names in it could not be made durable: "
+                + FileFailures.explain(e, "stop this node and check the disk"), e);
             throw e;
         }
     }

@@ -1,6 +1,7 @@
 package io.balsa.mmap.internal.writer;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
@@ -60,6 +61,7 @@ public final class Journal implements AutoCloseable {
      */
     public Journal(Path runDirectory, int firstSegment, int segmentBytes, SpareSpace disk) throws IOException {
         disk.preallocateIfRoom(runDirectory.resolve(SegmentFiles.TABLE), TABLE_BYTES);
+        requireDescriptors(runDirectory.resolve(SegmentFiles.TABLE));
         this.disk = disk;
         this.runDirectory = runDirectory;
         this.segment = firstSegment;
@@ -74,8 +76,21 @@ public final class Journal implements AutoCloseable {
             .timeoutMS(2_000)
             .build();
         // Opened on the caller's thread, so that the caller sees what fails; used on the log thread from then on.
-        this.appender = queue.createAppender();
+        try {
+            this.appender = queue.createAppender();
+        } catch (Throwable e) { // Chronicle also throws undeclared checked exceptions
+            queue.close();
+            throw e;
+        }
         appender.singleThreadedCheckDisabled(true);
+    }
+
+    /** Chronicle opens its table twice, and leaks the first descriptor if it cannot have the second. */
+    @SuppressWarnings("try") // The channel is only held.
+    private static void requireDescriptors(Path table) throws IOException {
+        try (FileChannel first = FileChannel.open(table)) {
+            FileChannel.open(table).close();
+        }
     }
 
     /**
@@ -186,8 +201,9 @@ public final class Journal implements AutoCloseable {
      */
     @Override
     public void close() {
-        appender.close();
-        queue.close();
+        try (queue) {
+            appender.close();
+        }
         // Chronicle releases files in the background. That is finished here, since the caller may unmount the disk
         // next.
         BackgroundResourceReleaser.releasePendingResources();
