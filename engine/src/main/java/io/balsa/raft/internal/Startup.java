@@ -14,7 +14,9 @@ import io.balsa.raft.core.Settings;
 import io.balsa.raft.internal.apply.MarkedState;
 import io.balsa.raft.internal.identity.Reinstatement;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Durability;
+import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
@@ -25,11 +27,13 @@ import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.StateMark;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Storage.Standing;
+import io.balsa.raft.spi.StorageException;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.VoteStore;
 
 /** Recovers what a member starts with: checks the options against the storage, and reads the state and the log. */
 final class Startup {
+    private static final System.Logger LOGGER = GuardedLogger.of(Startup.class);
     /** An answer is overdue after this time and a round trip. */
     private static final long RESEND_NS = 15_000_000;
 
@@ -164,7 +168,7 @@ final class Startup {
 
     /**
      * Returns whether this directory was made to found a group of one. If the storage lists no founders yet, the check
-     * may store the configured member as such.
+     * may store the configured member as such. Damage to that list is only logged, since the log names the members.
      */
     private static boolean foundedAlone(RaftConfig config, Storage storage) {
         if (!storage.upgradesByItself() || config.members().size() > 1) {
@@ -173,6 +177,11 @@ final class Startup {
         try {
             storage.requireFounders(config.members());
             return true;
+        } catch (LogCorruptException | StorageException unreadable) {
+            FileFailures.rethrowUnlessDamage(unreadable);
+            LOGGER.log(System.Logger.Level.WARNING, storage.groupName() + "-" + config.nodeId() + ": starts, but may"
+                + " overlook a second founding of its group, since " + unreadable.getMessage());
+            return false;
         } catch (RaftException madeForOthers) { // once the log names the members, the configured ones may differ
             return false;
         }

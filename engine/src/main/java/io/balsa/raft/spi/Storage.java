@@ -181,7 +181,9 @@ public interface Storage extends AutoCloseable {
      * that does not override this method leaves the check to the program.
      *
      * @param ids of all members, this one among them
-     * @throws RaftException when they differ, or cannot be read or kept
+     * @throws RaftException when they differ
+     * @throws LogCorruptException when the stored ones are damaged
+     * @throws StorageException when they cannot be read or kept
      */
     default void requireFounders(Set<Integer> ids) {
     }

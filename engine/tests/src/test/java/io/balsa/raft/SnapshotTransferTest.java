@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -274,6 +275,16 @@ class SnapshotTransferTest {
         group.snapshots(1).setBroken(false);
         nodeThreeHasAll(leader);
         assertEquals(2, leader.status().snapshots().taken());
+    }
+
+    @Test
+    void aLackOfDescriptorsReplacesNoSnapshot() {
+        nodeThreeIsBehind(MEGABYTE, 64L << 20);
+        group.snapshots(1).failReads(group.snapshots(1).newest().orElseThrow(), new IOException("Too many open files"));
+        group.network.heal();
+        group.runsUntil(() -> group.snapshots(1).readsFailed() > 4, "it is tried again");
+        assertTrue(String.valueOf(group.parts(1).snapshots.warningToLog()).contains("ulimit -n"));
+        assertEquals(1, leader.status().snapshots().taken());
     }
 
     @Test

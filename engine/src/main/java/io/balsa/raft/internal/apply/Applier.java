@@ -14,6 +14,7 @@ import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.internal.thread.Wakeups;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
@@ -514,6 +515,10 @@ public final class Applier<R> implements Shrinkable {
         if (call.failure instanceof OutOfMemoryError) {
             throw new RaftException("the state after entry " + call.index + " does not fit into memory: this node stops"
                 + "; give it more heap (-Xmx): until the new state is whole the old one is kept as well", call.failure);
+        }
+        if (call.failure != null && FileFailures.isOfProcess(call.failure)) {
+            throw new RaftException("the snapshot of entry " + call.index + " could not be loaded, so this node stops: "
+                + FileFailures.explain(call.failure, "start it again"), call.failure);
         }
         if (call.failure != null || call.contradictsSnapshot) {
             throw new RaftException("the state after entry " + call.index + " could not be restored from its snapshot ("

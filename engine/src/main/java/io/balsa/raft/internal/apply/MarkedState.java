@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.util.Optional;
 
 import io.balsa.raft.internal.session.SessionMachine;
-import io.balsa.raft.spi.Causes;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
@@ -83,9 +83,8 @@ public final class MarkedState {
                 disk.clear(); // half a restore may be there
             }
         } catch (IOException e) {
-            throw new StorageException("the state on disk cannot be prepared: " + Causes.of(e)
-                + "; check the disk's space and"
-                + " health", e);
+            throw new StorageException("the state on disk cannot be prepared: "
+                + FileFailures.explain(e, "check the disk's space and health"), e);
         }
         machine.freeze().orElseThrow(() -> new RaftException("this state machine is OnDisk and offers no view, so a"
             + " member that lags could never catch up; implement freeze and restore")).release();

@@ -9,6 +9,8 @@ import io.balsa.raft.core.Rows;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.peer.Outbox;
 import io.balsa.raft.internal.thread.OffLoop;
+import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore;
@@ -181,10 +183,12 @@ public final class SnapshotSender implements Rows.Table {
 
     /**
      * It has made room for newer ones, and the newest takes its place. Or it is the newest, and the disk cannot read it
-     * any more: then the state in memory, which is sound, is written once more.
+     * any more: then the state in memory, which is sound, is written once more. After a failure of the process the same
+     * file is tried again.
      */
     private void giveUp(int row, Transfer transfer, Throwable cause) {
-        if (!(cause instanceof RaftException) && !(cause instanceof IOException)) {
+        final boolean isOfProcess = FileFailures.isOfProcess(cause);
+        if (!isOfProcess && !(cause instanceof RaftException) && !(cause instanceof IOException)) {
             throw new IllegalStateException("snapshot " + transfer.snapshot + " cannot be sent", cause);
         }
         if (transfers[row] == transfer) {
@@ -192,7 +196,12 @@ public final class SnapshotSender implements Rows.Table {
         }
         if (snapshots.newest().filter(transfer.snapshot::equals).isPresent()) {
             failedNs[row] = transfer.heardNs;
-            snapshots.renew(cause.getMessage());
+            if (isOfProcess) {
+                snapshots.tell("the snapshot up to entry " + transfer.snapshot.index() + " cannot be sent now: "
+                    + Causes.of(cause));
+            } else {
+                snapshots.renew(cause.getMessage());
+            }
         }
     }
 

@@ -83,6 +83,7 @@ public final class SimSnapshots implements SnapshotStore {
     private Incoming incoming;
     private boolean broken;
     private Stored unreadable;
+    private Optional<IOException> readFailure = Optional.empty();
     private int readsFailed;
     private Snapshot lastOpened;
     private long installed;
@@ -143,6 +144,12 @@ public final class SimSnapshots implements SnapshotStore {
 
     /** From now on this snapshot's place on the disk cannot be read. */
     public synchronized void failReads(Snapshot lost) {
+        failReads(lost, new IOException("Input/output error"));
+    }
+
+    /** Makes all later reads of this snapshot fail with {@code cause}. */
+    public synchronized void failReads(Snapshot lost, IOException cause) {
+        readFailure = Optional.of(cause);
         unreadable = stored.stream().filter(one -> one.snapshot.equals(lost)).findFirst().orElseThrow();
     }
 
@@ -230,7 +237,7 @@ public final class SimSnapshots implements SnapshotStore {
         final Stored source = find(snapshot);
         if (source == unreadable) {
             readsFailed++;
-            throw new StorageException("snapshot " + snapshot.index() + " cannot be read");
+            throw new StorageException("snapshot " + snapshot.index() + " cannot be read", readFailure.orElseThrow());
         }
         target.putBytes(offset, source.bytes, (int) from, length);
     }
