@@ -135,7 +135,7 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
      * Copies the newest complete snapshot in {@code dir} to {@code unfinished}, and returns the copy. It verifies the
      * original before, and the copy afterwards.
      *
-     * @throws LogCorruptException when that snapshot is damaged or unreadable; no older one is tried
+     * @throws LogCorruptException when that snapshot or its device is damaged; no older one is tried
      * @throws RaftException when no complete snapshot covers the entry {@code index}
      */
     static SnapshotCopy copyNewest(Path dir, long index, Path unfinished) throws IOException {
@@ -147,6 +147,10 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
         try {
             transfer(original, OutputStream.nullOutputStream()); // so that a later failure is the copy's
         } catch (IOException | LogCorruptException e) {
+            if (!FileFailures.isDamage(e)) {
+                throw new RaftException("no backup was saved: " + original.file() + " cannot be read: "
+                    + FileFailures.explain(e, "check the disk and its rights"), e);
+            }
             throw new LogCorruptException("no backup was saved: the newest snapshot in " + dir + " is damaged or cannot"
                 + " be read; check the disk, and save at another member");
         }

@@ -23,7 +23,10 @@ import java.util.regex.Pattern;
 
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.OwnerOnly;
+import io.balsa.mmap.shared.Presence;
 import io.balsa.mmap.shared.Strangers;
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.Trees;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NewDirectories implements AutoCloseable {
     static final String UNFINISHED = ".restoring";
+    private static final System.Logger LOGGER = GuardedLogger.of(NewDirectories.class);
     private static final Pattern UNFINISHED_SUFFIX = Pattern.compile("\\.[0-9a-f]{16}" + Pattern.quote(UNFINISHED));
     private static final String VOTE = "vote";
 
@@ -50,11 +54,14 @@ final class NewDirectories implements AutoCloseable {
     /** The parents of targets that were created here, the innermost first. */
     private final Deque<Path> parentsMade = new ArrayDeque<>();
     /** The files and folders that have their final names already, the latest first. */
-    private final Deque<Path> published = new ArrayDeque<>();
+    private final Deque<Rename> published = new ArrayDeque<>();
     /** The locked journals, by their unfinished directories. */
     private final Map<Path, RestoreJournal> journals = new TreeMap<>();
     private final Runnable afterStep;
     private boolean done;
+
+    private record Rename(Path from, Path to) {
+    }
 
     private NewDirectories(Runnable afterStep) {
         this.afterStep = afterStep;
@@ -91,7 +98,7 @@ final class NewDirectories implements AutoCloseable {
                 final Path place = dir.toAbsolutePath().normalize();
                 made.makeParents(place.getParent());
                 // what is there already may be a volume, which cannot be replaced
-                made.unfinished.put(place, OwnerOnly.createDirectory(Files.isDirectory(place)
+                made.unfinished.put(place, OwnerOnly.createDirectory(Presence.isDirectory(place)
                     ? place.resolve(suffix) : place.resolveSibling(place.getFileName() + suffix)));
                 if (made.unfinished(place).startsWith(place)) {
                     made.beginJournal(made.unfinished(place));
@@ -99,7 +106,7 @@ final class NewDirectories implements AutoCloseable {
                 }
             }
             return made;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             made.close();
             throw e;
         }
@@ -116,7 +123,7 @@ final class NewDirectories implements AutoCloseable {
     private List<Path> leftoversIn(Path dir) throws IOException {
         DataFolder.requireVolumes(dir);
         final List<Path> files = contentsOf(dir);
-        final List<Path> killed = files.stream().filter(file -> Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
+        final List<Path> killed = files.stream().filter(file -> Presence.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
             && UNFINISHED_SUFFIX.matcher(String.valueOf(file.getFileName())).matches()).toList();
         for (final Path whole : killed) {
             journals.put(whole, RestoreJournal.lock(whole));
@@ -128,7 +135,7 @@ final class NewDirectories implements AutoCloseable {
                 killed.forEach(whole -> leftovers.add(hiddenIn(folder.of(dir), String.valueOf(whole.getFileName()))));
             }
         }
-        if (Files.exists(dir.resolve(VOTE))) { // a restore may have finished between the listing and the lock
+        if (Presence.exists(dir.resolve(VOTE))) { // a restore may have finished between the listing and the lock
             throw notEmpty(dir);
         }
         for (final Path file : files) {
@@ -157,10 +164,10 @@ final class NewDirectories implements AutoCloseable {
      * exists and is no directory.
      */
     private static List<Path> contentsOf(Path dir) throws IOException {
-        if (Files.isDirectory(dir)) {
+        if (Presence.isDirectory(dir)) {
             return filesIn(dir);
         }
-        if (Files.exists(dir)) {
+        if (Presence.exists(dir)) {
             throw notEmpty(dir);
         }
         return new ArrayList<>();
@@ -217,7 +224,7 @@ final class NewDirectories implements AutoCloseable {
      */
     private void linkFolders(Path dir, String suffix) throws IOException {
         for (final DataFolder folder : DataFolder.values()) {
-            if (Files.isDirectory(folder.of(dir))) {
+            if (Presence.isDirectory(folder.of(dir))) {
                 final Path link = folder.of(unfinished(dir));
                 final Path hidden = OwnerOnly.createDirectory(hiddenIn(folder.of(dir), suffix));
                 linked.put(link, hidden);
@@ -231,7 +238,7 @@ final class NewDirectories implements AutoCloseable {
      * {@code parentsMade}. It does nothing if {@code dir} is null or is a directory already.
      */
     private void makeParents(@Nullable Path dir) throws IOException {
-        if (dir == null || Files.isDirectory(dir)) {
+        if (dir == null || Presence.isDirectory(dir)) {
             return;
         }
         makeParents(dir.getParent());
@@ -258,11 +265,27 @@ final class NewDirectories implements AutoCloseable {
             }
         }
         done = true;
+        deleteEmptied();
+    }
+
+    /** Deletes the folders that {@code publishIn} has emptied. The members are whole, so a failure is only logged. */
+    private void deleteEmptied() {
+        try {
+            for (final Path hidden : linked.values()) {
+                delete(hidden);
+            }
+            for (final Path whole : List.copyOf(journals.keySet())) {
+                delete(whole);
+            }
+        } catch (IOException | OutOfMemoryError e) {
+            LOGGER.log(System.Logger.Level.WARNING, "the restore is complete, but folders named *" + UNFINISHED
+                + " may be left in " + unfinished.keySet() + ": " + Causes.of(e) + "; delete them");
+        }
     }
 
     /**
-     * Moves the entries of {@code whole} into the existing {@code dir}, each after adding it to {@code journal}, and
-     * then deletes {@code whole}. For a link in {@code linked}, it moves the entries of the hidden folder in the same
+     * Moves the entries of {@code whole} into the existing {@code dir}, each after adding it to {@code journal}.
+     * For a link in {@code linked}, it moves the entries of the hidden folder in the same
      * way. The vote file moves last, since a directory without it is not taken for a member's.
      *
      * @param whole an unfinished directory or a hidden folder, completely filled
@@ -280,10 +303,8 @@ final class NewDirectories implements AutoCloseable {
                 publish(part, target);
             } else {
                 publishIn(target, hidden, journal);
-                Files.delete(part);
             }
         }
-        delete(whole);
     }
 
     /**
@@ -292,7 +313,7 @@ final class NewDirectories implements AutoCloseable {
      */
     private void publish(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        published.push(to);
+        published.push(new Rename(from, to));
         forceName(to);
     }
 
@@ -325,12 +346,12 @@ final class NewDirectories implements AutoCloseable {
     }
 
     /**
-     * Deletes the published paths, the hidden folders, the unfinished directories and the created parents, in that
-     * order.
+     * Deletes all that was created. It first takes the final names back, which needs no descriptor, so that the restore
+     * can be repeated even if the deletions fail.
      */
     private void undo() throws IOException {
-        for (final Path dir : published) {
-            Trees.delete(dir);
+        for (final Rename rename : published) {
+            Files.move(rename.to, rename.from, StandardCopyOption.ATOMIC_MOVE);
         }
         for (final Path dir : linked.values()) {
             Trees.delete(dir);

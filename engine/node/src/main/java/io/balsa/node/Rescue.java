@@ -6,8 +6,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.balsa.mmap.DirectoryCopy;
 import io.balsa.mmap.MmapConfig;
@@ -17,12 +21,14 @@ import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.StateMachine;
 import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Threads;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.spi.Trees;
 import org.agrona.DirectBuffer;
@@ -82,7 +88,8 @@ public final class Rescue {
      * @throws IllegalStateException without {@link #oldMembersAreStopped}
      * @throws IllegalArgumentException when {@code file} lies in the survivor's directory
      * @throws LogCorruptException when the directory is damaged
-     * @throws RaftException when the survivor runs or holds nothing, the state machine throws, or the disk fails
+     * @throws RaftException when the survivor runs or holds nothing, the state machine throws, the disk fails, or the
+     *     caller is interrupted
      */
     public BackupFile saveTo(Path file, StateMachine<?> machine) {
         Objects.requireNonNull(machine, "machine");
@@ -98,7 +105,7 @@ public final class Rescue {
             final Path copy = OwnerOnly.createDirectory(unfinished.resolveSibling(unfinished.getFileName() + ".log"));
             try {
                 DirectoryCopy.make(survivor, copy);
-                return BackupFile.describe(file, BackupFile.copyNewest(copy, replay(copy, machine), unfinished));
+                return BackupFile.describe(file, BackupFile.copyNewest(copy, awaitReplay(copy, machine), unfinished));
             } catch (LogCorruptException e) {
                 throw new LogCorruptException(String.valueOf(e.getMessage()).replaceFirst("; [^;]*$", "")
                     .replace(copy.toString(), survivor.toString()) + "; rescue another survivor, or restore a backup");
@@ -113,6 +120,32 @@ public final class Rescue {
     }
 
     /**
+     * Runs {@link #replay} on a thread of its own, since a member clears its thread's interrupt flag after each call of
+     * the state machine. That thread has ended when this returns or throws.
+     */
+    private long awaitReplay(Path copy, StateMachine<?> machine) {
+        final AtomicBoolean isCancelled = new AtomicBoolean();
+        final FutureTask<Long> replay = new FutureTask<>(() -> replay(copy, machine, isCancelled));
+        final Thread thread = Thread.ofPlatform().name("balsa-rescue").start(replay);
+        try {
+            return replay.get();
+        } catch (InterruptedException e) {
+            isCancelled.set(true);
+            thread.interrupt();
+            Thread.currentThread().interrupt();
+            throw new RaftException("nothing was rescued: the caller was interrupted", e);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure
+                : new RaftException("nothing was rescued: " + Causes.of(e), e);
+        } finally {
+            Threads.join(thread);
+        }
+    }
+
+    /**
      * Marks the whole log in the directory {@code copy} as committed, applies it to {@code machine}, and writes a
      * snapshot there. Returns the index of that snapshot. The member runs on the calling thread, without peers and on a
      * clock that stands still.
@@ -120,7 +153,7 @@ public final class Rescue {
      * @throws RaftException when the directory holds no entries, was founded a second time and so lacks the group's
      *     data, or the snapshot fails
      */
-    private long replay(Path copy, StateMachine<?> machine) {
+    private long replay(Path copy, StateMachine<?> machine, AtomicBoolean isCancelled) {
         final MmapConfig sizes = MmapConfig.defaults();
         try (MmapStorage storage =
             MmapStorage.open(copy, new MmapConfig(sizes.segmentBytes(), sizes.tailBytes(), SnapshotPace.unpaced()))) {
@@ -139,6 +172,9 @@ public final class Rescue {
                 throw new RaftException("directory " + survivor + " holds no entries; rescue another survivor");
             }
             while (agent.status().appliedIndex() < lastIndex) {
+                if (isCancelled.get()) {
+                    throw new CancellationException();
+                }
                 agent.doWork(0);
             }
             final CompletableFuture<Long> snapshot = agent.takeSnapshot();

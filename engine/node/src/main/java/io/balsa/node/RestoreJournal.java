@@ -12,6 +12,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -111,8 +112,9 @@ final class RestoreJournal implements AutoCloseable {
      * otherwise the name and a slash. The name excludes the parent's path, so the line still matches after a move.
      */
     private static String lineOf(Path entry) throws IOException {
-        return entry.getFileName() + (Files.isRegularFile(entry, NOFOLLOW_LINKS)
-            ? " " + Files.size(entry) + " " + Files.getLastModifiedTime(entry).toMillis() : "/");
+        final BasicFileAttributes found = Files.readAttributes(entry, BasicFileAttributes.class, NOFOLLOW_LINKS);
+        return entry.getFileName()
+            + (found.isRegularFile() ? " " + found.size() + " " + found.lastModifiedTime().toMillis() : "/");
     }
 
     /** Releases the lock, and leaves the journal's file in place. */

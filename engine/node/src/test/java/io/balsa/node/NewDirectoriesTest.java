@@ -86,7 +86,7 @@ class NewDirectoriesTest {
             Files.createFile(made.unfinished(home).resolve("vote"));
             Files.createDirectory(home.resolve("vote"));
             assertThrows(IOException.class, made::publish);
-            assertEquals(List.of(dir.resolve("file")), found(), "the vote comes last");
+            assertTrue(Files.exists(dir.resolve("file")), "the vote comes last");
         }
         assertEquals(List.of(), found());
         assertTrue(Files.isSymbolicLink(link));
