@@ -31,7 +31,7 @@ final class DataInMemory {
                     warnOf(member, folder.of(dir), Mounts.typeOf(folder.of(dir)), "the files in it");
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException | OutOfMemoryError e) {
             LOGGER.log(System.Logger.Level.DEBUG, member + ": the file system of " + dir + " is unknown", e);
         }
     }

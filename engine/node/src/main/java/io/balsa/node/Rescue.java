@@ -105,7 +105,7 @@ public final class Rescue {
             final Path copy = OwnerOnly.createDirectory(unfinished.resolveSibling(unfinished.getFileName() + ".log"));
             try {
                 DirectoryCopy.make(survivor, copy);
-                return BackupFile.describe(file, BackupFile.copyNewest(copy, awaitReplay(copy, machine), unfinished));
+                return BackupFile.describe(file, BackupFile.copyNewest(copy, openAndReplay(copy, machine), unfinished));
             } catch (LogCorruptException e) {
                 throw new LogCorruptException(String.valueOf(e.getMessage()).replaceFirst("; [^;]*$", "")
                     .replace(copy.toString(), survivor.toString()) + "; rescue another survivor, or restore a backup");
@@ -119,13 +119,21 @@ public final class Rescue {
         return saved;
     }
 
+    private long openAndReplay(Path copy, StateMachine<?> machine) {
+        final MmapConfig sizes = MmapConfig.defaults();
+        try (MmapStorage storage =
+            MmapStorage.open(copy, new MmapConfig(sizes.segmentBytes(), sizes.tailBytes(), SnapshotPace.unpaced()))) {
+            return awaitReplay(storage, machine);
+        }
+    }
+
     /**
      * Runs {@link #replay} on a thread of its own, since a member clears its thread's interrupt flag after each call of
      * the state machine. That thread has ended when this returns or throws.
      */
-    private long awaitReplay(Path copy, StateMachine<?> machine) {
+    private long awaitReplay(MmapStorage storage, StateMachine<?> machine) {
         final AtomicBoolean isCancelled = new AtomicBoolean();
-        final FutureTask<Long> replay = new FutureTask<>(() -> replay(copy, machine, isCancelled));
+        final FutureTask<Long> replay = new FutureTask<>(() -> replay(storage, machine, isCancelled));
         final Thread thread = Thread.ofPlatform().name("balsa-rescue").start(replay);
         try {
             return replay.get();
@@ -146,46 +154,42 @@ public final class Rescue {
     }
 
     /**
-     * Marks the whole log in the directory {@code copy} as committed, applies it to {@code machine}, and writes a
+     * Marks the whole log in {@code storage} as committed, applies it to {@code machine}, and writes a
      * snapshot there. Returns the index of that snapshot. The member runs on the calling thread, without peers and on a
      * clock that stands still.
      *
      * @throws RaftException when the directory holds no entries, was founded a second time and so lacks the group's
      *     data, or the snapshot fails
      */
-    private long replay(Path copy, StateMachine<?> machine, AtomicBoolean isCancelled) {
-        final MmapConfig sizes = MmapConfig.defaults();
-        try (MmapStorage storage =
-            MmapStorage.open(copy, new MmapConfig(sizes.segmentBytes(), sizes.tailBytes(), SnapshotPace.unpaced()))) {
-            if (storage.isSecondFounding()) {
-                throw new RaftException("directory " + survivor + " was founded a second time and has none of the"
-                    + " group's data; rescue another survivor");
-            }
-            storage.keepCommitted(lastEntryOf(storage.log()));
-            final int id = storage.identity().nodeId();
-            final RaftConfig config =
-                RaftConfig.builder(id, List.of(id)).snapshotEveryBytes(0).passedOver(passedOver).build();
-            final RaftAgent<?> agent =
-                new RaftAgent<>(config, storage, new NoPeers(), machine, Runnable::run, new SplittableRandom(0), 0);
-            final long lastIndex = agent.status().commitIndex();
-            if (lastIndex == 0) {
-                throw new RaftException("directory " + survivor + " holds no entries; rescue another survivor");
-            }
-            while (agent.status().appliedIndex() < lastIndex) {
-                if (isCancelled.get()) {
-                    throw new CancellationException();
-                }
-                agent.doWork(0);
-            }
-            final CompletableFuture<Long> snapshot = agent.takeSnapshot();
-            while (!snapshot.isDone()) {
-                agent.doWork(0);
-            }
-            if (snapshot.state() == Future.State.FAILED) {
-                throw new RaftException("nothing was rescued, since " + snapshot.exceptionNow().getMessage());
-            }
-            return snapshot.resultNow();
+    private long replay(MmapStorage storage, StateMachine<?> machine, AtomicBoolean isCancelled) {
+        if (storage.isSecondFounding()) {
+            throw new RaftException("directory " + survivor + " was founded a second time and has none of the"
+                + " group's data; rescue another survivor");
         }
+        storage.keepCommitted(lastEntryOf(storage.log()));
+        final int id = storage.identity().nodeId();
+        final RaftConfig config =
+            RaftConfig.builder(id, List.of(id)).snapshotEveryBytes(0).passedOver(passedOver).build();
+        final RaftAgent<?> agent =
+            new RaftAgent<>(config, storage, new NoPeers(), machine, Runnable::run, new SplittableRandom(0), 0);
+        final long lastIndex = agent.status().commitIndex();
+        if (lastIndex == 0) {
+            throw new RaftException("directory " + survivor + " holds no entries; rescue another survivor");
+        }
+        while (agent.status().appliedIndex() < lastIndex) {
+            if (isCancelled.get()) {
+                throw new CancellationException();
+            }
+            agent.doWork(0);
+        }
+        final CompletableFuture<Long> snapshot = agent.takeSnapshot();
+        while (!snapshot.isDone()) {
+            agent.doWork(0);
+        }
+        if (snapshot.state() == Future.State.FAILED) {
+            throw new RaftException("nothing was rescued, since " + snapshot.exceptionNow().getMessage());
+        }
+        return snapshot.resultNow();
     }
 
     /** Returns the index and term of the last entry, committed or not; for an empty log, those of its base. */

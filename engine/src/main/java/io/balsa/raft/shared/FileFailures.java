@@ -123,7 +123,7 @@ public final class FileFailures {
         } catch (FileNotFoundException notOpened) {
             return List.of();
         } catch (IOException readError) {
-            return Stream.ofNullable(readError.getMessage()).toList();
+            return List.of(Causes.of(readError));
         }
     }
 }

@@ -60,7 +60,7 @@ public enum DataFolder {
     public void requireVolume(Path dir) {
         final Path folder = of(dir);
         try {
-            if (Presence.isSymbolicLink(folder) && !Files.isDirectory(folder)) {
+            if (Presence.isSymbolicLink(folder) && !Presence.isDirectory(folder)) {
                 throw new StorageException(folder + " is a link to " + Files.readSymbolicLink(folder)
                     + ", where no folder can be reached; mount its volume and check its rights, or make that folder "
                     + "if the volume is new");
