@@ -68,7 +68,7 @@ public sealed interface Change {
         return new AddLearner(id, address);
     }
 
-    /** Returns a change that puts {@code id} in the place of {@code leaving}. */
+    /** Returns a change that puts {@code id} in the place of {@code leaving}. A repetition acts as {@link #add}. */
     static Change replace(int leaving, int id, String address) {
         return new Replace(leaving, id, address);
     }
@@ -78,7 +78,10 @@ public sealed interface Change {
         return new Remove(id);
     }
 
-    /** Returns a change that gives the member {@code id} a new address. */
+    /**
+     * Returns a change that gives the member {@code id} a new address. Restart the member there first: a running member
+     * announces its own address again, and the leader refuses any other for itself.
+     */
     static Change move(int id, String address) {
         return new Move(id, address);
     }

@@ -64,6 +64,14 @@ final class ChangeAddressesTest {
     }
 
     @Test
+    void theLeaderIsMovedOnlyToWhereItRuns() {
+        group.network.port(1).at = "at1";
+        group.network.port(2).locate(1, "at1");
+        assertRefused("runs at at1 and not at other: to move it, restart it", Change.move(1, "other"));
+        assertDone(Change.move(1, "AT1"));
+    }
+
+    @Test
     void aPromotionSetsAnAddress() {
         assertWaits(group.agent(1).change(Change.add(3, "other")));
         assertEquals("other", members().membership().find(3).orElseThrow().address());

@@ -72,6 +72,11 @@ class StrandedVotersTest {
         assertInstanceOf(ChangeOutcome.Done.class, change(1, change));
     }
 
+    private void assertRefusedWithCure(int at, Change change) {
+        final String reason = assertInstanceOf(ChangeOutcome.Refused.class, change(at, change)).reason();
+        assertTrue(reason.endsWith(CURE), reason);
+    }
+
     private void awaitTrouble(int id, String words) {
         group.runsUntil(() -> group.agent(id).status().quorumTrouble().orElse("").contains(words),
             "node " + id + " says: " + words);
@@ -104,8 +109,7 @@ class StrandedVotersTest {
         found();
         wipeThird(standing);
         for (int id = 1; id <= 2; id++) {
-            assertTrue(assertInstanceOf(ChangeOutcome.Refused.class, change(id, Change.add(3, "at3"))).reason()
-                .endsWith(CURE));
+            assertRefusedWithCure(id, Change.add(3, "at3"));
         }
         awaitTrouble(1, CURE);
         awaitTrouble(3, CURE);
@@ -116,6 +120,30 @@ class StrandedVotersTest {
         done(Change.add(3, "at3"));
         assertNoAlarm();
         group.elect(3);
+    }
+
+    @Test
+    void aRepeatedReplacementIsRefusedWhileTheSuccessorIsStranded() {
+        found();
+        final Change repeated = Change.replace(9, 3, "at3");
+        done(repeated);
+        wipeThird(Standing.JOINING);
+        assertRefusedWithCure(1, repeated);
+        rebuildThird();
+        done(repeated);
+    }
+
+    @Test
+    void anAdditionIsRefusedWhileAnotherChangeIsUnderWay() {
+        found();
+        done(Change.remove(2));
+        group.network.cut(1, 2);
+        group.network.cut(2, 3);
+        final CompletableFuture<ChangeOutcome> other = group.agent(1).change(Change.add(2, "at2"));
+        group.runsFor(200);
+        assertFalse(other.isDone());
+        wipeThird(Standing.JOINING);
+        assertRefusedWithCure(1, Change.add(3, "at3"));
     }
 
     @Test

@@ -136,7 +136,8 @@ class WhoIsOutTest {
         foundsAlone = false;
         group.runsUntil(() -> status(3).members().index() > 0, "it leads a group of its own");
         for (int move = 0; move < moves; move++) {
-            await(group.agent(3).change(Change.move(3, "elsewhere" + move)));
+            final Change respelling = Change.move(3, move % 2 == 0 ? "AT3" : "At3");
+            assertInstanceOf(ChangeOutcome.Done.class, await(group.agent(3).change(respelling)));
         }
         assertInstanceOf(SubmitOutcome.Applied.class, await(group.agent(3).submit(new byte[8], Duration.ofSeconds(5))));
         group.network.heal();

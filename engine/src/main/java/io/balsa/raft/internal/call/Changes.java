@@ -279,7 +279,8 @@ public final class Changes {
             // A change that has begun was checked then. Its member may have announced another address since.
             return index <= core.commitIndex() && (one.begun || stillLeads(one))
                 && (one.begun || WantedAddress.checkListed(one.change, newest.membership(), transport))
-                && answerDone(one, new ChangeOutcome.Done(index, newest.membership()), nowNs);
+                && (one.begun || checkVote(one, newest, nowNs))
+                && one.outcome.complete(new ChangeOutcome.Done(index, newest.membership()));
         }
         if (one.change.kind() == ChangeKind.CANCEL && newest.outgoing().length > 0) {
             return one.outcome.complete(new ChangeOutcome.Refused("it is too late to cancel: nodes "
@@ -307,16 +308,21 @@ public final class Changes {
     }
 
     /**
-     * Answers a change that the membership fulfils, and returns false if that must wait. The caller who adds a listed
-     * voter wants its vote, which a wiped directory under that id lacks.
+     * Throws {@code IllegalArgumentException} if the change asks for the vote of a listed voter that never votes.
+     * Returns false while that voter has yet to be heard.
      */
-    private boolean answerDone(Asked one, ChangeOutcome.Done done, long nowNs) {
-        if (one.begun || one.change.kind() != ChangeKind.ADD) {
-            return one.outcome.complete(done);
+    private boolean checkVote(Asked one, Members newest, long nowNs) {
+        final int member = one.change.member();
+        final boolean wantsVote = one.change.kind() == ChangeKind.ADD || one.change.kind() == ChangeKind.REPLACE;
+        if (!wantsVote || !Configurations.contains(newest.voters(), member)) {
+            return true;
         }
-        final int voter = one.change.member();
-        return !missingVotes.awaitsPeer(voter, one.askedNs, nowNs) && one.outcome
-            .complete(missingVotes.describePeer(voter).<ChangeOutcome>map(ChangeOutcome.Refused::new).orElse(done));
+        if (missingVotes.awaitsPeer(member, one.askedNs, nowNs)) {
+            return false;
+        }
+        final Optional<String> trouble = missingVotes.describePeer(member);
+        refuseIf(trouble.isPresent(), trouble.orElse(""));
+        return true;
     }
 
     /**
@@ -365,12 +371,14 @@ public final class Changes {
                 + Arrays.toString(newest.next()) + ", and waits for a newcomer to catch up; wait for it, or cancel it");
         if (waits && one.change.kind() != ChangeKind.CANCEL) {
             // Another caller has asked for the same.
-            one.begun = WantedAddress.checkListed(one.change, newest.membership(), transport);
+            one.begun = WantedAddress.checkListed(one.change, newest.membership(), transport)
+                && checkVote(one, newest, nowNs);
             return;
         }
         final Membership now = waits ? withLearnersAsBefore(newest.membership()) : newest.membership();
         final Members wanted = new Members(one.change.from(now));
-        if (WantedAddress.checkFree(one.change, now, transport)) {
+        if (WantedAddress.checkFree(one.change, now, transport)
+            && WantedAddress.checkLeader(one.change, core.leaderId(), transport)) {
             write(one, wanted, nowNs);
         }
     }

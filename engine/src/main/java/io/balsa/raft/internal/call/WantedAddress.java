@@ -59,6 +59,21 @@ final class WantedAddress {
         return isDecided;
     }
 
+    /** Checks that the leader is moved only to where it runs, since it would write that address back. */
+    static boolean checkLeader(ChangeFields change, int leader, Transport transport) {
+        final String own = transport.addressOf(leader);
+        if (change.kind() != ChangeKind.MOVE || change.member() != leader || own.isEmpty()
+            || change.address().isEmpty()) {
+            return true;
+        }
+        return switch (transport.compareAddresses(change.address(), own)) {
+            case SAME -> true;
+            case PENDING -> false;
+            case OVERLAPPING, DISTINCT -> throw new IllegalArgumentException("node " + leader + " leads, and runs at "
+                + own + " and not at " + change.address() + ": to move it, restart it at the new address");
+        };
+    }
+
     private static boolean namesAddress(ChangeFields change) {
         return switch (change.kind()) {
             case ADD, ADD_LEARNER, REPLACE, MOVE -> true;

@@ -118,7 +118,8 @@ public final class Reinstatement {
     }
 
     private void cure() {
-        Threads.uninterrupted(() -> storage.votes().demote(storage.boot() >>> 32));
+        final long bootCounter = storage.boot() >>> Integer.SIZE; // the low half of an incarnation number is random
+        Threads.uninterrupted(() -> storage.votes().demote(bootCounter));
         standing = Standing.VOTE_LOST;
         stranding = Stranding.NONE;
     }
