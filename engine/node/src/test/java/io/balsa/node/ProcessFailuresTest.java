@@ -239,4 +239,21 @@ final class ProcessFailuresTest {
             }
         }
     }
+
+    private Path withDamagedInode(String name) {
+        return new HookedFiles((call, file) -> {
+            if (file.endsWith(name)) {
+                throw new IOException("Input/output error");
+            }
+        }).hooked(original);
+    }
+
+    @Test
+    void aFailingDeviceIsDamageAndNoEmptyDirectory() {
+        found(Durability.FORCED);
+        assertThrows(RaftException.class, () -> MmapStorage.isEmpty(withDamagedInode("original")));
+        assertThrows(RaftException.class, () -> MmapStorage.identityOf(withDamagedInode("vote")));
+        assertEquals(Standing.REBUILDING,
+            MmapStorage.rebuildIfDamaged(withDamagedInode("run-0000000001"), BalsaNode.idOf(GROUP), 0).orElseThrow());
+    }
 }

@@ -3,6 +3,7 @@ package io.balsa.mmap.shared;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
@@ -14,7 +15,8 @@ import io.balsa.raft.spi.StorageException;
 
 /**
  * Tells whether a file is there, and throws {@link StorageException} if that cannot be found out. The methods of
- * {@link Files} answer false after any failure, so a lack of memory or rights would pass for a lost file.
+ * {@link Files} answer false after any failure, so a lack of memory or rights would pass for a lost file, and a
+ * failing device for an empty directory.
  */
 public final class Presence {
     private Presence() {
@@ -41,12 +43,12 @@ public final class Presence {
         try {
             return Optional.of(Files.readAttributes(file, BasicFileAttributes.class, options));
         } catch (IOException e) {
-            // The locale may translate "Not a directory".
-            if (FileFailures.isDamage(e) || liesBelowAFile(file)) {
+            // The JDK has no exception of its own for ENOTDIR.
+            if (e instanceof NoSuchFileException || liesBelowAFile(file)) {
                 return Optional.empty();
             }
-            throw new StorageException(
-                file + " cannot be read: " + FileFailures.explain(e, "check its path and rights"), e);
+            throw new StorageException(file + " cannot be read: "
+                + FileFailures.explain(e, "check its path and rights, and the disk's health"), e);
         }
     }
 }

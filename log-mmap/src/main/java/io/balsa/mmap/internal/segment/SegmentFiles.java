@@ -25,6 +25,8 @@ import io.balsa.mmap.internal.disk.RealDisk;
 import io.balsa.mmap.internal.disk.SpareSpace;
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.Presence;
+import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.spi.StorageException;
 
 /**
  * Names and lists the log's files in {@code dir}, a node's directory. A segment is one numbered file of records. A run
@@ -134,11 +136,21 @@ public final class SegmentFiles {
         final SortedMap<Long, Path> runs = new TreeMap<>();
         for (final Path file : disk.list(log, "*")) {
             final OptionalLong run = runOf(file);
-            if (run.isPresent() && Presence.isDirectory(file)) {
+            if (run.isPresent() && isUndamagedFolder(file)) {
                 runs.put(run.getAsLong(), file);
             }
         }
         return List.copyOf(runs.values());
+    }
+
+    /** A run with a damaged inode counts as lost: a start misses its records, and a rebuild can move the log aside. */
+    private static boolean isUndamagedFolder(Path run) {
+        try {
+            return Presence.isDirectory(run);
+        } catch (StorageException e) {
+            FileFailures.rethrowUnlessDamage(e);
+            return false;
+        }
     }
 
     /** Returns the boot counter in the name of {@code directory}, or empty if that is no run's name. */
