@@ -40,8 +40,9 @@ final class RecordedSetAsideTest {
         for (final String part : parts.split(" ", -1)) {
             final String commands = manual.stream().filter(row -> row.startsWith("| `" + part + "` |")).findFirst()
                 .orElseThrow().split("`", -1)[3];
-            try (Child shell =
-                Launch.of(List.of("sh", "-c", "cd \"$0\" && " + commands + " && echo done", dir.toString())).start()) {
+            // A row that is run again must not delete what it has put back.
+            final String twice = "cd \"$0\" && " + commands + " && ! (" + commands + ") 2>/dev/null && echo done";
+            try (Child shell = Launch.of(List.of("sh", "-c", twice, dir.toString())).start()) {
                 assertEquals("done", shell.output().readLine());
             }
         }
