@@ -181,4 +181,14 @@ class GroupInspectionTest {
         assertEquals(List.of("open .founders", "open members", "open vote"),
             disk.calls().stream().filter(call -> call.startsWith("open")).distinct().sorted().toList());
     }
+
+    @Test
+    void aLoopOfLinksHidesNoOtherGroup() throws IOException {
+        found(FIRST);
+        Files.createSymbolicLink(root.resolve("loop"), Path.of("loop"));
+        Files.createSymbolicLink(Files.createDirectory(root.resolve("inner")).resolve("log"), Path.of("log"));
+        assertEquals(List.of("inner", "loop", "t"), list(groups).stream().map(GroupFolder::name).toList());
+        assertFalse(assertTrouble("loop", "cannot be read").isDescribed());
+        assertDescribes(FIRST);
+    }
 }

@@ -39,6 +39,10 @@ public final class FileFailures {
     private static final List<String> NO_DESCRIPTORS =
         List.of("Too many open files", "Too many open files in system", "No file descriptors available");
     private static final List<String> NO_MEMORY = List.of("Cannot allocate memory", "Out of memory");
+    private static final List<String> STALE = List.of("Stale file handle", "Stale NFS file handle");
+    /** What the JDK appends to ELOOP in every locale, and the errors of a dead FUSE or SMB mount. */
+    private static final List<String> UNREACHABLE =
+        List.of("unable to access attributes of symbolic link", "Transport endpoint is not connected", "Host is down");
 
     private FileFailures() {
     }
@@ -61,6 +65,16 @@ public final class FileFailures {
      */
     public static boolean isOfProcess(Throwable failure) {
         return chain(failure).anyMatch(cause -> cure(cause).isPresent());
+    }
+
+    /** Returns whether a file server no longer knows the file, as after its deletion by another machine. */
+    public static boolean isStale(Throwable failure) {
+        return chain(failure).anyMatch(cause -> hasReason(cause, STALE));
+    }
+
+    /** Returns whether the path leads to no file, because of a loop of links or a mount that has lost its server. */
+    public static boolean isUnreachable(Throwable failure) {
+        return isStale(failure) || chain(failure).anyMatch(cause -> hasReason(cause, UNREACHABLE));
     }
 
     /** Returns what to do about a failure of the process, or {@code otherwise} for any other failure. */
@@ -117,6 +131,10 @@ public final class FileFailures {
 
     /** Returns the text of EIO in this process's locale, if it can be had: Linux fails a read of address 0 with it. */
     private static List<String> translatedReadError() {
+        if (Stream.of("LANGUAGE", "LC_ALL", "LC_MESSAGES", "LANG").map(System::getenv)
+            .allMatch(locale -> locale == null || locale.matches("|POSIX|(C|en)([._][^:]*)?(:en)?"))) {
+            return List.of();
+        }
         try (InputStream memory = new FileInputStream("/proc/self/mem")) {
             memory.read();
             return List.of();

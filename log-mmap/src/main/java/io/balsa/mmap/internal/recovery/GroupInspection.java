@@ -80,10 +80,11 @@ public final class GroupInspection {
             identity.map(Storage.Identity::durability), founders, confirmed.isPresent() && !lacksFounders, trouble));
     }
 
-    /** Tells whether {@code failure} is damage, a lack of rights, or a refusal of what was read. */
+    /** Tells whether {@code failure} is damage, a lack of rights, a broken path, or a refusal of what was read. */
     private static boolean isOfFolder(Exception failure) {
         final Throwable cause = failure instanceof RaftException ? failure.getCause() : failure;
-        return cause == null || cause instanceof AccessDeniedException || FileFailures.isDamage(failure);
+        return cause == null || cause instanceof AccessDeniedException || FileFailures.isDamage(failure)
+            || FileFailures.isUnreachable(failure);
     }
 
     /** A link that leads nowhere counts as a member, whose volume may be missing. */

@@ -17,10 +17,11 @@ public final class DamagedRunException extends IOException {
         super(message, cause);
     }
 
-    /** Describes a failed call on a file. The result is of this class only if the failure proves damage. */
+    /** Describes a failed call on a file. The result is of this class only if the failure proves damage or loss. */
     static IOException ifDamage(String what, IOException failure) {
         final String message = what + ": " + Reason.of(failure);
-        return FileFailures.isDamage(failure) ? new DamagedRunException(message, failure)
+        return FileFailures.isDamage(failure) || FileFailures.isStale(failure)
+            ? new DamagedRunException(message, failure)
             : new IOException(message + "; " + FileFailures.advice(failure, "check its rights and its mount"), failure);
     }
 }
