@@ -219,6 +219,7 @@ public final class SegmentPreparer implements Runnable {
     public void run() {
         for (long restNanos = step(); restNanos != ENDED; restNanos = step()) {
             LockSupport.parkNanos(awaited, restNanos);
+            Thread.interrupted(); // The flag would end every later park at once, and close the next file.
         }
     }
 

@@ -43,11 +43,17 @@ public final class WriterIdle {
         progress.markParked();
         // A thread that published before it could see the parked state sends no wake-up, so this one checks again.
         if (progress.appended() == seen && !progress.closing()) {
-            LockSupport.parkNanos(this, parkNanos);
+            park();
         }
         while (!progress.markRunning() && !progress.isWriterRunning()) { // the loop is forcing a batch itself
-            LockSupport.parkNanos(this, parkNanos);
+            park();
         }
+    }
+
+    /** Drops an interrupt, which would end every later park at once, and close the segment at its next write. */
+    private void park() {
+        LockSupport.parkNanos(this, parkNanos);
+        Thread.interrupted();
     }
 
     /**
@@ -57,6 +63,7 @@ public final class WriterIdle {
     private void runStrategy(IdleStrategy chosen, int work) {
         try {
             chosen.idle(work);
+            Thread.interrupted(); // as after a park
         } catch (RaftException e) { // which names the strategy, where the log would blame the disk
             progress.poison(e.getMessage(), e);
         }
