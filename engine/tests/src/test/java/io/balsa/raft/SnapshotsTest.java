@@ -165,6 +165,8 @@ class SnapshotsTest {
         ledger(1).thrownByView = new OutOfMemoryError("Java heap space");
         assertEquals("no snapshot was taken: this process is out of memory; give it more heap (-Xmx)",
             refusal(group, 1));
+        ledger(1).thrownByView = new OutOfMemoryError("Cannot reserve 8 bytes of direct buffer memory");
+        assertTrue(refusal(group, 1).contains("-XX:MaxDirectMemorySize"));
         commits(group, node, 20);
         ledger(1).thrownByView = null;
         assertEquals(21, taken(group, 1));

@@ -14,6 +14,7 @@ import io.balsa.raft.internal.thread.LoopOwner;
 import io.balsa.raft.internal.thread.NodeLog;
 import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
+import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
@@ -155,12 +156,12 @@ public class ApplyCall<R> {
 
     /**
      * Returns the advice for the error message about an entry's {@link #failure}. After an {@code OutOfMemoryError}
-     * that is more heap. Otherwise it is to fix the state machine or, if the entry's command threw, to pass over the
+     * that is more memory. Otherwise it is to fix the state machine or, if the entry's command threw, to pass over the
      * entry.
      */
     String cure() {
-        if (failure instanceof OutOfMemoryError) {
-            return "give it more heap (-Xmx) and start it again";
+        if (failure instanceof OutOfMemoryError error) {
+            return BufferGrowth.remedy(error) + " and start it again";
         }
         final String named = "passOver(" + index + ", " + term + ")";
         return (isInCommand && !failedCommand.isEmpty() ? "if no member can ever apply it, start all with BalsaNode."

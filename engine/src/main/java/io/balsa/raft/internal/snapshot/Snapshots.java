@@ -13,6 +13,7 @@ import io.balsa.raft.internal.status.Members;
 import io.balsa.raft.internal.status.NodeEvents;
 import io.balsa.raft.internal.status.SnapshotMeters;
 import io.balsa.raft.internal.thread.OffLoop;
+import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
@@ -401,7 +402,8 @@ public final class Snapshots {
         if (everyBytes > 0) {
             dueAtBytes = bytesSinceNewest + Math.max(1, everyBytes / 4);
         }
-        final String why = noMemory ? "this process is out of memory; give it more heap (-Xmx)" : cause.getMessage();
+        final String why = noMemory ? "this process is out of memory; " + BufferGrowth.remedy((OutOfMemoryError) cause)
+            : cause.getMessage();
         failure = Optional.of(why);
         events.snapshotFailed(why);
         tell("no snapshot was taken, " + (onDemand == null ? "the log keeps growing: "

@@ -117,7 +117,7 @@ public final class LogFiles {
             }
             Trees.deleteQuietly(file);
             if (FileFailures.isOfProcess(e)) { // the other place would fail alike
-                throw new NoRoomException(FileFailures.explain(e, "try again"));
+                throw new NoRoomException(e);
             }
             return Optional.empty();
         }

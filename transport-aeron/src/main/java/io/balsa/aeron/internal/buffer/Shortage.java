@@ -20,12 +20,13 @@ public final class Shortage {
     private static final long OVER_NS = 2 * Timeouts.UNANSWERED_NS + TimeUnit.SECONDS.toNanos(2);
     /** The driver reports what it refuses before its client says whose it was. */
     private static final long GATHER_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final String FREE_SPACE = ". Free space there, or enlarge it (docker: --shm-size)";
 
     private final Path directory;
     private final Consumer<String> operator;
     /** Those that were refused buffers to be sent something. */
     private final SortedSet<String> peers = new TreeSet<>();
-    private String need = "";
+    private String advice = FREE_SPACE;
     private boolean begun;
     private boolean told;
     private boolean refused;
@@ -46,7 +47,7 @@ public final class Shortage {
             made = false;
             for (Throwable cause = error; cause != null; cause = cause.getCause()) {
                 if (cause instanceof NoRoomException noRoom) {
-                    need = "; " + noRoom.need;
+                    advice = "; " + noRoom.need + (noRoom.isOfProcess ? "" : FREE_SPACE);
                 }
             }
         }
@@ -85,6 +86,7 @@ public final class Shortage {
             begun = false;
             told = false;
             peers.clear();
+            advice = FREE_SPACE;
             operator.accept("the network buffers have room in " + directory.getParent() + " again: peers are heard");
         }
     }
@@ -94,6 +96,6 @@ public final class Shortage {
         return "no room for the network buffers" + (peers.isEmpty()
             ? place + "a peer that connects now cannot be heard"
             : " of " + String.join(" and ", peers) + place + "this node cannot send there")
-            + need + ". Free space there, or enlarge it (docker: --shm-size)";
+            + advice;
     }
 }

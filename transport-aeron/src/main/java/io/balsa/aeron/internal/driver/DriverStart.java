@@ -75,7 +75,7 @@ final class DriverStart {
                 CloseHelper.quietClose((AutoCloseable) getter.invoke(context));
             }
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("this release of Aeron has other pollers", e);
+            // Another release of Aeron keeps its selectors. The caller needs to hear why the launch has failed.
         }
     }
 

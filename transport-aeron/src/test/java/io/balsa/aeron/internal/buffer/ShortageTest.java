@@ -1,7 +1,9 @@
 package io.balsa.aeron.internal.buffer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,5 +76,12 @@ class ShortageTest {
         shortage.onMade();
         secondsPass(60, 61);
         assertEquals(2, told.size());
+    }
+
+    @Test
+    void aLackOfDescriptorsHasOnlyItsOwnAdvice() {
+        shortage.onError(new NoRoomException(new IOException("Too many open files")));
+        secondsPass(0, 2);
+        assertTrue(told.getFirst().endsWith("(ulimit -n), and try again"), told::toString);
     }
 }
