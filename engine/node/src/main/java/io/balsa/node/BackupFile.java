@@ -214,7 +214,7 @@ public record BackupFile(Path file, long bytes, long clusterId, long index, long
     private static void deleteQuietly(Path file) {
         try {
             Files.deleteIfExists(file);
-        } catch (IOException e) {
+        } catch (IOException | OutOfMemoryError e) {
             // A leftover file is harmless: its name ends in .unfinished, and no other backup writes to it.
         }
     }
