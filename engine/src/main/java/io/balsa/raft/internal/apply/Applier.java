@@ -15,6 +15,7 @@ import io.balsa.raft.internal.thread.NodeThread;
 import io.balsa.raft.internal.thread.Stop;
 import io.balsa.raft.internal.thread.Wakeups;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.spi.BufferGrowth;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.RaftException;
 import io.balsa.raft.spi.RaftLog;
@@ -512,9 +513,10 @@ public final class Applier<R> implements Shrinkable {
         if (call.failure instanceof RaftException said) {
             throw said;
         }
-        if (call.failure instanceof OutOfMemoryError) {
+        if (call.failure instanceof OutOfMemoryError error) {
             throw new RaftException("the state after entry " + call.index + " does not fit into memory: this node stops"
-                + "; give it more heap (-Xmx): until the new state is whole the old one is kept as well", call.failure);
+                + "; " + BufferGrowth.remedy(error) + ": until the new state is whole the old one is kept as well",
+                error);
         }
         if (call.failure != null && FileFailures.isOfProcess(call.failure)) {
             throw new RaftException("the snapshot of entry " + call.index + " could not be loaded, so this node stops: "

@@ -13,6 +13,7 @@ import java.util.zip.CRC32C;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.tail.Progress;
+import io.balsa.raft.shared.FileFailures;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import org.agrona.IoUtil;
@@ -187,8 +188,9 @@ public final class LogLength implements AutoCloseable {
         try (FileChannel channel = disk.open(file, StandardOpenOption.WRITE)) {
             mark(channel, MARK, disk);
         } catch (IOException e) {
-            LOGGER.log(System.Logger.Level.WARNING, file + ": a failed force cannot be noted: " + Causes.of(e)
-                + "; check the disk before this node is started again");
+            LOGGER.log(System.Logger.Level.WARNING, file + ": a failed force cannot be noted: " + Causes.of(e) + "; "
+                + FileFailures.advice(e, "check the disk before this node is started again")
+                + (FileFailures.isOfProcess(e) ? "; check the disk first if the force had another cause" : ""));
         }
     }
 

@@ -137,7 +137,8 @@ public final class GroupInspection {
             final Optional<String> id = clusterId.map(Long::toHexString);
             throw new RaftException("directory " + dir + " is unconfirmed: its cluster id "
                 + (id.isPresent() ? "does not follow from its name" : "is lost")
-                + "; move a copy out of the host's directory, or else start it once as group(\"" + name + "\")"
+                + "; undo a mere rename, move a copy out of the host's directory, or else"
+                + " start it once as group(\"" + name + "\")"
                 + id.map(hex -> ".clusterId(\"" + hex + "\")").orElse("")
                 + (identity.isEmpty() ? ".rebuild(true)" : "") + ", with the group's generation"
                 + (id.isPresent() ? "" : " and cluster id"));

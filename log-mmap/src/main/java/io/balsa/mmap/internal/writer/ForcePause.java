@@ -51,6 +51,7 @@ public final class ForcePause {
         long nowNs = clock.getAsLong();
         while (endNs - nowNs > 0 && urgent <= written && !progress.closing() && !progress.poisoned()) {
             LockSupport.parkNanos(this, endNs - nowNs);
+            Thread.interrupted(); // The flag would end every later park at once, and close the segment.
             nowNs = clock.getAsLong();
         }
         endNs = nowNs + pauseNs;

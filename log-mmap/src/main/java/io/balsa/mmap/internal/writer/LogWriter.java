@@ -462,6 +462,7 @@ public final class LogWriter implements Runnable {
         while (!preparer.claim(next)) {
             preparer.wakeIfDue(System.nanoTime()); // the loop stops polling when it closes the log
             LockSupport.parkNanos(this, SegmentSpace.WAIT_NANOS);
+            Thread.interrupted(); // The flag would end every later park at once, and close the segment.
             if (progress.poisoned()) {
                 throw new IOException("the log has failed elsewhere");
             }

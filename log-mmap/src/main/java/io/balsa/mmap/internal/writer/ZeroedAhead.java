@@ -6,12 +6,12 @@ import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.mmap.internal.tail.Progress;
 import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.Threads;
 import org.agrona.BitUtil;
 import org.agrona.IoUtil;
 
@@ -130,7 +130,7 @@ public final class ZeroedAhead implements AutoCloseable {
             if (polls < SPINS) {
                 Thread.onSpinWait();
             } else {
-                LockSupport.parkNanos(this, PARK_NS);
+                Threads.pause(PARK_NS);
             }
         }
         final int nextStepAt = segment.nextStepAt;
