@@ -495,8 +495,8 @@ public final class DutyCycle {
         if (closed) {
             return;
         }
-        Cleanup.all(this::resign, this::answerAll, parts.transport::close, this::keepCommitted, this::closeState,
-            parts.storage::close);
+        Cleanup.all(this::resign, this::answerAll, parts.transport, this::keepCommitted, this::closeState,
+            parts.storage);
     }
 
     /**

@@ -303,7 +303,7 @@ public final class Coordinator implements Coordination, AutoCloseable {
         running = false;
         LockSupport.unpark(thread);
         Threads.join(thread);
-        Cleanup.all(replica::close, () -> answerAll(new Answer.NotLeader("")));
+        Cleanup.all(replica, () -> answerAll(new Answer.NotLeader("")));
     }
 
     private void answerAll(Answer answer) {
