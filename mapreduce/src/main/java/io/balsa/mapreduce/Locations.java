@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.balsa.raft.shared.SystemPaths;
+
 /**
  * Tells local paths from URIs. A location in a {@link JobSpec} is either an absolute local path, or a URI such as
  * {@code hdfs://host/dir} as the user wrote it. A {@code file:} URI becomes a local path.
@@ -37,11 +39,11 @@ public final class Locations {
     /**
      * Returns a path or URI as a {@link JobSpec} keeps it.
      *
-     * @throws InvalidJobException if a {@code file:} URI names a host
+     * @throws InvalidJobException if a {@code file:} URI names a host, or a {@code ..} cannot be followed
      */
     public static String of(String pathOrUri) {
         final String location = ofGlob(pathOrUri);
-        return isLocal(location) ? Path.of(location).normalize().toString() : location;
+        return isLocal(location) ? of(Path.of(location)) : location;
     }
 
     /** Returns the same as {@link #of(String)}, and leaves a glob's text as it is. */
@@ -58,7 +60,11 @@ public final class Locations {
         if (!isLocal(path.toString())) {
             throw new InvalidJobException(path + " is a URI in a Path; give it as a String");
         }
-        return path.toAbsolutePath().normalize().toString();
+        try {
+            return SystemPaths.absolute(path).toString();
+        } catch (final IllegalArgumentException e) {
+            throw new InvalidJobException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** Returns the location of {@code name} in a folder. */

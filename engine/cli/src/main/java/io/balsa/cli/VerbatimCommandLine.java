@@ -1,5 +1,7 @@
 package io.balsa.cli;
 
+import java.nio.file.Path;
+
 import picocli.CommandLine;
 
 /**
@@ -17,6 +19,7 @@ public final class VerbatimCommandLine extends CommandLine {
     public ParseResult parseArgs(String... args) {
         // These settings reach only the subcommands that exist when they are made.
         setExpandAtFiles(false).setTrimQuotes(false).setSplitQuotedStrings(true);
+        registerConverter(Path.class, PathReader::convert);
         return super.parseArgs(ArgumentScan.expand(getCommandSpec(), args));
     }
 }

@@ -25,6 +25,7 @@ import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.mmap.shared.Presence;
 import io.balsa.mmap.shared.Strangers;
+import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.RaftException;
@@ -95,7 +96,7 @@ final class NewDirectories implements AutoCloseable {
                 made.delete(leftover);
             }
             for (final Path dir : directories) {
-                final Path place = dir.toAbsolutePath().normalize();
+                final Path place = SystemPaths.absolute(dir);
                 made.makeParents(place.getParent());
                 // what is there already may be a volume, which cannot be replaced
                 made.unfinished.put(place, OwnerOnly.createDirectory(Presence.isDirectory(place)
@@ -249,7 +250,7 @@ final class NewDirectories implements AutoCloseable {
 
     /** Returns the unfinished directory to fill for {@code dir}, which must be one of the targets. */
     Path unfinished(Path dir) {
-        return Objects.requireNonNull(unfinished.get(dir.toAbsolutePath().normalize()));
+        return Objects.requireNonNull(unfinished.get(SystemPaths.absolute(dir)));
     }
 
     /**

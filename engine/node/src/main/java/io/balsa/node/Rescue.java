@@ -21,6 +21,7 @@ import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftAgent;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.LogCorruptException;
@@ -97,7 +98,7 @@ public final class Rescue {
             throw new IllegalStateException("a rescue may lack acknowledged commands, and the old group must never run"
                 + " again: stop all its members for good, then confirm with oldMembersAreStopped(true)");
         }
-        if (file.toAbsolutePath().normalize().startsWith(survivor.toAbsolutePath().normalize())) {
+        if (SystemPaths.absolute(file).startsWith(SystemPaths.absolute(survivor))) {
             throw new IllegalArgumentException(file + " lies in the survivor's directory; choose a place outside");
         }
         MmapStorage.requireJvmFlags();

@@ -18,6 +18,7 @@ import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotCopy;
 import io.balsa.mmap.SnapshotPace;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Foundings;
 import io.balsa.raft.spi.Levels;
@@ -135,7 +136,7 @@ public final class Restore {
         if (!members.keySet().containsAll(directories.keySet())) {
             throw new IllegalArgumentException("member " + directories.keySet() + " is not among " + members.keySet());
         }
-        if (directories.isEmpty() || directories.values().stream().map(dir -> dir.toAbsolutePath().normalize())
+        if (directories.isEmpty() || directories.values().stream().map(SystemPaths::absolute)
             .distinct().count() < directories.size()) {
             throw new IllegalArgumentException("directories: one of its own for each member, not " + directories);
         }

@@ -55,6 +55,17 @@ class NewDirectoriesTest {
     }
 
     @Test
+    void twoDotsBehindALinkLeadWhereTheMemberWillLook() throws IOException {
+        final Path release = Files.createDirectories(dir.resolve("releases/1"));
+        final Path target = Files.createSymbolicLink(dir.resolve("current"), release).resolve("../data");
+        try (NewDirectories made = NewDirectories.begin(List.of(target))) {
+            fill(made, target);
+            made.publish();
+        }
+        assertEquals("x", Files.readString(dir.resolve("releases/data/log/file")));
+    }
+
+    @Test
     void whatIsNotPublishedIsGoneWithTheFoldersAroundIt() throws IOException {
         final Path stranger = Files.createDirectory(dir.resolve("1.restoring"));
         try (NewDirectories made = NewDirectories.begin(List.of(dir.resolve("0"), dir.resolve("a/b/1")))) {

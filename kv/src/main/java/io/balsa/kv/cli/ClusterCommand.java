@@ -15,7 +15,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.cli.ClusterKeyOptions;
+import io.balsa.cli.DataDirectory;
 import io.balsa.node.ExitStatus;
+import io.balsa.raft.shared.SystemPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,7 +39,7 @@ final class ClusterCommand implements Callable<Integer> {
     /** The statuses of a clean stop: by the end of standard input, SIGHUP, Ctrl-C and SIGTERM. */
     private static final Set<Integer> CLEAN_STOPS = Set.of(ExitStatus.OK, 129, 130, 143);
 
-    @Option(names = "--dir", required = true, paramLabel = "DIR",
+    @Option(names = "--dir", required = true, paramLabel = "DIR", converter = DataDirectory.OfCluster.class,
         description = "where the nodes keep their data, each in a folder of its own")
     private Path dir;
 
@@ -82,7 +84,7 @@ final class ClusterCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         disk.check();
-        final Path folder = dir.toAbsolutePath().normalize();
+        final Path folder = SystemPaths.absolute(dir);
         final int made = ClusterLayout.nodesIn(folder);
         final ClusterLayout layout = new ClusterLayout(folder,
             nodes != null ? nodes : made > 0 ? made : DEFAULT_NODES, port,

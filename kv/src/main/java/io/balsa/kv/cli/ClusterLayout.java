@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.balsa.cli.DataDirectory;
 import io.balsa.cli.UsageException;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.shared.OwnerOnly;
@@ -29,7 +30,7 @@ record ClusterLayout(Path dir, int nodes, int port, int raftPort) {
     private static final int RAFT_PORT_OFFSET = 1600;
     private static final int RAFT_PORT_STEP = 10;
     private static final int MAX_PORT = 65_535;
-    private static final int MAX_NODES = 63;
+    private static final int MAX_NODES = DataDirectory.OfCluster.MAX_NODES;
 
     ClusterLayout {
         require(nodes >= 1 && nodes <= MAX_NODES, "--nodes: 1 to " + MAX_NODES + ", not " + nodes);

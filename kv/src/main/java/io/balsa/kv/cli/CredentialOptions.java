@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.cli.PathReader;
 import io.balsa.cli.UsageException;
 import io.balsa.kv.Credentials;
 import io.balsa.kv.resp.SmallFiles;
@@ -25,13 +26,13 @@ final class CredentialOptions {
 
     @Option(names = "--tls-ca", paramLabel = "FILE",
         description = "the authorities to trust (default: BALSA_TLS_CA, or those of the JDK)")
-    private String authorities;
+    private Path authorities;
 
     @Option(names = "--tls-cert", paramLabel = "FILE", description = "a client certificate (default: BALSA_TLS_CERT)")
-    private String certificate;
+    private Path certificate;
 
     @Option(names = "--tls-key", paramLabel = "FILE", description = "its private key (default: BALSA_TLS_KEY)")
-    private String key;
+    private Path key;
 
     @Option(names = "--user", paramLabel = "NAME", description = "the user (default: BALSA_USER, or 'default')")
     private String user;
@@ -54,12 +55,12 @@ final class CredentialOptions {
     }
 
     private Credentials secured(Map<String, String> environment) {
-        final Optional<Path> own = either(certificate, environment.get("BALSA_TLS_CERT")).map(Path::of);
-        final Optional<Path> ownKey = either(key, environment.get("BALSA_TLS_KEY")).map(Path::of);
+        final Optional<Path> own = path(certificate, environment.get("BALSA_TLS_CERT"));
+        final Optional<Path> ownKey = path(key, environment.get("BALSA_TLS_KEY"));
         if (own.isPresent() != ownKey.isPresent()) {
             throw new UsageException("--tls-cert and --tls-key belong together");
         }
-        final Credentials trusting = either(authorities, environment.get("BALSA_TLS_CA")).map(Path::of)
+        final Credentials trusting = path(authorities, environment.get("BALSA_TLS_CA"))
             .map(Credentials.NONE::withTls).orElseGet(() -> tls ? Credentials.NONE.withTls() : Credentials.NONE);
         return own.isPresent() ? trusting.withCertificate(own.get(), ownKey.get()) : trusting;
     }
@@ -106,6 +107,10 @@ final class CredentialOptions {
         } catch (final IllegalArgumentException e) {
             throw new UsageException(e.getMessage());
         }
+    }
+
+    private static Optional<Path> path(Path option, String variable) {
+        return Optional.ofNullable(option).or(() -> either(null, variable).map(PathReader::read));
     }
 
     private static Optional<String> either(String option, String variable) {

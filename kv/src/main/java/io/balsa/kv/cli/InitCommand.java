@@ -2,6 +2,7 @@ package io.balsa.kv.cli;
 
 import java.nio.file.Path;
 
+import io.balsa.cli.DataDirectory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -11,7 +12,7 @@ import picocli.CommandLine.Parameters;
         + "--bootstrap. For services, whose options stay the same. Run it as the node's user, and never for a node "
         + "that has lost its data.")
 final class InitCommand implements Runnable {
-    @Parameters(paramLabel = "DIR")
+    @Parameters(paramLabel = "DIR", converter = DataDirectory.OfMember.class)
     private Path dir;
 
     @Override

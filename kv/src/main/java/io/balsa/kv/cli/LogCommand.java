@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.balsa.admin.OptionNames;
+import io.balsa.cli.DataDirectory;
 import io.balsa.cli.ParentCommand;
 import io.balsa.mmap.LogDump;
 import io.balsa.mmap.LogStats;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Parameters;
 final class LogCommand extends ParentCommand {
     @Command(name = "dump", description = "Prints the vote, every entry and every other record, one a line.")
     static final class Dump implements Callable<Integer> {
-        @Parameters(paramLabel = "DIR", description = "a node's directory")
+        @Parameters(paramLabel = "DIR", converter = DataDirectory.OfMember.class, description = "a node's directory")
         private Path dir;
 
         @Option(names = "--entry", paramLabel = "INDEX", description = "prints only this entry, with its command")
@@ -42,7 +43,7 @@ final class LogCommand extends ParentCommand {
         description = "Checks what a start would check. Prints what is wrong, one a line, and ends with status 1, or "
             + "prints ok.")
     static final class Verify implements Callable<Integer> {
-        @Parameters(paramLabel = "DIR", description = "a node's directory")
+        @Parameters(paramLabel = "DIR", converter = DataDirectory.OfMember.class, description = "a node's directory")
         private Path dir;
 
         @Override
@@ -58,7 +59,7 @@ final class LogCommand extends ParentCommand {
 
     @Command(name = "stats", description = "Prints how many entries there are, in which terms, segments and bytes.")
     static final class Stats implements Callable<Integer> {
-        @Parameters(paramLabel = "DIR", description = "a node's directory")
+        @Parameters(paramLabel = "DIR", converter = DataDirectory.OfMember.class, description = "a node's directory")
         private Path dir;
 
         @Override

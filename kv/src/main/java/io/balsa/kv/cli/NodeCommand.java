@@ -14,6 +14,7 @@ import io.balsa.admin.OptionNames;
 import io.balsa.cli.Admission;
 import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.cli.ClusterWait;
+import io.balsa.cli.DataDirectory;
 import io.balsa.cli.MemberEnd;
 import io.balsa.cli.MemberLog;
 import io.balsa.cli.MemberOptions;
@@ -30,6 +31,7 @@ import io.balsa.monitor.cli.HttpOptions;
 import io.balsa.node.ExitStatus;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.RaftException;
@@ -53,7 +55,7 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(names = NodeSettings.CONFIG, paramLabel = "FILE", description = "settings, as lines of 'name = value'")
     @SuppressWarnings("UnusedVariable") // NodeSettings reads the file before the options are parsed
-    private Path config;
+    private String config; // may be empty, which sets the file of the environment aside
 
     @Option(names = NodeSettings.PRINT,
         description = "print the effective settings and their origins, without secrets, and start nothing")
@@ -71,7 +73,8 @@ final class NodeCommand implements Callable<Integer> {
     @Option(names = "--resp-port", required = true, paramLabel = "PORT", description = "where clients connect")
     private int respPort;
 
-    @Option(names = "--dir", required = true, paramLabel = "DIR", description = "the data of this node alone")
+    @Option(names = "--dir", required = true, paramLabel = "DIR", converter = DataDirectory.OfMember.class,
+        description = "the data of this node alone")
     private Path dir;
 
     @Option(names = "--bootstrap",
@@ -261,7 +264,7 @@ final class NodeCommand implements Callable<Integer> {
 
     private Options options() {
         final OptionsBuilder builder =
-            Options.builder(id, member.places(id, members), respPort, dir.toAbsolutePath().normalize());
+            Options.builder(id, member.places(id, members), respPort, SystemPaths.absolute(dir));
         clusterKey.load().ifPresent(builder::clusterKey);
         tls.files().ifPresent(builder::tls);
         http.settings().filter(settings -> !httpIsOptional || ClusterPages.isStillFree(settings.port()))
@@ -277,7 +280,7 @@ final class NodeCommand implements Callable<Integer> {
             .withTimeouts(timing.electionTimeoutOr(defaults.electionTimeout()),
                 timing.heartbeatOr(defaults.heartbeatInterval()), defaults.requestDeadline());
         options = durability.addTo(options);
-        return aeronDir == null ? options : options.withAeronDirectory(aeronDir.toAbsolutePath().normalize());
+        return aeronDir == null ? options : options.withAeronDirectory(SystemPaths.absolute(aeronDir));
     }
 
     private void awaitParent() {

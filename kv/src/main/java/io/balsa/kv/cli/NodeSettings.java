@@ -1,6 +1,5 @@
 package io.balsa.kv.cli;
 
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.balsa.aeron.ClusterKey;
+import io.balsa.cli.PathReader;
 import io.balsa.kv.cli.SettingsFile.Setting;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
@@ -73,7 +73,8 @@ final class NodeSettings implements IParameterPreprocessor {
 
     private void collect(List<String> words, Set<String> names) {
         valueIn(words, CONFIG).or(() -> Optional.ofNullable(environment.get(CONFIG_VARIABLE)))
-            .filter(file -> !file.isEmpty()).ifPresent(file -> added.putAll(SettingsFile.read(Path.of(file), names)));
+            .filter(file -> !file.isEmpty()).map(PathReader::read)
+            .ifPresent(file -> added.putAll(SettingsFile.read(file, names)));
         if (environment.containsKey(ClusterKey.VARIABLE) || environment.containsKey(ClusterKey.FILE_VARIABLE)) {
             added.remove("cluster-key-file"); // these variables override the file as all others do
         }

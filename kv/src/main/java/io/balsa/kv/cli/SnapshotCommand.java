@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 import io.balsa.admin.OptionNames;
+import io.balsa.cli.DataDirectory;
 import io.balsa.cli.ParentCommand;
 import io.balsa.kv.KvClient;
 import io.balsa.kv.KvException;
@@ -58,7 +59,7 @@ final class SnapshotCommand extends ParentCommand {
 
     @Command(name = "list", description = "Prints the snapshots in a node's data, one a line; changes nothing.")
     static final class ListAll implements Callable<Integer> {
-        @Parameters(paramLabel = "DIR", description = "a node's directory")
+        @Parameters(paramLabel = "DIR", converter = DataDirectory.OfMember.class, description = "a node's directory")
         private Path dir;
 
         @Override
@@ -84,7 +85,7 @@ final class SnapshotCommand extends ParentCommand {
         description = "Reads the snapshots in a node's data and checks every checksum. Prints what is wrong, one a "
             + "line, and ends with status 1, or prints ok.")
     static final class Verify implements Callable<Integer> {
-        @Parameters(paramLabel = "DIR", description = "a node's directory")
+        @Parameters(paramLabel = "DIR", converter = DataDirectory.OfMember.class, description = "a node's directory")
         private Path dir;
 
         @Override

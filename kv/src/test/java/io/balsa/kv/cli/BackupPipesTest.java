@@ -1,16 +1,13 @@
 package io.balsa.kv.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.balsa.kv.cli.InProcess.assertEnds;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,21 +116,5 @@ final class BackupPipesTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static void assertEnds(int status, String printed, String line) {
-        final String[] words = line.split(" ", -1);
-        final PrintStream out = System.out;
-        final PrintStream err = System.err;
-        final ByteArrayOutputStream text = new ByteArrayOutputStream();
-        try (PrintStream both = new PrintStream(text, true, UTF_8)) {
-            System.setOut(both);
-            System.setErr(both);
-            assertEquals(status, Main.commandLine(words).execute(words), () -> text.toString(UTF_8));
-        } finally {
-            System.setOut(out);
-            System.setErr(err);
-        }
-        assertTrue(text.toString(UTF_8).contains(printed), () -> text.toString(UTF_8));
     }
 }

@@ -32,10 +32,17 @@ final class TypedTextTest {
     @ValueSource(strings = {"put % %", "get --raw %", "mget % % %", "append % %", "delete %", "cas % % %", "incr %",
         "scan %", "user delete %", "backup verify %", "status --user %", "cluster --dir %"})
     void textArrivesAsTyped(String line) {
-        for (final String text : List.of("@" + file, "@@x", "@", "\"a b\"", "${sys:user.dir}", "a,b", "get", "-5", "",
+        for (final String text : List.of("@" + file, "@@x", "@", "\"a b\"", "${sys:user.dir}", "a,b", "get", "-5",
             "_NULL_")) {
             assertArrives(line, text);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"put % %", "get --raw %", "mget % % %", "append % %", "delete %", "cas % % %", "incr %",
+        "scan %", "user delete %", "status --user %"})
+    void textThatIsNoPathMayBeEmpty(String line) {
+        assertArrives(line, "");
     }
 
     @ParameterizedTest

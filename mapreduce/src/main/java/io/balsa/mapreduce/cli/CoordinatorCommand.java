@@ -21,6 +21,7 @@ import io.balsa.aeron.RequestLink;
 import io.balsa.cli.Admission;
 import io.balsa.cli.ClusterKeyOptions;
 import io.balsa.cli.ClusterWait;
+import io.balsa.cli.DataDirectory;
 import io.balsa.cli.LogWriterOption;
 import io.balsa.cli.MemberEnd;
 import io.balsa.cli.MemberLog;
@@ -37,6 +38,7 @@ import io.balsa.monitor.cli.HttpOptions;
 import io.balsa.node.GroupMembers;
 import io.balsa.raft.Change;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.shared.SystemPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,7 +62,8 @@ final class CoordinatorCommand implements Callable<Integer> {
         description = "where workers and clients ask this one over UDP (default: ${DEFAULT-VALUE})")
     private String listen;
 
-    @Option(names = "--dir", required = true, paramLabel = "DIR", description = "the data of this coordinator alone")
+    @Option(names = "--dir", required = true, paramLabel = "DIR", converter = DataDirectory.OfMember.class,
+        description = "the data of this coordinator alone")
     private Path dir;
 
     @Option(names = "--bootstrap",
@@ -100,7 +103,7 @@ final class CoordinatorCommand implements Callable<Integer> {
     }
 
     private int run(Optional<MonitorServer> server) throws InterruptedException {
-        final Path data = dir.toAbsolutePath().normalize();
+        final Path data = SystemPaths.absolute(dir);
         final Optional<ClusterKey> clusterKey = key.load();
         final Optional<Newcomer> newcomer = member.newcomer(id, members, data);
         final boolean hadData = !MmapStorage.isEmpty(data);

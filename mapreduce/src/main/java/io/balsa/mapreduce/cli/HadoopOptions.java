@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import io.balsa.cli.PathReader;
 import io.balsa.mapreduce.hadoop.Setting;
 import io.balsa.mapreduce.streaming.SideFiles;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,19 +34,22 @@ final class HadoopOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
-    @Option(names = "-input", paramLabel = "GLOB", arity = "1..*", hidden = true)
+    @Option(names = "-input", paramLabel = "GLOB", arity = "1..*", hidden = true,
+        converter = PathReader.Text.class)
     private List<String> inputs = List.of();
 
-    @Option(names = "-output", paramLabel = "DIR", hidden = true)
+    @Option(names = "-output", paramLabel = "DIR", hidden = true, converter = PathReader.Text.class)
     private String output;
 
     @Option(names = "-numReduceTasks", paramLabel = "R", hidden = true)
     private Integer reduces;
 
-    @Option(names = "-file", paramLabel = "FILE", arity = "1..*", hidden = true)
+    @Option(names = "-file", paramLabel = "FILE", arity = "1..*", hidden = true,
+        converter = PathReader.Text.class)
     private List<String> shipped = List.of();
 
-    @Option(names = {"-files", "-cacheFile"}, paramLabel = "FILE", arity = "1..*", hidden = true)
+    @Option(names = {"-files", "-cacheFile"}, paramLabel = "FILE", arity = "1..*", hidden = true,
+        converter = PathReader.Text.class)
     private List<String> files = List.of();
 
     @Option(names = "-cmdenv", paramLabel = "NAME=VALUE", description = "a variable for the commands; may be repeated. "

@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.balsa.cli.AmountConverters;
+import io.balsa.cli.PathReader;
 import io.balsa.mapreduce.InvalidJobException;
 import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobSpec;
@@ -48,19 +49,20 @@ final class JobOptions {
     @Mixin
     private HadoopOptions hadoop;
 
-    @Option(names = "--input", paramLabel = "GLOB",
+    @Option(names = "--input", paramLabel = "GLOB", converter = PathReader.Text.class,
         description = "files to read, a folder, or - for standard input; required, and may be repeated")
     private List<String> inputs = List.of();
 
-    @Parameters(index = "1..*", paramLabel = "FILE", description = "more files to read, which a shell makes of "
-        + "--input *.txt without quotes")
+    @Parameters(index = "1..*", paramLabel = "FILE", preprocessor = PathReader.Texts.class,
+        description = "more files to read, which a shell makes of --input *.txt without quotes")
     private List<String> moreInputs = List.of();
 
     @Option(names = "--encoding", paramLabel = "NAME", description = "the encoding of files without a byte order mark, "
         + "such as windows-1252 (default: UTF-8); none gives the job their bytes as they are")
     private String encoding;
 
-    @Option(names = "--out", paramLabel = "DIR", description = "where mr-out-0, mr-out-1, ... go; required")
+    @Option(names = "--out", paramLabel = "DIR", converter = PathReader.Text.class,
+        description = "where mr-out-0, mr-out-1, ... go; required")
     private String out;
 
     @Option(names = "--reduces", paramLabel = "R",
@@ -68,11 +70,13 @@ final class JobOptions {
             + "(default: the job's own number, or 10)")
     private Integer reduces;
 
-    @Option(names = "--jar", paramLabel = "JAR", description = "where to find the job's classes; may be repeated")
+    @Option(names = "--jar", paramLabel = "JAR", converter = PathReader.Text.class,
+        description = "where to find the job's classes; may be repeated")
     private List<String> jars = List.of();
 
-    @Option(names = "--file", paramLabel = "FILE[#NAME]", description = "a script, another file or a folder that "
-        + "commands find in their working folder; may be repeated")
+    @Option(names = "--file", paramLabel = "FILE[#NAME]", converter = PathReader.Text.class,
+        description = "a script, another file or a folder that commands find in their working folder; "
+            + "may be repeated")
     private List<String> files = List.of();
 
     @Option(names = "--memory", paramLabel = "SIZE", converter = AmountConverters.Size.class,
@@ -83,7 +87,8 @@ final class JobOptions {
         description = "how much of a large file, or of many small ones, one map reads")
     private Long split;
 
-    @Option(names = "--work", paramLabel = "DIR", description = "where intermediate files go (default: .mr in --out)")
+    @Option(names = "--work", paramLabel = "DIR", converter = PathReader.Text.class,
+        description = "where intermediate files go (default: .mr in --out)")
     private String work;
 
     @Option(names = "--lab", description = "by the rules of the course's lab 1: one map for each file, and a task that "
@@ -159,7 +164,7 @@ final class JobOptions {
 
     /** A job of commands has no name, so its first parameter is an input that a shell made of a glob. */
     private static String requireFile(String parameter) {
-        if (Locations.isLocal(parameter) && !Files.exists(Path.of(parameter))) {
+        if (Locations.isLocal(parameter) && !Files.exists(PathReader.read(parameter))) {
             throw new IllegalArgumentException(parameter + " is no input file, and a job of commands takes no job's "
                 + "name; remove it, or quote the whole command");
         }
@@ -191,8 +196,8 @@ final class JobOptions {
         hadoop.inputs().forEach(described::input);
         moreInputs.forEach(described::input);
         held.paths().forEach(described::jar);
-        files.stream().flatMap(JobOptions::sideFiles).forEach(described::file);
-        hadoop.files().forEach(described::file);
+        Stream.concat(files.stream().flatMap(JobOptions::sideFiles), hadoop.files().stream())
+            .map(JobOptions::requirePath).forEach(described::file);
         hadoop.variables().forEach(described::variable);
         final Optional<Integer> asked = hadoop.reduces(reduces);
         asked.ifPresent(described::reduces);
@@ -245,8 +250,21 @@ final class JobOptions {
     /** A name with commas is a list, unless a file has that name. */
     private static Stream<String> sideFiles(String option) {
         final boolean list = option.contains(",") && Locations.isLocal(Locations.of(option))
-            && !Files.exists(Path.of(Locations.of(option.replaceFirst("#[^/#]*$", ""))));
+            && !Files.exists(Path.of(Locations.of(withoutName(option))));
         return list ? HadoopOptions.atCommas(option).stream() : Stream.of(option);
+    }
+
+    private static String requirePath(String sideFile) {
+        try {
+            PathReader.requireNotEmpty(withoutName(sideFile));
+            return sideFile;
+        } catch (final IllegalArgumentException e) {
+            throw new InvalidJobException("side file " + sideFile + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static String withoutName(String sideFile) {
+        return sideFile.replaceFirst("#[^/#]*$", "");
     }
 
     private void checkJobOfClasses(JobSpec spec) {

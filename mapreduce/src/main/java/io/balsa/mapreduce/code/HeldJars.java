@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.GuardedLogger;
 import io.balsa.raft.spi.Trees;
@@ -48,7 +49,7 @@ public final class HeldJars implements AutoCloseable {
 
     private void copy(List<String> jars) throws IOException {
         try {
-            folder = Optional.of(Files.createTempDirectory("balsa-jars-").toAbsolutePath().normalize());
+            folder = Optional.of(SystemPaths.absolute(Files.createTempDirectory("balsa-jars-")));
         } catch (final IOException e) {
             throw new IOException("the job's jars cannot be copied: " + Causes.of(e) + "; check java.io.tmpdir", e);
         }

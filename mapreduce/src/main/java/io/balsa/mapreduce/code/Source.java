@@ -20,6 +20,8 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.zip.ZipFile;
 
+import io.balsa.raft.shared.SystemPaths;
+
 /** Reads one jar or folder of classes, and nothing that its manifest names. Any thread. */
 sealed interface Source extends Closeable {
     @SuppressWarnings("ArrayRecordComponent") // handed over, never compared
@@ -27,7 +29,7 @@ sealed interface Source extends Closeable {
 
     static Source open(Path path) throws IOException {
         final URL url = path.toUri().toURL();
-        return Files.isDirectory(path) ? new Folder(url, path.toAbsolutePath().normalize())
+        return Files.isDirectory(path) ? new Folder(url, SystemPaths.absolute(path))
             : new Jar(url, new JarFile(path.toFile(), true, ZipFile.OPEN_READ, JarFile.runtimeVersion()));
     }
 

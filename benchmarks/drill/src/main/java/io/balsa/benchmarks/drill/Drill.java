@@ -20,6 +20,7 @@ import io.balsa.benchmarks.hosts.Hosts;
 import io.balsa.harness.Jvm;
 import io.balsa.harness.Launch;
 import io.balsa.node.ExitStatus;
+import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.spi.Trees;
 import picocli.CommandLine;
 
@@ -53,7 +54,7 @@ public final class Drill {
 
     private static int run(Options options, List<String> arguments) throws IOException, InterruptedException {
         final Path out = options.out == null ? ROOT.resolve("benchmarks/drill/target/runs")
-            : options.out.toAbsolutePath().normalize();
+            : SystemPaths.absolute(options.out);
         if (out.startsWith(SHARED_MEMORY)) {
             throw new IllegalArgumentException("the nodes get a /dev/shm of their own: choose another --out");
         }

@@ -13,6 +13,7 @@ import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.ClientKeys;
 import io.balsa.cli.UsageException;
 import io.balsa.mmap.shared.OwnerOnly;
+import io.balsa.raft.shared.SystemPaths;
 import io.balsa.raft.spi.Causes;
 import io.balsa.raft.spi.RaftException;
 import picocli.CommandLine.Command;
@@ -46,7 +47,7 @@ final class ClientKeygenCommand implements Runnable {
         if (name.isEmpty() || Stream.of(name, rights, prefix).anyMatch(word -> !word.matches("[^\\h\\v#]*"))) {
             throw new UsageException("NAME, --rights and --prefix: one word each, without '#'");
         }
-        if (file.toAbsolutePath().normalize().equals(list.toAbsolutePath().normalize())) {
+        if (SystemPaths.absolute(file).equals(SystemPaths.absolute(list))) {
             throw new UsageException("FILE and --keys: two files, since the list holds the secrets of all clients");
         }
         final ClientKey key = ClientKey.generate();

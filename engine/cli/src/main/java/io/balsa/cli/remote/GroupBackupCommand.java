@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 
 import io.balsa.cli.BackupPipes;
 import io.balsa.cli.ConstantName;
+import io.balsa.cli.DataDirectory;
 import io.balsa.cli.Hexadecimal;
 import io.balsa.cli.ParentCommand;
 import io.balsa.cli.UsageException;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.UseDefaultConverter;
 
 /** Saves the state of an embedded group to a file, and founds a new group from one. */
 @Command(name = "backup", description = "Saves the group's state to a file, or makes a new group from one.",
@@ -76,6 +78,7 @@ final class GroupBackupCommand extends ParentCommand {
         private Map<Integer, String> members;
 
         @Option(names = "--dir", required = true, paramLabel = "N=DIR",
+            converter = {UseDefaultConverter.class, DataDirectory.OfMember.class},
             description = "once for each member to make on this host; DIR must be empty or not exist")
         private Map<Integer, Path> directories;
 

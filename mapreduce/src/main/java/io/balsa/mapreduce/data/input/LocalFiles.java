@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.SystemPaths;
 
 /** Reads input from the file system of this machine. */
 final class LocalFiles implements InputFiles {
@@ -64,7 +65,7 @@ final class LocalFiles implements InputFiles {
         final Map<String, Object> file = link ? Files.readAttributes(path, ATTRIBUTES) : own;
         final Kind kind = (Boolean) file.get("isRegularFile") ? Kind.FILE
             : (Boolean) file.get("isDirectory") ? Kind.FOLDER : Kind.STREAM;
-        return new Status(path.normalize().toString(), kind, link, (Long) file.get("size"),
+        return new Status(simplified(path).toString(), kind, link, (Long) file.get("size"),
             nanos(file.get("lastModifiedTime")), (Long) file.getOrDefault("ino", 0L),
             nanos(file.getOrDefault("ctime", NEVER)));
     }
@@ -115,12 +116,20 @@ final class LocalFiles implements InputFiles {
 
     @Override
     public String realName(String name) throws IOException {
-        final Path path = path(name).toAbsolutePath();
+        final Path path = simplified(path(name).toAbsolutePath());
         Path there = path;
         while (there.getParent() != null && !Files.exists(there)) {
             there = there.getParent();
         }
-        return there.toRealPath().resolve(there.relativize(path)).normalize().toString();
+        return there.toRealPath().resolve(there.relativize(path)).toString();
+    }
+
+    private static Path simplified(Path path) throws IOException {
+        try {
+            return path.toString().contains("/..") ? SystemPaths.absolute(path) : path.normalize();
+        } catch (final IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     private static Path path(String name) throws IOException {

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
+import io.balsa.raft.shared.SystemPaths;
 import org.jspecify.annotations.NullMarked;
 
 /** Shows a run as one HTML page that needs no other file and no network. */
@@ -47,7 +48,7 @@ public final class RunPage {
 
     /** Writes the page to a file, makes its directory if needed, and returns its absolute path. */
     public Path writeTo(Path file) throws IOException {
-        final Path absolute = file.toAbsolutePath().normalize();
+        final Path absolute = SystemPaths.absolute(file);
         Files.createDirectories(Objects.requireNonNullElse(absolute.getParent(), absolute));
         return Files.writeString(absolute, html);
     }
