@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -152,6 +153,25 @@ class SnapshotTurnsTest {
         commits(COMMANDS_BETWEEN / 4);
         group.runsFor(60);
         assertEquals(1, status(3).taken());
+    }
+
+    @Test
+    @DisplayName("a request ends a failure, also if nothing was applied since a snapshot was installed")
+    void aRequestEndsAFailureInAnIdleGroup() {
+        start(0, COMMANDS_BETWEEN);
+        group.runsFor(20_000);
+        group.snapshots(3).setBroken(true);
+        commits(COMMANDS_BETWEEN);
+        group.runsUntil(() -> status(3).failure().isPresent(), "it has failed");
+        List.of(1, 2).forEach(id -> group.network.cut(id, 3));
+        IntStream.range(0, 20).forEach(batch -> commits(50));
+        group.runsUntil(leader.takeSnapshot()::isDone, "the leader's snapshot holds all entries");
+        group.snapshots(3).setBroken(false);
+        group.network.heal();
+        group.runsUntil(() -> status(3).index() == leader.status().lastIndex(), "it is installed");
+
+        group.runsUntil(group.agent(3).takeSnapshot()::isDone, "the request is answered");
+        assertEquals(Optional.empty(), status(3).failure());
     }
 
     @Test

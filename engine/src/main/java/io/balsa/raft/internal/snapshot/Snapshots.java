@@ -348,7 +348,7 @@ public final class Snapshots {
             dueAtBytes = Long.MAX_VALUE;
             requests.refuse("this state machine offers no view of its state to be written; implement freeze and"
                 + " restore");
-        } else if (index == newest.map(Snapshot::index).orElse(0L) && !renewing) {
+        } else if (index == newest.map(Snapshot::index).orElse(0L) && !renewing && failure.isEmpty()) {
             bytesSinceNewest = 0; // nothing has been applied since
             bytesSinceDue = 0;
             view.get().release();
