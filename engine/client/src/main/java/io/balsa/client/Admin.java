@@ -101,6 +101,14 @@ public final class Admin {
     }
 
     /**
+     * Returns the cluster id of the member at {@code address}, even if it has no leader or belongs to another cluster
+     * than this client. It needs the right {@code backup}: a program calls it to check whose state it is about to save.
+     */
+    public long clusterId(String address, Duration timeout) {
+        return calls.clusterId(Endpoint.parse(address), timeout);
+    }
+
+    /**
      * Has any member write a snapshot, and opens it. The snapshot holds all that the group acknowledged before this
      * call. The module {@code node} verifies it and makes a file of it:
      *

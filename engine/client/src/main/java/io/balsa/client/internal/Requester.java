@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -119,6 +120,14 @@ public final class Requester {
         return begin(new Call(operation, body, Optional.of(member), timeoutNs));
     }
 
+    /** Asks as {@link #askOnly} does, and reports the cluster id of each answer, even if another one is pinned. */
+    public CompletableFuture<Response> identify(Endpoint member, PortOperation operation, byte[] body, long timeoutNs,
+                                                LongConsumer onClusterId) {
+        final Call call = new Call(operation, body, Optional.of(member), timeoutNs);
+        call.onClusterId = onClusterId;
+        return begin(call);
+    }
+
     String group() {
         return group;
     }
@@ -176,7 +185,7 @@ public final class Requester {
     }
 
     /** Turns whatever comes from outside the client's group into a refusal. */
-    private PortAnswer read(byte[] bytes) {
+    private PortAnswer read(byte[] bytes, LongConsumer onClusterId) {
         final PortAnswer answer;
         try {
             answer = PortAnswer.decode(bytes);
@@ -187,6 +196,7 @@ public final class Requester {
         if (!answer.namesGroup()) {
             return answer;
         }
+        onClusterId.accept(answer.clusterId());
         // An empty member without a leader may have been started with the wrong id.
         if (clusterId.isEmpty() && (answer.role() != PortAnswer.Role.LEADERLESS || answer.result().index() > 0)) {
             clusterId = OptionalLong.of(answer.clusterId());
@@ -208,7 +218,7 @@ public final class Requester {
     private Wire.Attempt sendOnce(Endpoint port, int operation, byte[] body, Consumer<Result> onResult) {
         final Ticket ticket = new Ticket(clientId, ++lastNumber, Long.MAX_VALUE);
         return wire.send(port, new PortRequest(operation, group, clusterId, seenIndex, body, ticket).encode(),
-            bytes -> onResult.accept(read(bytes).result()));
+            bytes -> onResult.accept(read(bytes, id -> {}).result()));
     }
 
     /** One copy of a request, and the newest turn of the failover that it stands for. */
@@ -246,6 +256,7 @@ public final class Requester {
         private int overloads;
         /** The copies that were given to the wire, less those that a port has provably refused. */
         private int unrefused;
+        private LongConsumer onClusterId = id -> {};
         private long pausedUntilNs;
         /** The attempts since the last answer of any port. */
         private int unanswered;
@@ -469,7 +480,7 @@ public final class Requester {
             }
             final long nowNs = timers.nowNs();
             final Endpoint member = attempt.member();
-            final PortAnswer answer = read(bytes);
+            final PortAnswer answer = read(bytes, onClusterId);
             ports.onHeard(member, nowNs);
             final Optional<Endpoint> leader =
                 answer.namesGroup() ? ports.onMember(member, answer, nowNs) : Optional.empty();

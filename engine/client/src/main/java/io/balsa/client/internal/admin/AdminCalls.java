@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
@@ -44,6 +46,19 @@ public final class AdminCalls {
     public RaftStatus status(Endpoint member, Duration timeout) {
         return StatusMessage.decode(TimedCall.reply(
             new TimedCall(line, timeout).ask(Optional.of(member), AdminOperations.STATUS, Fields.NONE, timeout)));
+    }
+
+    /** Returns one member's cluster id. */
+    public long clusterId(Endpoint member, Duration timeout) {
+        // Every version answers the close of an unknown backup at once, without a leader and without an effect.
+        final byte[] request = JobRequest.of(random.nextLong(), 0).encode();
+        final CompletableFuture<Long> heard = new CompletableFuture<>();
+        final Response response = line.await(requester -> requester.identify(member, AdminOperations.BACKUP_CLOSE,
+            request, Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)), heard::complete));
+        if (!heard.isDone()) {
+            throw TimedCall.failure(response);
+        }
+        return heard.resultNow();
     }
 
     /** Returns the leader's status. */

@@ -45,10 +45,14 @@ final class TimedCall {
     /** Returns the reply, or throws why there is none. */
     static byte[] reply(Response response) {
         if (!response.isDone()) {
-            throw new AdminException(response.kind(), response.result().why(),
-                response.result().status() != Result.Status.ELSEWHERE);
+            throw failure(response);
         }
         return response.result().body();
+    }
+
+    static AdminException failure(Response response) {
+        return new AdminException(response.kind(), response.result().why(),
+            response.result().status() != Result.Status.ELSEWHERE);
     }
 
     /**
