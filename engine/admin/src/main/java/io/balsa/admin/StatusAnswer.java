@@ -5,8 +5,8 @@ import java.util.Optional;
 
 /** Holds the outcome of asking one node for its status, directly and not through another. */
 public sealed interface StatusAnswer {
-    /** Holds an answer, as the node wrote it: another version has other fields. */
-    record Answered(String json) implements StatusAnswer {
+    /** Holds the answer from an address, as the node wrote it: another version has other fields. */
+    record Answered(String address, String json) implements StatusAnswer {
     }
 
     /** Holds why a node could not be asked, with its address. */
@@ -15,7 +15,7 @@ public sealed interface StatusAnswer {
 
     /** Returns the status, if the node answered. */
     default Optional<NodeStatus> status() {
-        return this instanceof Answered(String json) ? Optional.of(NodeStatus.parse(json)) : Optional.empty();
+        return this instanceof Answered answered ? Optional.of(NodeStatus.parse(answered.json())) : Optional.empty();
     }
 
     /** Returns the statuses of the nodes that answered. */

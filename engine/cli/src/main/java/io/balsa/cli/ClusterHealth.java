@@ -3,32 +3,41 @@ package io.balsa.cli;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.balsa.admin.DirectoryNotices;
+import io.balsa.admin.Json;
 import io.balsa.admin.NodeStatus;
 import io.balsa.node.GroupMembers;
+import io.balsa.raft.spi.Storage;
 
 /**
  * Judges a cluster by its progress between two readings. A member is well when it has applied, by the later one, all
- * that the leader's log held at the earlier one, and nothing keeps it from serving clients.
+ * that the leader's log held at the earlier one, nothing keeps it from serving clients, and it reports neither a failed
+ * snapshot nor states that differ.
  *
  * @param leader  the id of the one that leads; empty where none is known
  * @param members all of them, learners included; empty without a leader
  * @param faults  one for each member that is not well; without a leader, for each that is missing
  */
 record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members, List<Fault> faults) {
-    /**
-     * Says why a member is not well.
-     *
-     * @param mayPass whether a reading a moment later may find it well, as under load
-     */
-    record Fault(int node, String why, boolean mayPass) {
+    /** Says why a member is not well. */
+    record Fault(int node, String why, Kind kind) {
     }
 
-    /** Judges the answers of the nodes that could be asked. Both readings may be the same. */
+    /** Says what a fault means for the check. */
+    enum Kind {
+        /** The member does not count towards a majority. */
+        ABSENT,
+        /** The member does not count now, but a reading a moment later may find it well, as under load. */
+        HELD_UP,
+        /** The member serves, so only the check of all members fails. */
+        AT_RISK
+    }
+
+    /** Judges the answers of the nodes that could be asked, all of one cluster. Both readings may be the same. */
     static ClusterHealth of(List<NodeStatus> earlier, List<NodeStatus> answers) {
         final Optional<NodeStatus> leading = leaderOf(answers);
         if (leading.isEmpty()) {
@@ -37,8 +46,7 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
         final NodeStatus leader = leading.get();
         // A new leader may have dropped the end of its predecessor's log.
         final long due = Math.min(leader.lastIndex(), leaderOf(earlier).orElse(leader).lastIndex());
-        final List<NodeStatus> ours = answers.stream()
-            .filter(node -> Objects.equals(node.clusterId(), leader.clusterId()) && !node.removed()).toList();
+        final List<NodeStatus> ours = answers.stream().filter(node -> !node.removed()).toList();
         final List<GroupMembers.Member> members = membersOf(leader);
         final List<Fault> faults = new ArrayList<>();
         for (final GroupMembers.Member member : members) {
@@ -46,6 +54,7 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
             absence(member, own, leader)
                 .or(() -> hindrance(member.id(), ours))
                 .or(() -> lag(member.id(), own, leader, due))
+                .or(() -> own.flatMap(ClusterHealth::risk))
                 .ifPresent(faults::add);
         }
         return new ClusterHealth(Optional.of(leader.id()), members, faults);
@@ -56,13 +65,11 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
         final List<Fault> faults = new ArrayList<>();
         answers.stream().max(Comparator.comparingLong(NodeStatus::membersIndex)).ifPresent(newest -> {
             for (final GroupMembers.Member member : membersOf(newest)) {
-                final Optional<NodeStatus> own = answers.stream()
-                    .filter(node -> node.id() == member.id() && Objects.equals(node.clusterId(), newest.clusterId()))
-                    .findFirst();
+                final Optional<NodeStatus> own = answers.stream().filter(node -> node.id() == member.id()).findFirst();
                 if (own.isEmpty()) {
-                    faults.add(new Fault(member.id(), "gave no answer", false));
+                    faults.add(new Fault(member.id(), "gave no answer", Kind.ABSENT));
                 } else if (own.get().failure() != null) {
-                    faults.add(new Fault(member.id(), "has stopped: " + own.get().failure(), false));
+                    faults.add(new Fault(member.id(), "has stopped: " + own.get().failure(), Kind.ABSENT));
                 }
             }
         });
@@ -84,48 +91,73 @@ record ClusterHealth(Optional<Integer> leader, List<GroupMembers.Member> members
     private static Optional<Fault> absence(GroupMembers.Member member, Optional<NodeStatus> own, NodeStatus leader) {
         final int id = member.id();
         if (own.map(NodeStatus::failure).isPresent()) {
-            return Optional.of(new Fault(id, "has stopped: " + own.get().failure(), false));
+            return Optional.of(new Fault(id, "has stopped: " + own.get().failure(), Kind.ABSENT));
         }
         if (id != leader.id() && leader.peers().stream().noneMatch(peer -> peer.id() == id && peer.connected())) {
-            return Optional.of(new Fault(id, "is not heard by the leader", false));
+            return Optional.of(new Fault(id, "is not heard by the leader", Kind.ABSENT));
         }
+        return missingVote(member, own, leader).map(why -> new Fault(id, why, Kind.ABSENT));
+    }
+
+    /** Says why a member that should vote does not, with the cure where waiting is none. */
+    private static Optional<String> missingVote(GroupMembers.Member member, Optional<NodeStatus> own,
+                                                NodeStatus leader) {
+        final String name = "node " + member.id();
+        final Optional<String> byLeader = Stream.ofNullable(leader.quorumTrouble())
+            .flatMap(trouble -> Stream.of(trouble.split("; ", -1)))
+            .filter(part -> part.startsWith(name + " never votes")).findFirst();
         final boolean lacksVote = member.role() == GroupMembers.Role.JOINING
-            || (member.role().votes() && !own.map(NodeStatus::voter).orElse(true));
-        return lacksVote ? Optional.of(new Fault(id, "does not vote yet", false)) : Optional.empty();
+            || (member.role().votes() && !own.map(NodeStatus::voter).orElse(byLeader.isEmpty()));
+        if (!lacksVote) {
+            return Optional.empty();
+        }
+        // The trouble is reported only after two election timeouts, and never by an older member.
+        final Optional<String> byStanding = own.map(NodeStatus::standing)
+            .filter(Json.name(Storage.Standing.FOLLOWER)::equals).map(any -> DirectoryNotices.neverVotes(name));
+        return Optional.of(own.map(NodeStatus::quorumTrouble).or(() -> byLeader).or(() -> byStanding)
+            .map(why -> why.startsWith(name + " ") ? why.substring(name.length() + 1) : "does not vote: " + why)
+            .orElse("does not vote yet"));
+    }
+
+    private static Optional<Fault> risk(NodeStatus node) {
+        return Optional.ofNullable(node.mismatch()).map(mismatch -> "reports that " + mismatch)
+            .or(() -> Optional.ofNullable(node.snapshotFailure()).map(failure -> "could not take a snapshot: " + failure
+                + " (it is well again after its next snapshot)"))
+            .map(why -> new Fault(node.id(), why, Kind.AT_RISK));
     }
 
     private static Optional<Fault> hindrance(int id, List<NodeStatus> answers) {
         return answers.stream().flatMap(node -> node.hindrances().stream()).filter(known -> known.node() == id)
-            .findFirst().map(known -> new Fault(id, known.why(), true));
+            .findFirst().map(known -> new Fault(id, known.why(), Kind.HELD_UP));
     }
 
     private static Optional<Fault> lag(int id, Optional<NodeStatus> own, NodeStatus leader, long due) {
         if (id == leader.id() && leader.commitIndex() < due) {
-            return Optional.of(new Fault(id, "cannot commit entry " + (leader.commitIndex() + 1), true));
+            return Optional.of(new Fault(id, "cannot commit entry " + (leader.commitIndex() + 1), Kind.HELD_UP));
         }
         return leader.peers().stream().filter(peer -> peer.id() == id && peer.matchIndex() < due).findFirst()
             .map(peer -> "is behind, at entry " + peer.matchIndex() + " of " + leader.lastIndex())
             .or(() -> own.filter(node -> node.appliedIndex() < Math.min(due, leader.commitIndex()))
                 .map(node -> "has applied only " + node.appliedIndex() + " of " + leader.commitIndex() + " entries"))
             .or(() -> own.filter(node -> node.leader() != leader.id()).map(node -> "does not follow the leader"))
-            .map(why -> new Fault(id, why, true));
+            .map(why -> new Fault(id, why, Kind.HELD_UP));
     }
 
     /** Tells whether another reading is worth waiting for. */
     boolean mayImprove() {
-        return faults.stream().anyMatch(Fault::mayPass);
+        return faults.stream().anyMatch(fault -> fault.kind == Kind.HELD_UP);
     }
 
-    /** Tells whether the leader is well, and with it all members or, without {@code all}, a majority of the voters. */
+    /** Tells whether all members are well or, without {@code all}, the leader and a majority of the voters serve. */
     boolean isGood(boolean all) {
         final List<Integer> voters =
             members.stream().filter(member -> member.role().votes()).map(GroupMembers.Member::id).toList();
-        return leader.filter(this::isWell).isPresent()
-            && (all ? faults.isEmpty() : voters.stream().filter(this::isWell).count() > voters.size() / 2);
+        return leader.filter(this::serves).isPresent()
+            && (all ? faults.isEmpty() : voters.stream().filter(this::serves).count() > voters.size() / 2);
     }
 
-    private boolean isWell(int id) {
-        return faults.stream().noneMatch(fault -> fault.node == id);
+    private boolean serves(int id) {
+        return faults.stream().noneMatch(fault -> fault.node == id && fault.kind != Kind.AT_RISK);
     }
 
     /** Returns one line with what it found, and all that is amiss. */

@@ -28,9 +28,9 @@ public record StatusPoller<E extends RuntimeException>(UnaryOperator<String> sta
             .toList();
         final List<StatusAnswer> answers = new ArrayList<>();
         E refusal = null;
-        for (final CompletableFuture<String> json : asked) {
+        for (int i = 0; i < addresses.size(); i++) {
             try {
-                answers.add(new StatusAnswer.Answered(json.get()));
+                answers.add(new StatusAnswer.Answered(addresses.get(i), asked.get(i).get()));
             } catch (ExecutionException e) {
                 if (!failures.isInstance(e.getCause())) {
                     throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);

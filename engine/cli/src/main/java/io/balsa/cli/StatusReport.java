@@ -2,12 +2,16 @@ package io.balsa.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
+import io.balsa.admin.Json;
 import io.balsa.admin.NodeStatus;
 import io.balsa.admin.StatusAnswer;
 import io.balsa.node.ExitStatus;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Prints the statuses of a group's nodes as a table, as JSON or as a verdict. A mixin for {@code status}. */
@@ -31,8 +35,12 @@ public final class StatusReport {
             + "keeps up and serves, else with status 1")
     private boolean check;
 
-    @Option(names = "--all", description = "with --check: only if all members do, learners included")
+    @Option(names = "--all", description = "with --check: only if all members do, learners included, no member's "
+        + "last snapshot has failed, and their states agree")
     private boolean all;
+
+    @Mixin
+    private final ClusterChoice choice = new ClusterChoice();
 
     /** Refuses options that do not go together. */
     public void validate() {
@@ -42,6 +50,10 @@ public final class StatusReport {
         if (all && !check) {
             throw new UsageException("--all belongs to --check");
         }
+    }
+
+    public ClusterChoice choice() {
+        return choice;
     }
 
     public boolean isJson() {
@@ -55,17 +67,17 @@ public final class StatusReport {
     /**
      * Asks, prints the answers, and returns the exit status. A check asks again while members trail.
      *
-     * @param messages takes what JSON has no place for
+     * @param messages takes the lines for stderr
      */
     public int print(Poll poll, Consumer<String> messages) throws InterruptedException {
-        final List<StatusAnswer> answers = poll.ask();
+        final List<StatusAnswer> ofAllClusters = poll.ask();
+        choice.leftOut(Clusters.of(ofAllClusters)).ifPresent(messages);
+        final List<StatusAnswer> answers = choice.filter(ofAllClusters);
         final List<NodeStatus> nodes = StatusAnswer.statuses(answers);
         if (check && nodes.isEmpty()) {
-            System.out.println("not ok: no node answers");
+            System.out.println("not ok: " + choice.silence());
         } else if (check) {
-            final ClusterHealth health = judge(nodes, poll);
-            System.out.println(health.line(all));
-            return health.isGood(all) ? ExitStatus.OK : ExitStatus.NEGATIVE;
+            return printVerdict(answers, poll);
         } else if (json) {
             printJson(answers, messages);
         } else {
@@ -74,24 +86,36 @@ public final class StatusReport {
         return nodes.isEmpty() ? ExitStatus.UNAVAILABLE : ExitStatus.OK;
     }
 
-    static ClusterHealth judge(List<NodeStatus> first, Poll poll) throws InterruptedException {
+    private int printVerdict(List<StatusAnswer> first, Poll poll) throws InterruptedException {
         final long deadlineNs = System.nanoTime() + CATCH_UP_TIMEOUT_NS;
-        ClusterHealth health = ClusterHealth.of(first, first);
-        while (health.mayImprove() && System.nanoTime() - deadlineNs < 0) {
+        for (List<StatusAnswer> latest = first;; latest = choice.filter(poll.ask())) {
+            // Two clusters may each answer in only one of the readings.
+            final Optional<String> conflict =
+                Clusters.of(Stream.concat(first.stream(), latest.stream()).toList()).conflict();
+            if (conflict.isPresent()) {
+                System.out.println("not ok: " + conflict.get());
+                return ExitStatus.NEGATIVE;
+            }
+            final ClusterHealth health = ClusterHealth.of(StatusAnswer.statuses(first), StatusAnswer.statuses(latest));
+            if (!health.mayImprove() || System.nanoTime() - deadlineNs >= 0) {
+                System.out.println(health.line(all));
+                return health.isGood(all) ? ExitStatus.OK : ExitStatus.NEGATIVE;
+            }
             Thread.sleep(PAUSE_MS);
-            health = ClusterHealth.of(first, StatusAnswer.statuses(poll.ask()));
         }
-        return health;
     }
 
     private static void printJson(List<StatusAnswer> answers, Consumer<String> messages) {
         final List<String> objects = new ArrayList<>();
         for (final StatusAnswer answer : answers) {
             switch (answer) {
-                case StatusAnswer.Answered(String object) -> objects.add(object);
+                case StatusAnswer.Answered answered -> objects.add(answered.json());
                 case StatusAnswer.Unreachable(String reason) -> messages.accept(reason);
             }
         }
-        System.out.println("{\"nodes\":[" + String.join(",", objects) + "]}");
+        final Clusters clusters = Clusters.of(answers);
+        clusters.conflict().ifPresent(line -> messages.accept("warning: " + line));
+        System.out.println("{\"nodes\":[" + String.join(",", objects) + "]"
+            + (clusters.conflict().isPresent() ? ",\"clusters\":" + Json.write(clusters.addresses()) : "") + "}");
     }
 }

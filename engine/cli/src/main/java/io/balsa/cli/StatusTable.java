@@ -3,6 +3,7 @@ package io.balsa.cli;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -26,8 +27,24 @@ public final class StatusTable {
     private StatusTable() {
     }
 
-    /** Returns the table, and below it the members, the keys and what is amiss. */
+    /** Returns the table, and below it the members, the keys and what is amiss. Each cluster gets its own table. */
     public static List<String> lines(List<StatusAnswer> answers) {
+        final Optional<String> conflict = Clusters.of(answers).conflict();
+        if (conflict.isEmpty()) {
+            return ofOneCluster(answers);
+        }
+        final List<String> lines = new ArrayList<>();
+        answers.stream().collect(Collectors.groupingBy(Clusters::idOf, LinkedHashMap::new, Collectors.toList()))
+            .forEach((id, its) -> {
+                lines.add("cluster " + id.orElse("unknown"));
+                lines.addAll(ofOneCluster(its));
+                lines.add("");
+            });
+        lines.add(conflict.get());
+        return lines;
+    }
+
+    private static List<String> ofOneCluster(List<StatusAnswer> answers) {
         final List<NodeStatus> nodes = StatusAnswer.statuses(answers);
         final boolean hasStore = nodes.stream().anyMatch(node -> node.stateLimit() != null);
         final List<String> lines = aligned(Stream.concat(Stream.of(HEADINGS), answers.stream().map(StatusTable::row))
@@ -80,6 +97,7 @@ public final class StatusTable {
         final String name = "node " + node.id();
         Optional.ofNullable(node.snapshotFailure())
             .ifPresent(failure -> lines.add(name + " could not take a snapshot: " + failure));
+        Optional.ofNullable(node.mismatch()).ifPresent(mismatch -> lines.add(name + " reports that " + mismatch));
         Optional.ofNullable(node.quorumTrouble()).ifPresent(trouble -> lines.add(name + ": " + trouble));
         Optional.ofNullable(node.failure()).ifPresent(failure -> lines.add(name + " has stopped: " + failure));
         if (node.removed()) {

@@ -4,14 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
+import io.balsa.admin.DirectoryNotices;
 import io.balsa.admin.NodeStatus;
 import io.balsa.admin.StatusAnswer;
+import io.balsa.node.ExitStatus;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
+@ResourceLock(Resources.SYSTEM_OUT)
 final class ClusterHealthTest {
     private static final String SOUND_FOLLOWER = """
         {"id":1,"role":"follower","term":7,"leader":0,"voter":true,"peers":[{},{}],"failure":null}""";
@@ -82,8 +92,54 @@ final class ClusterHealthTest {
     void underLoadAllTrailAndAreWell() throws InterruptedException {
         final List<NodeStatus> first = reading(leaderAt(100, 90, 90, 80, 70));
         assertFalse(ClusterHealth.of(first, first).isGood(false));
-        assertEquals("ok: node 0 leads, 4 of 4 members are well", StatusReport
-            .judge(first, () -> List.of(new StatusAnswer.Answered(leaderAt(200, 190, 190, 180, 170)))).line(true));
+        assertEquals(ExitStatus.OK, check(leaderAt(100, 90, 90, 80, 70), leaderAt(200, 190, 190, 180, 170)));
+    }
+
+    @Test
+    void aSecondClusterInALaterReadingFailsTheCheck() throws InterruptedException {
+        final String trailing = with(leaderAt(100, 90, 90, 80, 70), "clusterId", "a");
+        final String well = leaderAt(200, 200, 200, 200, 200);
+        assertEquals(ExitStatus.NEGATIVE, check(trailing, with(well, "clusterId", "b")));
+        assertEquals(ExitStatus.OK, check(trailing, well), "a missing id is no second one");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"snapshotFailure, could not take a snapshot: why", "mismatch, reports that why"})
+    void aMemberThatServesAtRiskFailsOnlyTheCheckOfAll(String field, String words) {
+        final ClusterHealth health = health(with(leader(true, true), field, "why"), with(SOUND_FOLLOWER, field, "why"));
+        assertTrue(health.isGood(false));
+        assertTrue(health.line(true).startsWith("not ok: node 0 leads, 1 of 3 members are well; node 0 " + words),
+            health.line(true));
+        assertFalse(health(with(leaderAt(9, 8, 9, 9, 9), field, "why")).isGood(false), "it hides no graver fault");
+    }
+
+    @Test
+    void aWarningOfAMemberThatVotesFailsNothing() {
+        assertTrue(health(leader(true, true), with(SOUND_FOLLOWER, "quorumTrouble", "a warning")).isGood(true));
+    }
+
+    @Test
+    void aVoterThatNeverVotesIsGivenItsCure() {
+        final String start = "not ok: node 0 leads, 2 of 3 members are well; ";
+        final String cure = "node 1 never votes. Rebuild it";
+        final String leader = leader(true, true);
+        final String wiped = SOUND_FOLLOWER.replace("true", "false");
+        assertEquals(start + cure, health(leader, with(wiped, "quorumTrouble", cure)).line(true));
+        assertEquals(start + cure, health(with(leader, "quorumTrouble", cure)).line(true));
+        assertEquals(start + DirectoryNotices.neverVotes("node 1"),
+            health(leader, with(wiped, "standing", "follower")).line(true));
+        assertTrue(health(with(leader, "quorumTrouble", cure), SOUND_FOLLOWER).isGood(true));
+    }
+
+    /** Returns the exit status of a check of all members, whose polls get these answers in turn. */
+    private static int check(String... readings) throws InterruptedException {
+        final Iterator<String> next = List.of(readings).iterator();
+        return CommandLine.populateCommand(new StatusReport(), "--check", "--all")
+            .print(() -> List.of(new StatusAnswer.Answered("h:7400", next.next())), Assertions::fail);
+    }
+
+    private static String with(String status, String field, String value) {
+        return "{\"" + field + "\":\"" + value + "\"," + status.substring(1);
     }
 
     private static String leader(boolean hearsFirst, boolean hearsSecond) {

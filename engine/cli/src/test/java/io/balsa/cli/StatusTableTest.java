@@ -13,14 +13,14 @@ final class StatusTableTest {
     @Test
     void showsEveryNodeAndOnTheLeaderHowFarThePeersAre() {
         final List<StatusAnswer> table = new ArrayList<>();
-        table.add(new StatusAnswer.Answered("""
+        table.add(new StatusAnswer.Answered("h:7400", """
             {"id":0,"role":"leader","term":7,"leader":0,"firstIndex":61,"lastIndex":120,"durableIndex":119,
              "commitIndex":118,"appliedIndex":118,"voter":true,"snapshotIndex":90,"snapshotsTaken":3,
              "snapshotsInstalled":0,"snapshotWriting":true,"snapshotFailure":null,"peers":[
               {"id":1,"matchIndex":118,"streaming":true,"connected":true},
               {"id":2,"matchIndex":40,"streaming":false,"connected":true},
               {"id":3,"matchIndex":0,"streaming":false,"connected":false}],"failure":null}"""));
-        table.add(new StatusAnswer.Answered("""
+        table.add(new StatusAnswer.Answered("h:7400", """
             {"id":1,"role":"follower","term":7,"leader":-1,"firstIndex":1,"lastIndex":118,"durableIndex":118,
              "commitIndex":100,"appliedIndex":100,"voter":false,"standing":"rebuilding","snapshotIndex":0,
              "snapshotsTaken":0,
@@ -43,7 +43,7 @@ final class StatusTableTest {
 
     @Test
     void aStoreShowsItsKeysItsFillAndThatItIsFull() {
-        final List<String> lines = StatusTable.lines(List.of(new StatusAnswer.Answered("""
+        final List<String> lines = StatusTable.lines(List.of(new StatusAnswer.Answered("h:7400", """
             {"id":0,"role":"follower","voter":true,"keys":1200,"stateBytes":987,"stateLimit":1000,
              "hindrances":[{"node":0,"why":"has a full store"}]}"""), new StatusAnswer.Unreachable("silent")));
         assertEquals(List.of("voter  keys  fill  peers", "yes    1200  99%   -", "-      -     -     silent"),
@@ -54,7 +54,7 @@ final class StatusTableTest {
     @Test
     void aNodeThatWasRemovedClaimsNoVote() {
         final List<StatusAnswer> table = new ArrayList<>();
-        table.add(new StatusAnswer.Answered("""
+        table.add(new StatusAnswer.Answered("h:7400", """
             {"id":2,"role":"follower","term":7,"leader":-1,"voter":false,"standing":"removed","removed":true}"""));
         assertEquals(List.of(
             "node  role      term  leader  first  last  durable  commit  applied  snapshot  taken  installed  voter"
@@ -71,7 +71,7 @@ final class StatusTableTest {
     }
 
     private static String membersAt(int level) {
-        return StatusTable.lines(List.of(new StatusAnswer.Answered("""
+        return StatusTable.lines(List.of(new StatusAnswer.Answered("h:7400", """
             {"id":0,"role":"leader","voter":true,"level":%s,"changing":true,
              "members":[{"id":0,"role":"voter"},{"id":3,"role":"joining"}]}""".formatted(level)))).getLast();
     }

@@ -1,9 +1,9 @@
 package io.balsa.kv.cli;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 
 import io.balsa.admin.StatusAnswer;
 import io.balsa.cli.BackupPipes;
+import io.balsa.cli.ClusterChoice;
+import io.balsa.cli.Clusters;
 import io.balsa.cli.Hexadecimal;
 import io.balsa.cli.ParentCommand;
 import io.balsa.cli.UsageException;
@@ -35,10 +37,11 @@ final class BackupCommand extends ParentCommand {
             + "which must not exist. All that was acknowledged before the command began is in it. Prints a summary. A "
             + "failure leaves no FILE, unless the message says so.")
     static final class Save implements Callable<Integer> {
-        private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
-
         @Mixin
         private ClientOptions options;
+
+        @Mixin
+        private ClusterChoice choice;
 
         @Option(names = "--at", paramLabel = "HOST:PORT",
             description = "the node to take it from (default: one of --cluster that does not lead, if there is one)")
@@ -49,19 +52,23 @@ final class BackupCommand extends ParentCommand {
 
         @Override
         public Integer call() throws InterruptedException {
-            final List<String> cluster = options.cluster();
-            final String node = at == null ? sparing(cluster) : options.checked("--at", List.of(at)).getFirst();
+            final List<String> named = at == null ? List.of() : options.checked("--at", List.of(at));
+            final List<StatusAnswer> answers =
+                StatusRequests.ask(Stream.concat(options.cluster().stream(), named.stream()).distinct().toList(),
+                    choice.timeoutWithin(options.timeout()), options.credentials());
+            final List<String> cluster =
+                choice.forBackup(options.cluster(), Optional.ofNullable(at), Clusters.of(answers), Messages::error);
+            final String node = at == null ? sparing(choice.filter(answers)).orElse(cluster.getFirst()) : at;
             BackupPipes.save(file, target -> "saved " + ProgressLines.during(
                 progress -> Backup.save(target, cluster, node, options.timeout(), options.credentials(), progress)));
             return ExitStatus.OK;
         }
 
         /** A node that serves and has the least else to do. */
-        private String sparing(List<String> cluster) throws InterruptedException {
-            final List<StatusAnswer> nodes = StatusRequests.ask(cluster, STATUS_TIMEOUT, options.credentials());
+        private static Optional<String> sparing(List<StatusAnswer> answers) {
             return Stream.of(Role.FOLLOWER, Role.LEADER)
-                .flatMap(role -> cluster.stream().filter(node -> serves(nodes.get(cluster.indexOf(node)), role)))
-                .findFirst().orElse(cluster.getFirst());
+                .flatMap(role -> answers.stream().filter(answer -> serves(answer, role)))
+                .findFirst().map(answer -> ((StatusAnswer.Answered) answer).address());
         }
 
         private static boolean serves(StatusAnswer answer, Role role) {

@@ -7,6 +7,8 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 import io.balsa.admin.OptionNames;
+import io.balsa.cli.ClusterChoice;
+import io.balsa.cli.Clusters;
 import io.balsa.cli.DataDirectory;
 import io.balsa.cli.ParentCommand;
 import io.balsa.kv.KvClient;
@@ -32,14 +34,20 @@ final class SnapshotCommand extends ParentCommand {
         @Mixin
         private ClientOptions options;
 
+        @Mixin
+        private ClusterChoice choice;
+
         @Option(names = "--at", split = ",", paramLabel = "HOST:PORT",
             description = "the nodes, where clients reach them (default: all of --cluster)")
         private List<String> at;
 
         @Override
-        public Integer call() {
+        public Integer call() throws InterruptedException {
+            final List<String> nodes = at == null ? options.cluster() : options.checked("--at", at);
+            final Clusters found = Clusters.of(StatusRequests.ask(nodes,
+                choice.timeoutWithin(options.timeout()), options.credentials()));
             int status = ExitStatus.OK;
-            for (final String node : at == null ? options.cluster() : options.checked("--at", at)) {
+            for (final String node : choice.forSnapshots(nodes, found, Messages::error)) {
                 try {
                     final long startNs = System.nanoTime();
                     final long index = KvClient.takeSnapshot(node, options.timeout(), options.credentials());

@@ -35,15 +35,19 @@ final class StatusCommand implements Callable<Integer> {
     private List<StatusAnswer> poll() throws InterruptedException {
         final List<StatusAnswer> answers = new ArrayList<>(ask(options.cluster(), options.timeout()));
         if (report.isCheck()) {
-            answers.addAll(ask(leadersNotAsked(StatusAnswer.statuses(answers)), options.timeout()));
+            answers.addAll(ask(leadersNotAsked(selected(answers)), options.timeout()));
             try {
-                answers.addAll(ask(followersNotAsked(StatusAnswer.statuses(answers)),
+                answers.addAll(ask(followersNotAsked(selected(answers)),
                     Collections.min(List.of(options.timeout(), SHORT_TIMEOUT))));
             } catch (KvException.Refused e) {
                 // the leader reports on those that this client cannot ask
             }
         }
         return answers;
+    }
+
+    private List<NodeStatus> selected(List<StatusAnswer> answers) {
+        return StatusAnswer.statuses(report.choice().filter(answers));
     }
 
     private List<StatusAnswer> ask(List<String> addresses, Duration timeout) throws InterruptedException {

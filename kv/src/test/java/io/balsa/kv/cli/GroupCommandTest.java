@@ -136,6 +136,36 @@ final class GroupCommandTest {
     }
 
     @Test
+    void aSecondClusterIsNamedEvenWithoutALeaderOrTheRightAdmin() {
+        prints("keygen saver @saver --keys @keys --rights backup");
+        final ClientKeys keys = ClientKeys.read(dir.resolve("keys"));
+        port.close();
+        port = ClientPort.on(address).keys(keys).serve(node).start();
+        final int first = FreePorts.neighbours(5);
+        final String second = "127.0.0.1:" + (first + 4);
+        final Map<Integer, String> members = Map.of(0, "127.0.0.1:" + first, 1, "127.0.0.1:" + (first + 2));
+        final BalsaNode other = BalsaNode.of(0, members, dir.resolve("other")).cluster("orders").clusterId(0xabc);
+        try (RaftNode<Long> leaderless = other.bootstrap(true).start(new Registers());
+             ClientPort itsPort = ClientPort.on(second).keys(keys).start()) {
+            itsPort.add(more -> more.serve(leaderless));
+            final String ours = Long.toHexString(node.status().clusterId());
+            final String theirs = Long.toHexString(leaderless.status().clusterId());
+            final String named = theirs + " at " + second + " and cluster " + ours + " at " + address;
+            final String both = remote(" --cluster " + second);
+
+            assertEquals(ExitStatus.NEGATIVE, run("status --check" + both));
+            assertTrue(out.toString(UTF_8).contains(named), out::toString);
+            prints("status --check --all --cluster-id " + ours + both);
+            assertEquals(ExitStatus.NEGATIVE, run("status --check --cluster-id " + theirs + both));
+            assertTrue(prints("snapshot --cluster-id " + ours + both).startsWith(address + " snapshot "));
+
+            final String save = "backup save @backup" + both.replace("@operator", "@saver");
+            assertEnds(ExitStatus.FAILED, named, save);
+            assertTrue(prints(save + " --cluster-id " + ours).contains(" cluster " + ours));
+        }
+    }
+
+    @Test
     void aBackupIsSavedVerifiedAndRestored() throws IOException {
         node.propose(new byte[] {1}, PATIENCE);
         assertTrue(prints(remote("snapshot")).startsWith(address + " snapshot "));

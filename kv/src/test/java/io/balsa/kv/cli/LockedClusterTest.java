@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
+import io.balsa.admin.Json;
 import io.balsa.aeron.ClusterKey;
 import io.balsa.kv.Backup;
 import io.balsa.kv.Certificates;
@@ -31,6 +32,7 @@ import io.balsa.kv.NodeTls;
 import io.balsa.kv.OptionsBuilder;
 import io.balsa.kv.resp.TlsContext;
 import io.balsa.node.ExitStatus;
+import io.balsa.node.GroupMembers;
 import io.balsa.raft.Change;
 import io.balsa.raft.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
@@ -122,6 +124,37 @@ class LockedClusterTest {
         run(ExitStatus.UNAVAILABLE, "snapshot take");
         run(ExitStatus.OK, "status --cluster-key-file DIR/key");
         run(ExitStatus.OK, "snapshot take --cluster-key-file DIR/key");
+    }
+
+    @Test
+    void aSecondClusterIsNamedAndOneIsSelectedByItsId() {
+        nodes.add(KvNode.start(options(1, "1").bootstrap(true).build()));
+        run(ExitStatus.OK, "put k other");
+        final String first = nodes.getFirst().respAddress();
+        final String second = nodes.getLast().respAddress();
+        final String id = Json.read(run(ExitStatus.OK, "member list --json"), GroupMembers.class).clusterId();
+        final String both = " --cluster-key-file DIR/key --cluster " + first;
+        final String named = " at " + first + " and cluster " + id + " at " + second;
+
+        assertSays(ExitStatus.NEGATIVE, named, "status --check" + both);
+        assertSays(ExitStatus.OK, named, "status" + both);
+        assertSays(ExitStatus.OK, "\"" + id + "\":[\"" + second + "\"]}}", "status --json" + both);
+        assertSays(ExitStatus.OK, named, "snapshot take" + both);
+        assertSays(ExitStatus.FAILED, named, "backup save DIR/backup" + both);
+        assertSays(ExitStatus.FAILED, named, "backup save DIR/backup --at " + first + both);
+        assertSays(ExitStatus.UNAVAILABLE, "no node of cluster f ", "status --check --cluster-id F" + both);
+        assertSays(ExitStatus.UNAVAILABLE, named, "backup save DIR/backup --cluster-id f" + both);
+
+        final String selected = both + " --cluster-id " + id;
+        assertSays(ExitStatus.OK, "ok: node 1 leads", "status --check --all" + selected);
+        assertFalse(run(ExitStatus.OK, "snapshot take" + selected).contains(first + " index"));
+        assertSays(ExitStatus.USAGE, "name one of " + second, "backup save DIR/backup --at " + first + selected);
+        assertSays(ExitStatus.OK, "cluster " + id, "backup save DIR/backup" + selected);
+    }
+
+    private void assertSays(int status, String words, String line) {
+        final String said = run(status, line);
+        assertTrue(said.contains(words), said);
     }
 
     private OptionsBuilder options(int id, String folder) {

@@ -18,6 +18,10 @@ final class ServiceOptions {
     private ClusterKeyOptions key;
 
     RemoteCoordination connect(Duration timeout) {
-        return RemoteCoordination.open(coordinators, timeout, key.load());
+        return connect(coordinators, timeout);
+    }
+
+    RemoteCoordination connect(List<String> addresses, Duration timeout) {
+        return RemoteCoordination.open(addresses, timeout, key.load());
     }
 }

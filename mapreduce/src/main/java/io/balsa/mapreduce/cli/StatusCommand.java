@@ -5,11 +5,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 
 import io.balsa.admin.Json;
 import io.balsa.admin.StatusAnswer;
 import io.balsa.aeron.Endpoint;
+import io.balsa.cli.Clusters;
 import io.balsa.cli.StatusReport;
 import io.balsa.cli.StatusTable;
 import io.balsa.mapreduce.InvalidJobException;
@@ -72,14 +74,14 @@ final class StatusCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--workers shows workers; leave --members, --check, --keys and the job "
                 + "out");
         }
-        try (RemoteCoordination coordination = service.connect(timeout)) {
+        try (RemoteCoordination coordination = ofGroup ? service.connect(timeout) : connectToSelected()) {
             if (keys) {
-                return printKeys(coordination.keyReports());
+                return printKeys(coordination);
             }
             if (ofGroup) {
                 final int status = report.print(() -> coordination.statuses(timeout), Main::say);
                 if (report.isCheck() && status == ExitStatus.OK) {
-                    warnWithoutWorkers(new JobClient(coordination));
+                    warnWithoutWorkers(coordination);
                 }
                 return status;
             }
@@ -95,6 +97,27 @@ final class StatusCommand implements Callable<Integer> {
             }
             return ExitStatus.OK;
         }
+    }
+
+    /** Connects to the coordinators that show the id of {@code --cluster-id}, and without that option to all. */
+    private RemoteCoordination connectToSelected() throws InterruptedException {
+        final Optional<String> id = report.choice().id();
+        if (id.isEmpty()) {
+            return service.connect(timeout);
+        }
+        final Set<String> ours;
+        try (RemoteCoordination all = service.connect(timeout)) {
+            ours = Clusters.of(all.statuses(timeout)).addresses().get(id.get());
+        }
+        if (ours == null) {
+            throw new CoordinatorUnavailable("no coordinator of cluster " + id.get()
+                + " answers; 'mr status --members --json' shows the ids");
+        }
+        return service.connect(List.copyOf(ours), timeout);
+    }
+
+    private List<StatusAnswer> statusesSoon(RemoteCoordination coordination) throws InterruptedException {
+        return coordination.statuses(Collections.min(List.of(timeout, SHORT_TIMEOUT)));
     }
 
     private void printJobs(JobClient client) {
@@ -116,9 +139,9 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     /** The check's line and status judge the coordinators alone, since scripts await them before workers start. */
-    private static void warnWithoutWorkers(JobClient client) {
-        try {
-            final Answer.Seen seen = client.lookAtService();
+    private void warnWithoutWorkers(RemoteCoordination all) throws InterruptedException {
+        try (RemoteCoordination selected = report.choice().id().isPresent() ? connectToSelected() : null) {
+            final Answer.Seen seen = new JobClient(selected == null ? all : selected).lookAtService();
             if (seen.workers().filter(List::isEmpty).isPresent()) {
                 seen.jobs().stream().filter(each -> each.ended() == Ended.RUNNING && !each.message().isEmpty()).limit(1)
                     .forEach(each -> Main.say("warning: job " + JobId.format(each.job()) + " " + each.message()));
@@ -129,14 +152,18 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private void printCoordinators(RemoteCoordination coordination) throws InterruptedException {
-        final List<StatusAnswer> answers = coordination.statuses(Collections.min(List.of(timeout, SHORT_TIMEOUT)));
+        final List<StatusAnswer> answers = report.choice().filter(statusesSoon(coordination));
         if (!StatusAnswer.statuses(answers).isEmpty()) {
             System.out.println();
             StatusTable.lines(answers).forEach(System.out::println);
         }
     }
 
-    private static int printKeys(Map<Endpoint, Optional<String>> reports) {
+    private int printKeys(RemoteCoordination coordination) throws InterruptedException {
+        final Map<Endpoint, Optional<String>> reports = coordination.keyReports();
+        if (reports.values().stream().filter(Optional::isPresent).count() > 1) {
+            Clusters.of(statusesSoon(coordination)).conflict().ifPresent(line -> Main.say("warning: " + line));
+        }
         reports.forEach((address, report) -> System.out.println(
             address + ": " + report.orElse("no answer; is it running, and with the same cluster key?")));
         return reports.values().stream().anyMatch(Optional::isPresent) ? ExitStatus.OK : ExitStatus.UNAVAILABLE;

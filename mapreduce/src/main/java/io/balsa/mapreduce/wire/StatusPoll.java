@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,7 +25,7 @@ import io.balsa.aeron.RequestLink;
 /** Asks coordinators for their status, all at once, and also the members that their answers name. For one use. */
 final class StatusPoll {
     private static final byte[] STATUS = GroupMessages.encode(List.of(GroupMessages.GROUP, GroupMessages.STATUS));
-    /** What the others get once the leader, and all that it hears, have answered. */
+    /** What the others get once each cluster's leader, and all that it hears, have answered. */
     private static final long GRACE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final RequestLink link;
@@ -31,8 +33,15 @@ final class StatusPoll {
     private final BlockingQueue<Map.Entry<Endpoint, String>> arrivals = new LinkedBlockingQueue<>();
     private final Set<Endpoint> asked = new HashSet<>();
     private final Set<Endpoint> silent = new LinkedHashSet<>();
-    /** By id, since a coordinator may be known by two addresses. */
-    private final SortedMap<Integer, StatusAnswer> answers = new TreeMap<>();
+    /** By identity, since a coordinator may be known by two addresses. */
+    private final SortedMap<Identity, StatusAnswer> answers =
+        new TreeMap<>(Comparator.comparing(Identity::cluster).thenComparingInt(Identity::node));
+
+    private record Identity(String cluster, int node) {
+        static Identity inClusterOf(NodeStatus member, int node) {
+            return new Identity(Objects.requireNonNullElse(member.clusterId(), ""), node);
+        }
+    }
 
     StatusPoll(RequestLink link, Duration timeout) {
         this.link = link;
@@ -42,7 +51,8 @@ final class StatusPoll {
     /** Returns the answers in the order of ids, and then the addresses that gave none. */
     List<StatusAnswer> of(List<Endpoint> addresses) throws InterruptedException {
         addresses.forEach(this::ask);
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        final long endNs = System.nanoTime() + timeout.toNanos();
+        long deadlineNs = endNs;
         while (!silent.isEmpty()) {
             final Map.Entry<Endpoint, String> arrival =
                 arrivals.poll(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -50,9 +60,7 @@ final class StatusPoll {
                 break;
             }
             take(arrival.getKey(), arrival.getValue());
-            if (isComplete()) {
-                deadlineNs = Math.min(deadlineNs, System.nanoTime() + GRACE_NS);
-            }
+            deadlineNs = isComplete() ? Math.min(deadlineNs, System.nanoTime() + GRACE_NS) : endNs;
         }
         final List<StatusAnswer> all = new ArrayList<>(answers.values());
         silent.forEach(address -> all
@@ -72,15 +80,22 @@ final class StatusPoll {
     private void take(Endpoint address, String json) {
         final NodeStatus node = NodeStatus.parse(json);
         silent.remove(address);
-        answers.put(node.id(), new StatusAnswer.Answered(json));
+        answers.put(Identity.inClusterOf(node, node.id()), new StatusAnswer.Answered(address.toString(), json));
         if (!node.removed()) {
-            node.peers().stream().filter(peer -> !peer.resp().isEmpty() && !answers.containsKey(peer.id()))
+            node.peers().stream().filter(peer -> !peer.resp().isEmpty() && !hasAnswered(node, peer))
                 .forEach(peer -> ask(Endpoint.parse(peer.resp())));
         }
     }
 
     private boolean isComplete() {
-        return answers.values().stream().flatMap(answer -> answer.status().stream()).anyMatch(node -> node.leads()
-            && node.peers().stream().allMatch(peer -> !peer.connected() || answers.containsKey(peer.id())));
+        final List<NodeStatus> nodes = StatusAnswer.statuses(List.copyOf(answers.values()));
+        final List<String> complete = nodes.stream().filter(NodeStatus::leads)
+            .filter(node -> node.peers().stream().allMatch(peer -> !peer.connected() || hasAnswered(node, peer)))
+            .map(NodeStatus::clusterId).toList();
+        return nodes.stream().map(NodeStatus::clusterId).allMatch(complete::contains);
+    }
+
+    private boolean hasAnswered(NodeStatus node, NodeStatus.Peer peer) {
+        return answers.containsKey(Identity.inClusterOf(node, peer.id()));
     }
 }

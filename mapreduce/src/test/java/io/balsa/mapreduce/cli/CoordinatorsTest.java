@@ -68,6 +68,8 @@ final class CoordinatorsTest {
         assertTrue(notices.matches(".*coordinator 2 never votes.*--rebuild.*"), notices);
         assertTrue(ok("status").contains("node 2 never votes"));
         assertEquals(ExitStatus.NEGATIVE, mr("status", "--check", "--all").status());
+        Poll.await("the check gives the cure",
+            () -> mr("status", "--check", "--all").out().matches("(?s).*; node 2 never votes.*--rebuild.*"));
         stop(2);
         start(2, 2, founders, "wiped", start(Optional.empty(), false, true, OptionalLong.empty()));
         awaitAllWell();
@@ -170,6 +172,24 @@ final class CoordinatorsTest {
         final Said said = Said.by("coordinator", "--id", "2", "--dir", dir + "/0", "--listen", link(0));
         assertEquals(ExitStatus.FAILED, said.status(), said.err());
         assertTrue(said.err().contains("start it with --rebuild"), said.err());
+    }
+
+    @Test
+    void aSecondServiceWithTheSameNodeIdIsNamedAndOneIsSelected() throws IOException {
+        found(1);
+        final String job = submit();
+        final String id = Json.read(ok("member", "list", "--json"), GroupMembers.class).clusterId();
+        // The key puts the other service first among the addresses.
+        running.put(-1, SteadyCoordinator.start(new CoordinatorNode.Options(0, new TreeMap<>(Map.of(0, raft(1))),
+            link(1), dir.resolve("other"), true, false, Coordinator.LEASE)));
+        Poll.await("the check hears both services", () -> {
+            final Said said = mr("status", "--check");
+            return said.status() == ExitStatus.NEGATIVE && said.out().contains(id + " at " + link(0))
+                && said.out().contains(" at " + link(1));
+        });
+        assertTrue(ok("status", "--check", "--all", "--cluster-id", id).startsWith("ok: node 0 leads"));
+        assertTrue(ok("status", "--cluster-id", id).contains(job));
+        assertEquals(ExitStatus.UNAVAILABLE, mr("status", "--cluster-id", "f").status());
     }
 
     private void found(int count) {

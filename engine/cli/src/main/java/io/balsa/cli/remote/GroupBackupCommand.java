@@ -1,17 +1,23 @@
 package io.balsa.cli.remote;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 import io.balsa.cli.BackupPipes;
+import io.balsa.cli.ClusterChoice;
+import io.balsa.cli.Clusters;
 import io.balsa.cli.ConstantName;
 import io.balsa.cli.DataDirectory;
 import io.balsa.cli.Hexadecimal;
 import io.balsa.cli.ParentCommand;
 import io.balsa.cli.UsageException;
 import io.balsa.node.BackupFile;
+import io.balsa.node.ExitStatus;
 import io.balsa.node.Restore;
 import io.balsa.raft.spi.Durability;
 import picocli.CommandLine.Command;
@@ -33,9 +39,12 @@ final class GroupBackupCommand extends ParentCommand {
         description = "Takes a snapshot at a member and saves it, verified and durable, to FILE, which must not exist. "
             + "All that was acknowledged before the command began is in it. A failure leaves no FILE, unless the "
             + "message says so.")
-    static final class Save implements Runnable {
+    static final class Save implements Callable<Integer> {
         @Mixin
         private PortOptions options;
+
+        @Mixin
+        private ClusterChoice choice;
 
         @Option(names = "--at", paramLabel = "HOST:PORT",
             description = "the client port of the member to take it from (default: the first of --cluster that serves)")
@@ -45,9 +54,19 @@ final class GroupBackupCommand extends ParentCommand {
         private Path file;
 
         @Override
-        public void run() {
-            BackupPipes.save(file, target -> "saved " + summary(options.administer(admin -> BackupFile.save(
+        public Integer call() throws InterruptedException {
+            final List<String> ports = options.namingGroup(this::portsOfOneCluster);
+            BackupPipes.save(file, target -> "saved " + summary(options.administer(ports, admin -> BackupFile.save(
                 () -> at == null ? admin.backup(options.timeout()) : admin.backup(at, options.timeout()), target))));
+            return ExitStatus.OK;
+        }
+
+        private List<String> portsOfOneCluster() throws InterruptedException {
+            try (PortPoll poll = options.poll(choice.timeoutWithin(options.timeout()))) {
+                final Clusters found = poll.clustersForBackup(
+                    Stream.concat(options.ports().stream(), Stream.ofNullable(at)).distinct().toList());
+                return choice.forBackup(options.ports(), Optional.ofNullable(at), found, GroupCommand::say);
+            }
         }
     }
 

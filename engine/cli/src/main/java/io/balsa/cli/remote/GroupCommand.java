@@ -16,4 +16,8 @@ public final class GroupCommand extends ParentCommand {
     public static CommandLine commandLine() {
         return new CommandLine(GroupCommand.class, GroupOptions.factory(PortOptions::new));
     }
+
+    static void say(String line) {
+        System.err.println("balsa: " + line);
+    }
 }

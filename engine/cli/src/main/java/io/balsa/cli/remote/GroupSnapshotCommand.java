@@ -1,5 +1,10 @@
 package io.balsa.cli.remote;
 
+import java.util.concurrent.Callable;
+
+import io.balsa.cli.ClusterChoice;
+import io.balsa.cli.Clusters;
+import io.balsa.node.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -7,18 +12,25 @@ import picocli.CommandLine.Mixin;
 @Command(name = "snapshot", modelTransformer = PortOptions.ForSnapshots.class,
     description = "Has each member of --cluster write a snapshot, one after the other, and prints its index. It ends "
         + "at the first that fails.")
-final class GroupSnapshotCommand implements Runnable {
+final class GroupSnapshotCommand implements Callable<Integer> {
     @Mixin
     private PortOptions options;
 
+    @Mixin
+    private ClusterChoice choice;
+
     @Override
-    public void run() {
-        options.administer(admin -> {
-            for (final String port : options.ports()) {
-                System.out.println(port + " snapshot " + admin.takeSnapshot(port, options.timeout()));
-                System.out.flush();
+    public Integer call() throws InterruptedException {
+        return options.namingGroup(() -> {
+            try (PortPoll poll = options.poll(choice.timeoutWithin(options.timeout()))) {
+                final Clusters found = Clusters.of(poll.statuses(options.ports()));
+                for (final String port : choice.forSnapshots(options.ports(), found, GroupCommand::say)) {
+                    final long index = poll.withNewClient(admin -> admin.takeSnapshot(port, options.timeout()));
+                    System.out.println(port + " snapshot " + index);
+                    System.out.flush();
+                }
             }
-            return null;
+            return ExitStatus.OK;
         });
     }
 }

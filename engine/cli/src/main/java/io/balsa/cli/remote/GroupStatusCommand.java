@@ -4,18 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.balsa.admin.Json;
 import io.balsa.admin.NodeStatus;
 import io.balsa.admin.StatusAnswer;
-import io.balsa.aeron.SealStatus;
-import io.balsa.cli.StatusPoller;
 import io.balsa.cli.StatusReport;
-import io.balsa.client.Admin;
-import io.balsa.client.AdminException;
-import io.balsa.client.BalsaClient;
-import io.balsa.raft.RaftStatus;
-import io.balsa.raft.spi.Membership;
-import io.balsa.raft.spi.Storage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -32,37 +23,19 @@ final class GroupStatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         report.validate();
-        try (BalsaClient client = options.open()) {
-            return report.print(() -> poll(client.admin()), reason -> System.err.println("balsa: " + reason));
+        try (PortPoll ports = options.poll(options.timeout())) {
+            return report.print(() -> poll(ports), GroupCommand::say);
         }
     }
 
-    private List<StatusAnswer> poll(Admin admin) throws InterruptedException {
-        final List<StatusAnswer> answers =
-            new ArrayList<>(new StatusPoller<>(port -> json(admin.status(port, options.timeout())),
-                AdminException.class, AdminException::isRefusal).ask(options.ports()));
-        final List<NodeStatus> nodes = StatusAnswer.statuses(answers);
-        if (report.isCheck() && nodes.stream().noneMatch(NodeStatus::leads)
-            && nodes.stream().anyMatch(node -> node.leader() >= 0)) {
-            answers.add(leader(admin));
+    /** A check also asks a leader that was not named, which reports on the other members. */
+    private List<StatusAnswer> poll(PortPoll ports) throws InterruptedException {
+        final List<StatusAnswer> answers = new ArrayList<>(ports.statuses(options.ports()));
+        final List<StatusAnswer> ours = report.choice().filter(answers);
+        if (report.isCheck() && StatusAnswer.statuses(ours).stream().noneMatch(NodeStatus::leads)) {
+            ours.stream().filter(answer -> answer.status().filter(node -> node.leader() >= 0).isPresent()).findFirst()
+                .map(follower -> ports.leaderOf(((StatusAnswer.Answered) follower).address())).ifPresent(answers::add);
         }
         return answers;
-    }
-
-    /** Asks a leader that was not named, which reports on the other members. */
-    private StatusAnswer leader(Admin admin) {
-        try {
-            return new StatusAnswer.Answered(json(admin.leaderStatus(options.timeout())));
-        } catch (AdminException e) {
-            return new StatusAnswer.Unreachable(e.getMessage());
-        }
-    }
-
-    /** A member that the group counts as a voter, and that does not vote, is being rebuilt. */
-    private static String json(RaftStatus status) {
-        final boolean isVoter =
-            status.members().membership().find(status.nodeId()).filter(Membership.Member::votes).isPresent();
-        return Json.write(NodeStatus.of(status, isVoter ? Storage.Standing.REBUILDING : Storage.Standing.JOINING,
-            SealStatus.NONE, NodeStatus.Store.NONE, List.of()));
     }
 }

@@ -39,6 +39,15 @@ final class PortOptions implements GroupOptions {
         description = "how long to try, such as 500ms or 5s (default: ${DEFAULT-VALUE})")
     private Duration timeout;
 
+    /** Read once: the key may come from a pipe. */
+    private ClientKey key;
+
+    /** Makes requests to the ports. */
+    @FunctionalInterface
+    interface Requests<T, E extends Exception> {
+        T make() throws E;
+    }
+
     /** Gives a command that waits for a snapshot more time, and says so in its help. */
     static final class ForSnapshots implements IModelTransformer {
         @Override
@@ -58,20 +67,41 @@ final class PortOptions implements GroupOptions {
         return timeout;
     }
 
+    /** Opens a poll that waits for a silent port no longer than {@code limit}. */
+    PortPoll poll(Duration limit) {
+        return new PortPoll(open(ports), name, limit);
+    }
+
     /** Opens a client, which has sent nothing yet. */
-    BalsaClient open() {
+    private BalsaClient open(List<String> addresses) {
         try {
-            final BalsaClient.Builder client = BalsaClient.of(ports).cluster(name);
-            return (keyFile == null ? client : client.key(ClientKey.read(keyFile))).open();
+            if (key == null && keyFile != null) {
+                key = ClientKey.read(keyFile);
+            }
+            final BalsaClient.Builder client = BalsaClient.of(addresses).cluster(name);
+            return (key == null ? client : client.key(key)).open();
         } catch (IllegalArgumentException e) {
             throw new UsageException(e.getMessage());
         }
     }
 
-    /** Opens a client for the time of one call. Its failures name the group, since a port may serve many. */
+    /** Opens a client for the time of one call. */
     <T> T administer(Function<Admin, T> call) {
-        try (BalsaClient client = open()) {
-            return call.apply(client.admin());
+        return administer(ports, call);
+    }
+
+    <T> T administer(List<String> addresses, Function<Admin, T> call) {
+        return namingGroup(() -> {
+            try (BalsaClient client = open(addresses)) {
+                return call.apply(client.admin());
+            }
+        });
+    }
+
+    /** Makes requests whose failures name the group, since a port may serve many. */
+    <T, E extends Exception> T namingGroup(Requests<T, E> requests) throws E {
+        try {
+            return requests.make();
         } catch (IllegalArgumentException | UsageException e) {
             throw new UsageException(withGroup(e));
         } catch (AdminException e) {
