@@ -14,6 +14,7 @@ import io.balsa.admin.StatusAnswer;
 import io.balsa.cli.BackupPipes;
 import io.balsa.cli.ClusterChoice;
 import io.balsa.cli.Clusters;
+import io.balsa.cli.DataDirectory;
 import io.balsa.cli.Hexadecimal;
 import io.balsa.cli.ParentCommand;
 import io.balsa.cli.UsageException;
@@ -22,6 +23,7 @@ import io.balsa.kv.RestoredCluster;
 import io.balsa.node.ExitStatus;
 import io.balsa.node.Rescue;
 import io.balsa.raft.core.Role;
+import io.balsa.raft.shared.SystemPaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -97,7 +99,7 @@ final class BackupCommand extends ParentCommand {
             + "DIR and twice the data, and the heap that the node had (-Xmx in BALSA_OPTS). "
             + "Make the new cluster with 'backup restore'.")
     static final class Survivor implements Callable<Integer> {
-        @Parameters(index = "0", paramLabel = "DIR")
+        @Parameters(index = "0", paramLabel = "DIR", converter = DataDirectory.OfMember.class)
         private Path dir;
 
         @Parameters(index = "1", paramLabel = "FILE", description = BackupPipes.TO)
@@ -133,7 +135,7 @@ final class BackupCommand extends ParentCommand {
         @Parameters(paramLabel = "FILE", description = BackupPipes.FROM)
         private Path file;
 
-        @Option(names = "--dir", required = true, paramLabel = "DIR",
+        @Option(names = "--dir", required = true, paramLabel = "DIR", converter = DataDirectory.OfMemberOrCluster.class,
             description = "what 'node' or 'cluster' will be given; must be empty or not exist")
         private Path dir;
 
@@ -175,13 +177,13 @@ final class BackupCommand extends ParentCommand {
             final SortedMap<Integer, Path> directories = new TreeMap<>();
             final SortedMap<Integer, String> addresses;
             if (members == null) {
-                final ClusterLayout layout = new ClusterLayout(dir.toAbsolutePath().normalize(), nodes, port,
+                final ClusterLayout layout = new ClusterLayout(SystemPaths.absolute(dir), nodes, port,
                     raftPort == null ? ClusterLayout.defaultRaftPort(port) : raftPort);
                 addresses = layout.raftAddresses();
                 addresses.keySet().forEach(node -> directories.put(node, layout.nodeDir(node)));
             } else {
                 addresses = new TreeMap<>(members);
-                directories.put(id, dir.toAbsolutePath().normalize());
+                directories.put(id, SystemPaths.absolute(dir));
             }
             restore(directories, addresses);
             return ExitStatus.OK;
