@@ -76,7 +76,7 @@ final class ArgumentScan {
             throw mistake("the file of options @" + file + " includes itself; remove that word from it");
         }
         try {
-            OptionsFile.read(file).forEach(this::add);
+            OptionsFile.read(file, this::warn).forEach(this::add);
         } catch (final IOException e) {
             throw mistake("the file of options @" + file + " cannot be read: " + Causes.of(e));
         }
@@ -156,6 +156,11 @@ final class ArgumentScan {
         } catch (final NumberFormatException e) {
             return word.matches("-(0[xX]|#)\\p{XDigit}+");
         }
+    }
+
+    private void warn(String message) {
+        final CommandSpec program = command.root();
+        program.commandLine().getErr().println(program.name() + ": " + message);
     }
 
     private ParameterException mistake(String message) {

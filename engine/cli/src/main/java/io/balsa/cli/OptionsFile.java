@@ -1,32 +1,135 @@
 package io.balsa.cli;
 
-import java.io.FileReader;
+import java.io.BufferedInputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.InputStream;
 import java.io.StreamTokenizer;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 
-/** Reads a file of options in picocli's syntax: blanks part words, quotes join them, and {@code #} begins a comment. */
+/**
+ * Reads a file of options in picocli's syntax: blanks part words, quotes join them, and {@code #} begins a comment. It
+ * warns where that syntax changes text that a shell would keep. Warnings never repeat the text, which may be a secret.
+ */
 final class OptionsFile {
-    private OptionsFile() {
+    private static final int MAX_BYTES = 16 << 20;
+    private static final int MAX_WARNINGS = 20;
+    private static final char UNDECODABLE = '\uFFFD';
+
+    private final String file;
+    /** Ends with a line break, so every other character has one behind it. */
+    private final String text;
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private int position;
+    private int line = 1;
+
+    private OptionsFile(String file, String text) {
+        this.file = file;
+        this.text = text + '\n';
     }
 
-    static List<String> read(String file) throws IOException {
-        try (Reader text = new FileReader(file, StandardCharsets.UTF_8)) {
-            final StreamTokenizer tokens = new StreamTokenizer(text);
-            tokens.resetSyntax();
-            tokens.whitespaceChars(0, ' ');
-            tokens.wordChars('!', 0xFF);
-            tokens.commentChar('#');
-            tokens.quoteChar('\'');
-            tokens.quoteChar('"');
-            final List<String> words = new ArrayList<>();
-            while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
-                words.add(tokens.sval);
+    static List<String> read(String file, Consumer<String> onWarning) throws IOException {
+        final String text = load(file);
+        new OptionsFile(file, text).check().forEach(onWarning);
+        return split(text);
+    }
+
+    private static String load(String file) throws IOException {
+        // FileInputStream's own readNBytes seeks, which fails on a pipe.
+        try (InputStream in = new BufferedInputStream(new FileInputStream(file))) {
+            final byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
+                throw new IOException("it is longer than " + (MAX_BYTES >> 20) + " MiB");
             }
-            return words;
+            // Joined files have a byte order mark on later lines too.
+            return new String(bytes, StandardCharsets.UTF_8).replaceAll("(?m)^\\uFEFF+", "");
         }
+    }
+
+    private static List<String> split(String text) throws IOException {
+        final StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
+        tokens.resetSyntax();
+        tokens.whitespaceChars(0, ' ');
+        tokens.wordChars('!', 0xFF);
+        tokens.commentChar('#');
+        tokens.quoteChar('\'');
+        tokens.quoteChar('"');
+        final List<String> words = new ArrayList<>();
+        while (tokens.nextToken() != StreamTokenizer.TT_EOF) {
+            words.add(tokens.sval);
+        }
+        return words;
+    }
+
+    private Set<String> check() {
+        while (position < text.length()) {
+            final boolean isWithinWord = position > 0 && text.charAt(position - 1) > ' ';
+            final char next = take();
+            if (next == '#') {
+                checkComment(isWithinWord);
+            } else if (next == '\'' || next == '"') {
+                checkQuoted(next, isWithinWord);
+            }
+        }
+        return warnings;
+    }
+
+    private void checkComment(boolean isWithinWord) {
+        if (isWithinWord) {
+            warn("a # within a word begins a comment, so the rest of the line is dropped; put the whole word in "
+                + "quotes, or a blank before the comment");
+        }
+        while (!isAtLineEnd()) {
+            position++;
+        }
+    }
+
+    private void checkQuoted(char quote, boolean isWithinWord) {
+        while (!isAtLineEnd()) {
+            final char next = take();
+            if (next == quote) {
+                if (isWithinWord || (peek() > ' ' && peek() != '#')) {
+                    warn("a quote within a word cuts it in two; put the whole word in quotes");
+                }
+                return;
+            }
+            if (next == '\\') {
+                if (peek() != '\\' && peek() != quote) {
+                    warn("a backslash within quotes begins an escape and is dropped; write two to keep one");
+                }
+                take();
+            }
+        }
+        warn("a quote is not closed, so the rest of the line is one word; close it, or put the whole word in quotes "
+            + "of the other kind");
+    }
+
+    private boolean isAtLineEnd() {
+        return position == text.length() || peek() == '\n' || peek() == '\r';
+    }
+
+    private char peek() {
+        return text.charAt(position);
+    }
+
+    private char take() {
+        final char next = text.charAt(position++);
+        if (next == '\n' || (next == '\r' && peek() != '\n')) {
+            line++;
+        } else if (next == UNDECODABLE) {
+            warn("bytes that are not UTF-8 are replaced; save the file as UTF-8");
+        }
+        return next;
+    }
+
+    private void warn(String what) {
+        warnings.add(warnings.size() < MAX_WARNINGS ? file + ":" + line + ": " + what
+            : file + ": further warnings are left out");
     }
 }

@@ -1,0 +1,91 @@
+package io.balsa.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Checks the words of a file of options, and its warnings. Expected words are joined by commas. */
+final class OptionsFileTest {
+    @TempDir
+    private Path dir;
+    private final List<String> warnings = new ArrayList<>();
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        'secret\\d+\\w'  | secretd+w    | a backslash
+        "secret\\temp"   | secret\temp  | a backslash
+        'secret\\"'      | secret"      | a backslash
+        secret#2/balsa x | secret       | a # within
+        'secret'#2       | secret       | a # within
+        k='secret'       | k=,secret    | a quote within
+        'secret'/x       | secret,/x    | a quote within
+        secret's x       | secret,s x   | a quote is not closed
+        """)
+    void changedTextKeepsItsMeaningAndDrawsOneWarning(String line, String words, String warning) throws IOException {
+        for (final String end : List.of("\n", "\r\n", "\r")) {
+            warnings.clear();
+            assertEquals(words, read("# it's a comment" + end + end + line));
+            assertEquals(1, warnings.size(), warnings::toString);
+            assertTrue(warnings.getFirst().startsWith(file() + ":3: " + warning), warnings::toString);
+            assertFalse(warnings.getFirst().contains("secret"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        \\d+ '\\\\d+'     | \\d+,\\d+
+        'disk#2' #a#'\\d' | disk#2
+        "it's" 'it\\'s'   | it's,it's
+        a '' b            | a,,b
+        """)
+    void theAdvisedFormsDrawNoWarning(String line, String words) throws IOException {
+        assertEquals(words, read(line));
+        assertEquals(List.of(), warnings);
+    }
+
+    @Test
+    void byteOrderMarksAreSkipped() throws IOException {
+        assertEquals("--id,0", read("\uFEFF# first\n\uFEFF--id 0"));
+        assertEquals(List.of(), warnings);
+    }
+
+    @Test
+    void warningsHaveABound() throws IOException {
+        read("a#\n".repeat(100) + "'\\");
+        assertEquals(21, warnings.size());
+    }
+
+    @Test
+    void theProgramPrintsTheWarning() throws IOException {
+        Files.writeString(file(), "# caf\u00E9\ncaf\u00E9", ISO_8859_1);
+        final StringWriter said = new StringWriter();
+        new VerbatimCommandLine(CommandSpec.create().name("mr"), CommandLine.defaultFactory())
+            .setErr(new PrintWriter(said)).setUnmatchedArgumentsAllowed(true).parseArgs("@" + file());
+        assertEquals("mr: " + file() + ":2: bytes that are not UTF-8 are replaced; save the file as UTF-8\n",
+            said.toString());
+    }
+
+    private Path file() {
+        return dir.resolve("options");
+    }
+
+    private String read(String text) throws IOException {
+        return String.join(",", OptionsFile.read(Files.writeString(file(), text).toString(), warnings::add));
+    }
+}
