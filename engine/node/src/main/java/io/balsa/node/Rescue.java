@@ -17,6 +17,7 @@ import io.balsa.mmap.DirectoryCopy;
 import io.balsa.mmap.MmapConfig;
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.SnapshotPace;
+import io.balsa.mmap.shared.DataFolder;
 import io.balsa.mmap.shared.OwnerOnly;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.RaftAgent;
@@ -109,7 +110,9 @@ public final class Rescue {
                 return BackupFile.describe(file, BackupFile.copyNewest(copy, openAndReplay(copy, machine), unfinished));
             } catch (LogCorruptException e) {
                 throw new LogCorruptException(String.valueOf(e.getMessage()).replaceFirst("; [^;]*$", "")
-                    .replace(copy.toString(), survivor.toString()) + "; rescue another survivor, or restore a backup");
+                    .replace(copy.toString(), survivor.toString()) + "; rescue another survivor, or restore a backup."
+                    + " As a last resort, restore the newest sound file in " + DataFolder.SNAPSHOTS.of(survivor)
+                    + ", if there is one: it lacks all later commands");
             } finally {
                 Trees.delete(copy);
             }

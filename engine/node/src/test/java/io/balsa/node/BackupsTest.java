@@ -256,6 +256,23 @@ final class BackupsTest {
     }
 
     @Test
+    void aSurvivorWithoutItsLogNamesItsSnapshotWhichRestores() throws IOException {
+        final Path old = dir.resolve("old");
+        try (RaftNode<Long> node = BalsaNode.development(old).start(counter())) {
+            node.submit(ONE, PATIENCE).orElseThrow();
+            node.takeSnapshot().join();
+        }
+        Files.move(old.resolve("log"), dir.resolve("lost"));
+        assertSays(LogCorruptException.class, "restore the newest sound file in " + old.resolve("snapshots"),
+            () -> Rescue.of(old).oldMembersAreStopped(true).saveTo(dir.resolve("y"), counter()));
+        try (Stream<Path> files = Files.list(old.resolve("snapshots"));
+             RaftNode<Long> node =
+                 restored(files.filter(file -> file.toString().endsWith(".snapshot")).findFirst().orElseThrow())) {
+            assertEquals(2, node.submit(ONE, PATIENCE).orElseThrow());
+        }
+    }
+
+    @Test
     void aSecondFoundingIsNoSurvivor() {
         try (RaftNode<Long> node = BalsaNode.development(dir.resolve("old")).start(counter())) {
             node.submit(ONE, PATIENCE).orElseThrow();
