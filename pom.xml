@@ -266,6 +266,8 @@
                   <argument>@${ci.folder}/../engine/node/bin/jvm.args</argument>
                   <argument>-Dsbe.output.dir=${project.build.directory}/generated-sources/sbe</argument>
                   <argument>-Dsbe.validation.stop.on.error=true</argument>
+                  <!-- the warnings concern Go's keywords and 32-bit counts; an error still throws, with its text -->
+                  <argument>-Dsbe.validation.suppress.output=true</argument>
                   <argument>-Dsbe.java.generate.interfaces=false</argument>
                   <argument>-Dsbe.xinclude.aware=false</argument>
                   <argument>-classpath</argument>

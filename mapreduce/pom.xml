@@ -120,6 +120,10 @@
             <configuration>
               <shadedArtifactAttached>true</shadedArtifactAttached>
               <shadedClassifierName>all</shadedClassifierName>
+              <artifactSet>
+                <!-- only Spark uses Netty, whose BOM moves the native libraries from Spark's scope to "runtime" -->
+                <excludes><exclude>io.netty:*</exclude></excludes>
+              </artifactSet>
               <relocations>
                 <!-- Spark brings other versions of its own -->
                 <relocation>
