@@ -2,6 +2,9 @@ package io.balsa.kv.cli;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
 
 import io.balsa.cli.UsageException;
 import io.balsa.raft.spi.Causes;
@@ -17,6 +20,10 @@ final class Arguments {
 
     static boolean isFromStdin(String argument) {
         return argument.equals(FROM_STDIN);
+    }
+
+    static boolean isStdin(Path file) {
+        return Set.of(FROM_STDIN, "/dev/stdin", "/dev/fd/0").contains(file.toString());
     }
 
     static byte[] key(String argument) {
@@ -37,6 +44,15 @@ final class Arguments {
             return System.in.readAllBytes();
         } catch (final IOException e) {
             throw new RaftException("standard input cannot be read: " + Causes.of(e), e);
+        }
+    }
+
+    /** Returns all bytes of a file or pipe. */
+    static byte[] valueIn(Path file) {
+        try {
+            return isStdin(file) ? value(FROM_STDIN) : Files.readAllBytes(file);
+        } catch (final IOException e) {
+            throw new UsageException(file + " cannot be read: " + Causes.of(e));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.kv.cli;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -78,24 +79,37 @@ final class ClientCommands {
     }
 
     @Command(name = "cas",
-        customSynopsis = {"balsa cas [OPTIONS] KEY EXPECTED VALUE", "balsa cas [OPTIONS] --absent KEY VALUE"},
+        customSynopsis = {"balsa cas [OPTIONS] KEY EXPECTED VALUE", "balsa cas [OPTIONS] --absent KEY VALUE",
+            "balsa cas [OPTIONS] --expected-file FILE KEY VALUE"},
         description = "Sets a key to a value if it now has the expected one, or with --absent if it has none; else "
             + "changes nothing and ends with status 1.")
     static int cas(@Mixin ClientOptions options,
                    @Option(names = "--absent", description = "expect that there is no such key") boolean absent,
+                   @Option(names = "--expected-file", paramLabel = "FILE",
+                       description = "expect the bytes of this file or pipe") Optional<Path> expectedFile,
                    @Parameters(arity = "2..3", paramLabel = "KEY [EXPECTED] VALUE",
                        description = "one of the values may be -, the bytes of standard input") String[] arguments) {
-        if (arguments.length != (absent ? 2 : 3)) {
-            throw new UsageException(absent ? "--absent takes a key and a value" : "a key and two values are needed");
+        if (absent && expectedFile.isPresent()) {
+            throw new UsageException("give either --absent or --expected-file");
         }
-        if (!absent && Arguments.isFromStdin(arguments[1]) && Arguments.isFromStdin(arguments[2])) {
-            throw new UsageException("only one of the values can be standard input");
+        final boolean hasTwoValues = !absent && expectedFile.isEmpty();
+        if (arguments.length != (hasTwoValues ? 3 : 2)) {
+            throw new UsageException(hasTwoValues ? "a key and two values are needed"
+                : (absent ? "--absent" : "--expected-file") + " takes a key and a value");
+        }
+        final boolean expectsStdin =
+            hasTwoValues ? Arguments.isFromStdin(arguments[1]) : expectedFile.filter(Arguments::isStdin).isPresent();
+        if (expectsStdin && Arguments.isFromStdin(arguments[arguments.length - 1])) {
+            throw new UsageException(
+                "only one of the values can be standard input; put the expected one into a file for --expected-file");
         }
         final byte[] key = Arguments.key(arguments[0]);
         final byte[] value = Arguments.value(arguments[arguments.length - 1]);
+        final Optional<byte[]> expected =
+            hasTwoValues ? Optional.of(Arguments.value(arguments[1])) : expectedFile.map(Arguments::valueIn);
         try (KvClient client = options.connect()) {
-            final boolean done = absent ? client.setIfAbsent(key, value)
-                : client.compareAndSet(key, Arguments.value(arguments[1]), value);
+            final boolean done =
+                expected.isEmpty() ? client.setIfAbsent(key, value) : client.compareAndSet(key, expected.get(), value);
             return done ? ExitStatus.OK : ExitStatus.NEGATIVE;
         }
     }

@@ -1,0 +1,98 @@
+package io.balsa.kv.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
+import io.balsa.harness.Poll;
+import io.balsa.kv.KvClient;
+import io.balsa.kv.KvNode;
+import io.balsa.raft.testkit.FreePorts;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Takes the forms for scripts from the manual, and runs them in a shell with one odd text as key and as values. */
+@Tag("system")
+final class ScriptFormsTest {
+    private static final String NEXT_ROW = "the next row of a loop's table\n";
+
+    @TempDir
+    private static Path dir;
+    private static KvNode node;
+    private static KvClient client;
+
+    @BeforeAll
+    static void start() throws IOException {
+        Files.writeString(dir.resolve("x"), "the words of a file");
+        Files.writeString(dir.resolve("table"), NEXT_ROW);
+        node = KvNode.start(KvNode.Options
+            .builder(0, Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2)), 0, dir.resolve("data"))
+            .bootstrap(true).build());
+        client = KvClient.connect(List.of(node.respAddress()), Poll.PATIENCE);
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        node.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-", "@x", "", "-h 100% \\n\n 'two'\n"})
+    void theFormsFitEveryValue(String text) throws Exception {
+        final byte[] bytes = text.getBytes(UTF_8);
+        client.delete(bytes); // waits for the election
+        run("cas --absent", text, "");
+        run("append", text, 2 * bytes.length + "\n");
+        assertEquals(Optional.of(text + text), stored(bytes));
+        client.set(bytes, new byte[1]);
+        run("put", text, "");
+        run("cas --expected-file", text, "");
+        assertEquals(Optional.of(text), stored(bytes));
+        run("get", text, text);
+        run("delete", text, "");
+        assertEquals(Optional.empty(), stored(bytes));
+    }
+
+    @ParameterizedTest
+    @ValueSource(bytes = {0, '\n', -1})
+    void theExpectedFileCountsByteForByte(byte last) throws IOException {
+        final byte[] key = {'k'};
+        final byte[] value = {'v', last};
+        final String[] cas = {"cas", "--cluster", node.respAddress(), "--expected-file",
+            Files.write(dir.resolve("bytes"), value).toString(), "k", "new"};
+        client.set(key, new byte[] {'v'});
+        assertEquals(1, Main.commandLine(cas).execute(cas));
+        client.set(key, value);
+        assertEquals(0, Main.commandLine(cas).execute(cas));
+        assertEquals(Optional.of("new"), stored(key));
+    }
+
+    private static Optional<String> stored(byte[] key) {
+        return client.get(key).map(value -> new String(value, UTF_8));
+    }
+
+    /** The closing {@code cat} shows that the form has left the script's own input unread. */
+    private static void run(String command, String text, String output) throws Exception {
+        final String form = Files.readAllLines(Path.of("../docs/operations.md")).stream()
+            .dropWhile(line -> !line.equals("## Arguments"))
+            .filter(line -> line.startsWith("    ") && line.contains("balsa " + command + " "))
+            .findFirst().orElseThrow();
+        assertEquals(output + NEXT_ROW, Launch.of("sh", "-ec", form.replace("balsa ", "\"$@\" ") + "\ncat", "sh")
+            .with(Jvm.withFlags(Main.class, Jvm.QUICK_START).words()).withoutSettings()
+            .variables(Map.of("BALSA_CLUSTER", node.respAddress(), "key", text, "value", text, "old", text))
+            .in(dir).inputFrom(dir.resolve("table")).errorsApart().run().expect(0).output(), form);
+    }
+}
