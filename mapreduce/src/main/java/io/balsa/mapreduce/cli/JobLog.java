@@ -2,6 +2,8 @@ package io.balsa.mapreduce.cli;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
@@ -11,6 +13,7 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
 import io.balsa.mapreduce.code.JobLoader;
+import io.balsa.raft.spi.GuardedLogger;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
 import org.slf4j.LoggerFactory;
@@ -47,6 +50,22 @@ public final class JobLog implements SLF4JServiceProvider {
             if (handler instanceof ConsoleHandler && handler.getFormatter() instanceof SimpleFormatter own) {
                 handler.setFormatter(new Lines(own));
             }
+        }
+    }
+
+    /** Runs a command and keeps the warnings of {@code mr} visible, though Spark removes the root logger's handlers. */
+    static int keepingOwnLines(IntSupplier command) {
+        final Logger own = Logger.getLogger("io.balsa");
+        final boolean inherits = own.getUseParentHandlers();
+        final List<Handler> handlers = inherits ? List.of(Logger.getLogger("").getHandlers()) : List.of();
+        handlers.forEach(own::addHandler);
+        own.setUseParentHandlers(false);
+        try {
+            return command.getAsInt();
+        } finally {
+            GuardedLogger.flush();
+            own.setUseParentHandlers(inherits);
+            handlers.forEach(own::removeHandler);
         }
     }
 

@@ -44,7 +44,7 @@ final class RunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return engine.equals(LOCAL) ? runHere() : runOn(EngineRun.find(engine));
+        return engine.equals(LOCAL) ? runHere() : JobLog.keepingOwnLines(() -> runOn(EngineRun.find(engine)));
     }
 
     private int runOn(Engine other) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 
 import io.balsa.harness.Exit;
 import io.balsa.harness.Jvm;
@@ -48,6 +49,25 @@ final class SparkShellIT {
         assertTrue(there.errors().contains("is done on spark"), there.errors());
         assertEquals(1, there.errors().lines().count(), there.errors());
         assertEquals(Texts.contents(directory.resolve("local")), Texts.contents(directory.resolve("spark-out")));
+    }
+
+    @Test
+    void aLinkedFolderIsReadOnceAndOneLineNamesTheLink() throws Exception {
+        final Path link = Files.createSymbolicLink(directory.resolve("latest"), Path.of("texts"));
+        mr(Map.of(), "local", "wc").expect(0);
+        final String said = mr(Map.of(), "spark-out", "wc", "--engine", "spark", "--master", "local[2]", "--input",
+            link.toString()).expect(0).errors();
+        assertEquals(1, said.lines().filter(line -> line.contains("symbolic link " + link)).count(), said);
+        assertEquals(Texts.contents(directory.resolve("local")), Texts.contents(directory.resolve("spark-out")));
+    }
+
+    @Test
+    void theJarHoldsNothingOfSparksNetty() throws Exception {
+        try (Stream<Path> built = Files.list(Path.of("target"));
+            ZipFile jar = new ZipFile(
+                built.filter(file -> file.toString().endsWith("-all.jar")).findAny().orElseThrow().toFile())) {
+            assertEquals(List.of(), jar.stream().filter(entry -> entry.getName().contains("netty")).toList());
+        }
     }
 
     @Test

@@ -25,7 +25,8 @@ final class InputSearch {
     private final String input;
     private final InputFiles files;
     private final OwnFiles own;
-    private final List<Status> found = new ArrayList<>();
+    private final DistinctFiles distinct;
+    private final List<Place> found = new ArrayList<>();
     private boolean metOwn;
 
     /** A file or folder, with its real name. */
@@ -35,31 +36,34 @@ final class InputSearch {
         }
     }
 
-    private InputSearch(String input, InputFiles files, OwnFiles own) {
+    private InputSearch(String input, InputFiles files, OwnFiles own, DistinctFiles distinct) {
         this.input = input;
         this.files = files;
         this.own = own;
+        this.distinct = distinct;
     }
 
     /**
-     * Returns the files in any order, some perhaps twice; none only if the input names the marker of an output.
+     * Adds the files to {@code distinct} in any order; none only if the input names the marker of an output.
      *
      * @throws InvalidJobException if the input stands for no file
      */
-    static List<Status> find(String input, InputFiles files, OwnFiles own) throws IOException {
-        return new InputSearch(input, files, own).find();
+    static void find(String input, InputFiles files, OwnFiles own, DistinctFiles distinct) throws IOException {
+        for (final Place file : new InputSearch(input, files, own, distinct).find()) {
+            distinct.add(file.status, file.real);
+        }
     }
 
-    private List<Status> find() throws IOException {
+    private List<Place> find() throws IOException {
         final Optional<Status> plain = files.status(input);
         if (plain.isPresent() && plain.get().kind() == Kind.STREAM) {
-            return List.of(plain.get()); // the real name of a pipe may be no path
+            return List.of(resolve(plain.get()));
         }
         if (plain.isPresent() && isMarker(plain.get())) {
             return List.of(); // a shell has expanded out/*
         }
         if (plain.isPresent()) {
-            add(new Place(plain.get(), files.realName(plain.get().name())));
+            add(resolve(plain.get()));
         } else if (isGlob(input)) {
             expand();
         }
@@ -96,7 +100,7 @@ final class InputSearch {
         if (first.isEmpty()) {
             return;
         }
-        List<Place> places = List.of(new Place(first.get(), files.realName(first.get().name())));
+        List<Place> places = List.of(resolve(first.get()));
         for (final String part : parts) {
             final List<Place> deeper = new ArrayList<>();
             for (final Place place : places) {
@@ -138,14 +142,14 @@ final class InputSearch {
         }
         final Optional<Status> literal = literal(folder.status.name(), part);
         if (literal.isPresent()) {
-            deeper.add(new Place(literal.get(), files.realName(literal.get().name())));
+            deeper.add(resolve(literal.get()));
         } else if (isGlob(part)) {
             final PathMatcher matcher = matcher(part);
             for (final Status entry : files.list(folder.status.name())) {
                 // As in a shell: what begins with a dot is only matched by a pattern that does, too.
                 final String name = Names.last(entry.name());
                 // Other tools keep unfinished output in folders such as _temporary.
-                final boolean hidden = name.startsWith(".") || name.startsWith("_") && entry.kind() == Kind.FOLDER;
+                final boolean hidden = name.startsWith(".") || (name.startsWith("_") && entry.kind() == Kind.FOLDER);
                 if ((!hidden || spellsOut(part, name.charAt(0))) && matcher.matches(asPath(name))) {
                     deeper.add(place(folder, entry));
                 }
@@ -156,7 +160,7 @@ final class InputSearch {
     /** Tells whether a pattern, or one of the alternatives with which it begins, has this first character. */
     private static boolean spellsOut(String part, char first) {
         return part.charAt(0) == first
-            || part.startsWith("{") && (part.charAt(1) == first || part.contains("," + first));
+            || (part.startsWith("{") && (part.charAt(1) == first || part.contains("," + first)));
     }
 
     private PathMatcher matcher(String part) {
@@ -181,15 +185,25 @@ final class InputSearch {
     }
 
     private Place place(Place folder, Status entry) throws IOException {
-        return new Place(entry, entry.link() && entry.kind() != Kind.STREAM ? files.realName(entry.name())
-            : Names.child(folder.real, Names.last(entry.name())));
+        return entry.link() ? resolve(entry) : new Place(entry, Names.child(folder.real, Names.last(entry.name())));
+    }
+
+    private Place resolve(Status status) throws IOException {
+        try {
+            return new Place(status, files.realName(status.name()));
+        } catch (final IOException e) {
+            if (status.kind() != Kind.STREAM) {
+                throw e;
+            }
+            return new Place(status, status.name()); // the real name of a pipe may be no path
+        }
     }
 
     private void add(Place place) throws IOException {
         if (place.isFolder()) {
             walk(place, new HashSet<>(), new ArrayList<>(), found);
         } else if (!isMarker(place.status) && !isOwn(place)) {
-            found.add(place.status);
+            found.add(place);
         }
     }
 
@@ -200,8 +214,12 @@ final class InputSearch {
     }
 
     /** Collects a folder and all below it. A link to a folder that is being walked brings nothing new. */
-    private void walk(Place folder, Set<String> above, List<Place> folders, List<Status> others) throws IOException {
-        if (isOwn(folder) || !above.add(folder.real)) {
+    private void walk(Place folder, Set<String> above, List<Place> folders, List<Place> others) throws IOException {
+        if (isOwn(folder)) {
+            return;
+        }
+        if (!above.add(folder.real)) {
+            distinct.noteLoop(folder.status);
             return;
         }
         folders.add(folder);
@@ -211,7 +229,7 @@ final class InputSearch {
                 if (place.isFolder()) {
                     walk(place, above, folders, others);
                 } else if (!isOwn(place)) {
-                    others.add(entry);
+                    others.add(place);
                 }
             }
         }

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +20,7 @@ import io.balsa.mapreduce.data.scope.Reason;
 import io.balsa.mapreduce.task.FileStamp;
 import io.balsa.mapreduce.task.JobFiles;
 import io.balsa.mapreduce.task.Split;
+import io.balsa.raft.spi.GuardedLogger;
 
 /** Cuts a job's input into splits: once, when it is submitted, since files may come and go later. */
 public final class Splits {
@@ -39,21 +39,20 @@ public final class Splits {
 
     /** Returns the splits, and names each file that has a packing of Hadoop. */
     static List<Split> of(JobSpec spec, Path jobFolder, InputFiles files, Consumer<String> packedByHadoop) {
-        final OwnFiles own = ownFiles(spec, files);
+        final DistinctFiles distinct = find(spec, files);
+        distinct.warnings().forEach(line -> GuardedLogger.of(Splits.class).log(System.Logger.Level.WARNING, line));
         final List<Status> stored = new ArrayList<>();
-        final Set<String> streams = new LinkedHashSet<>();
-        for (final String input : spec.inputs()) {
-            for (final Status found : find(input, files, own)) {
-                switch (found.kind()) {
-                    case FILE -> stored.add(found);
-                    case STREAM -> streams.add(found.name());
-                    case FOLDER, UNREADABLE -> throw new InvalidJobException(
-                        "input " + found.name() + " cannot be read; give a file that can");
-                    case MISNAMED -> throw new InvalidJobException("the name of input " + found.name()
-                        + " is not text in " + System.getProperty("sun.jnu.encoding")
-                        + ", the encoding of this process; give the file a name in UTF-8, and run Java with"
-                        + " LC_ALL=C.UTF-8, as mr does");
-                }
+        final List<String> streams = new ArrayList<>();
+        for (final Status found : distinct.all()) {
+            switch (found.kind()) {
+                case FILE -> stored.add(found);
+                case STREAM -> streams.add(found.name());
+                case FOLDER, UNREADABLE -> throw new InvalidJobException(
+                    "input " + found.name() + " cannot be read; give a file that can");
+                case MISNAMED -> throw new InvalidJobException("the name of input " + found.name()
+                    + " is not text in " + System.getProperty("sun.jnu.encoding")
+                    + ", the encoding of this process; give the file a name in UTF-8, and run Java with"
+                    + " LC_ALL=C.UTF-8, as mr does");
             }
         }
         stored.sort(Comparator.comparing(Status::name, Names::compare));
@@ -66,9 +65,7 @@ public final class Splits {
         }
         final List<Split> splits = new ArrayList<>();
         for (final Status file : stored) {
-            if (splits.isEmpty() || !splits.getLast().file().equals(file.name())) {
-                cut(file, spec, files, splits, packedByHadoop);
-            }
+            cut(file, spec, files, splits, packedByHadoop);
         }
         return List.copyOf(splits);
     }
@@ -81,13 +78,21 @@ public final class Splits {
         }
     }
 
-    private static List<Status> find(String input, InputFiles files, OwnFiles own) {
-        try {
-            return StreamInput.isStdin(input) ? List.of(new Status(input, InputFiles.Kind.STREAM, 0, 0))
-                : InputSearch.find(input, files, own);
-        } catch (final IOException e) {
-            throw unreadable(input, e);
+    static DistinctFiles find(JobSpec spec, InputFiles files) {
+        final OwnFiles own = ownFiles(spec, files);
+        final DistinctFiles distinct = new DistinctFiles(files);
+        for (final String input : spec.inputs()) {
+            try {
+                if (StreamInput.isStdin(input)) {
+                    distinct.add(new Status(input, InputFiles.Kind.STREAM, 0, 0), input);
+                } else {
+                    InputSearch.find(input, files, own, distinct);
+                }
+            } catch (final IOException e) {
+                throw unreadable(input, e);
+            }
         }
+        return distinct;
     }
 
     private static Status kept(String stream, Path jobFolder, InputFiles files) {

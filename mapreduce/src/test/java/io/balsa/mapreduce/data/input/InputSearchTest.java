@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -105,6 +106,47 @@ final class InputSearchTest {
         write("first/mr-out-0", "first/_SUCCESS");
         assertEquals("first/mr-out-0", found(job("first/_SUCCESS", "out").input(dir + "/first/*")));
         assertRefused("no input but _SUCCESS", job("first/_SUCCESS", "out"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        l                   | l/mon/a l/mon/b l/x   | l/first l/latest l/y
+        l/*/a               | l/mon/a               | l/latest
+        l/**/b              | l/mon/b               | l/latest
+        l/latest/a l/mon/a  | l/mon/a               | l/latest
+        l/mon/a l/latest    | l/latest/b l/mon/a    | l/latest
+        l/y l/x             | l/x                   | l/y
+        via/*/a             | via/mon/a             | via/latest
+        l/latest l/latest/a | l/latest/a l/latest/b | ''
+        loop                | loop/a                | loop/self
+        l/mon/a hard        | hard l/mon/a          | ''
+        """)
+    void aFileThatLinksRepeatIsReadOnceAndTheLinkIsNamed(String inputs, String read, String links) throws IOException {
+        write("l/mon/a", "l/mon/b", "outside", "loop/a");
+        for (final Map.Entry<String, String> link : Map.of("l/latest", "mon", "l/first", "mon/a", "l/x", "../outside",
+            "l/y", "../outside", "via", "l", "loop/self", ".").entrySet()) {
+            Files.createSymbolicLink(dir.resolve(link.getKey()), Path.of(link.getValue()));
+        }
+        Files.createLink(dir.resolve("hard"), dir.resolve("l/mon/a"));
+        Job job = new WordCount().define(Map.of()).output(dir.resolve("out"));
+        for (final String input : inputs.split(" ", -1)) {
+            job = job.input(dir + "/" + input);
+        }
+        assertEquals(read, found(job));
+        assertEquals(links, Splits.find(job.spec(), InputFiles.LOCAL).warnings().stream()
+            .map(line -> line.replace("the symbolic link " + dir + "/", "").replaceFirst(" .*", ""))
+            .collect(Collectors.joining(" ")));
+    }
+
+    @Test
+    void manyLinksAreCounted() throws IOException {
+        write("d/a");
+        for (int i = 0; i < 30; i++) {
+            Files.createSymbolicLink(dir.resolve("d/" + i), Path.of("a"));
+        }
+        final List<String> warnings = Splits.find(job("d", "out").spec(), InputFiles.LOCAL).warnings();
+        assertEquals(11, warnings.size());
+        assertTrue(warnings.getLast().startsWith("30 symbolic links"), warnings::toString);
     }
 
     @Test
