@@ -7,6 +7,7 @@ import io.balsa.mapreduce.Job;
 import io.balsa.mapreduce.JobFailedException;
 import io.balsa.mapreduce.JobResult;
 import io.balsa.mapreduce.JobSpec;
+import io.balsa.mapreduce.data.Warnings;
 import org.apache.spark.api.java.JavaSparkContext;
 
 /**
@@ -32,7 +33,9 @@ public final class SparkMapReduce {
      * @throws InterruptedException if the calling thread was interrupted; Spark was told to stop the job
      */
     public static JobResult run(Job job, JavaSparkContext context) throws JobFailedException, InterruptedException {
-        return run(job.hasTaskMemory() ? job.spec() : job.spec().withFittedMemory(), context);
+        final JobResult result = run(job.hasTaskMemory() ? job.spec() : job.spec().withFittedMemory(), context);
+        Warnings.log(result.warnings());
+        return result;
     }
 
     static JobResult run(JobSpec job, JavaSparkContext context) throws JobFailedException, InterruptedException {

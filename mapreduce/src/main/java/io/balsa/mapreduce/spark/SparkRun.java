@@ -178,7 +178,6 @@ final class SparkRun {
 
     private JobResult result(InputPlan plan, TaskReport all) {
         final List<String> warnings = Warnings.some(all.warnings());
-        Warnings.log(warnings);
         final Path folder = Path.of(Locations.isLocal(spec.outDir()) ? spec.outDir() : "");
         return new JobResult(all.outputs().stream().map(output -> folder.resolve(output.name())).toList(),
             all.counters(), all.recordsIn(), all.recordsOut(), List.of(), warnings, plan.files(), plan.bytes());
