@@ -160,7 +160,7 @@ final class ArgumentScan {
 
     private void warn(String message) {
         final CommandSpec program = command.root();
-        program.commandLine().getErr().println(program.name() + ": " + message);
+        program.commandLine().getErr().println(program.name() + ": warning: " + message);
     }
 
     private ParameterException mistake(String message) {

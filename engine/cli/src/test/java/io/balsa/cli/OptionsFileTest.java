@@ -77,7 +77,7 @@ final class OptionsFileTest {
         final StringWriter said = new StringWriter();
         new VerbatimCommandLine(CommandSpec.create().name("mr"), CommandLine.defaultFactory())
             .setErr(new PrintWriter(said)).setUnmatchedArgumentsAllowed(true).parseArgs("@" + file());
-        assertEquals("mr: " + file() + ":2: bytes that are not UTF-8 are replaced; save the file as UTF-8\n",
+        assertEquals("mr: warning: " + file() + ":2: bytes that are not UTF-8 are replaced; save the file as UTF-8\n",
             said.toString());
     }
 

@@ -63,7 +63,11 @@ final class NodeSettings implements IParameterPreprocessor {
             return false;
         }
         try {
-            collect(words, of(command).keySet());
+            final Map<String, OptionSpec> options = of(command);
+            collect(words, options.keySet());
+            options.forEach((name, option) -> Optional.ofNullable(added.get(name))
+                .flatMap(setting -> LiteralSettings.check(name, setting, option))
+                .ifPresent(warning -> Messages.info("warning: " + warning)));
         } catch (final IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), e.getMessage(), e);
         }

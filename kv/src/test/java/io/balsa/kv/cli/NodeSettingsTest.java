@@ -13,8 +13,12 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.balsa.harness.Jvm;
+import io.balsa.harness.Launch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -104,6 +108,52 @@ final class NodeSettingsTest {
         final String said = print(2, REQUIRED + "tls-cert = node.pem\ntls-key = node.key");
         assertTrue(said.startsWith("balsa: " + variable + ": "), said);
         assertFalse(said.contains("c2VjcmV0"), said);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        dir = '/secret'             | remove them
+        dir = '/secret #1'          | remove them
+        dir = ~/secret              | write the full path
+        dir = "~secret/x"           | write the full path
+        aeron-dir = ~/secret        | write the full path
+        cluster-key-file = 'secret' | remove them
+        tls-key = ~/secret          | write the full path
+        """)
+    void aPathThatNeedsAShellIsRefusedWithTheCure(String line, String cure) throws IOException {
+        final String said = print(2, "id = 1\nresp-port = 7001\n" + line);
+        assertTrue(said.startsWith("balsa: " + file() + ":3: ") && said.contains(cure), said);
+        assertFalse(said.contains("secret"), said);
+    }
+
+    @Test
+    void onlyThePathInForceIsChecked() throws IOException {
+        environment.put("BALSA_NODE_DIR", "~/data");
+        assertTrue(print(2, REQUIRED).startsWith("balsa: BALSA_NODE_DIR: the ~"));
+        assertFalse(print(0, REQUIRED + "aeron-dir = ./~/it's", "--dir", "data").contains("warning"));
+    }
+
+    @Test
+    void aQuotedNameKeepsItsQuotesAndDrawsAWarning() throws IOException {
+        final String said = print(0, REQUIRED + "cluster-name = 'shop'");
+        assertTrue(said.startsWith("balsa: warning: " + file() + ":4: the quotes"), said);
+        assertTrue(said.contains("cluster-name = 'shop'"), said);
+        assertFalse(print(0, REQUIRED + "cluster-name = \"shop\"").contains("warning"));
+    }
+
+    @Test
+    @Tag("system")
+    void dataAtTheLiteralPlaceStaysInUseWithAWarning() throws Exception {
+        final Supplier<Launch> node =
+            () -> Jvm.withFlags(Main.class).with("node", "--print-config", "--config", file()).in(dir);
+        for (final String path : List.of("'/volume'", "~/data")) {
+            Files.writeString(file(), "id = 1\nresp-port = 7001\ndir = " + path);
+            final Path literal = Files.createDirectories(dir.toRealPath().resolve(path));
+            node.get().run().expect(2);
+            Files.createFile(literal.resolve("vote"));
+            final String said = node.get().run().expect(0).output();
+            assertTrue(said.contains("goes on using " + literal + ";") && said.contains("dir = " + path), said);
+        }
     }
 
     private Path file() {

@@ -91,7 +91,7 @@ final class ScriptFormsTest {
             .filter(line -> line.startsWith("    ") && line.contains("balsa " + command + " "))
             .findFirst().orElseThrow();
         assertEquals(output + NEXT_ROW, Launch.of("sh", "-ec", form.replace("balsa ", "\"$@\" ") + "\ncat", "sh")
-            .with(Jvm.withFlags(Main.class, Jvm.QUICK_START).words()).withoutSettings()
+            .with(Jvm.withFlags(Main.class).words()).withoutSettings()
             .variables(Map.of("BALSA_CLUSTER", node.respAddress(), "key", text, "value", text, "old", text))
             .in(dir).inputFrom(dir.resolve("table")).errorsApart().run().expect(0).output(), form);
     }
