@@ -21,7 +21,9 @@ record Invocation(String path, List<String> arguments) {
         final Matcher tokens = TOKEN.matcher(script.replace("\\\n", "") + "\n");
         for (final String token : tokens.results().map(MatchResult::group).toList()) {
             final String word = token.replaceAll("['\"]", "");
-            if (token.matches("[\n;&|()]|--|do")) {
+            final boolean endsWrapper =
+                token.equals("--") && !words.isEmpty() && !words.getFirst().matches("(.*/)?(balsa|mr)");
+            if (endsWrapper || token.matches("[\n;&|()]|do")) {
                 if (!words.isEmpty()) {
                     found.add(new Invocation(words.getFirst(), List.copyOf(words.subList(1, words.size()))));
                     words.clear();
