@@ -2,7 +2,9 @@ package io.balsa.kv.cli;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -31,6 +33,8 @@ final class Discovery {
     private boolean hasSeenLog;
     /** The peers whose last answer was a refusal, such as of a wrong key. Each may hold a log. */
     private final Set<String> refusing = new HashSet<>();
+    /** Describes each cluster that has a place for the node, by id. It stays here when its peers fall silent. */
+    private final Map<String, String> offers = new LinkedHashMap<>();
 
     /** Takes the client addresses of the members, and a function that asks one for its status as JSON. */
     Discovery(List<String> peers, UnaryOperator<String> statusAt, Consumer<String> out) {
@@ -54,16 +58,23 @@ final class Discovery {
         if (!MmapStorage.isEmpty(options.dir()) || options.joining() || !options.members().containsKey(options.id())) {
             return Optional.of(options); // the start refuses a node that is no member
         }
+        final Map<String, NodeStatus> fitting = new LinkedHashMap<>();
         for (final String peer : peers) {
             final Optional<NodeStatus> status = ask(peer).filter(its -> its.lastIndex() > 0);
             if (status.isPresent()) {
                 hasSeenLog = true;
                 new FoundingMarker(options.dir()).clear(); // or a restart beside silent peers would found a cluster
             }
-            final Optional<Options> rebuilt = status.flatMap(its -> rebuilt(options, peer, its));
-            if (rebuilt.isPresent()) {
-                return rebuilt;
-            }
+            status.filter(its -> hasPlace(options, peer, its)).ifPresent(its -> fitting.put(peer, its));
+        }
+        fitting.forEach((peer, its) -> offers.putIfAbsent(its.clusterId(), its.clusterId() + " at " + peer));
+        if (offers.size() > 1) {
+            sayOnce("node " + options.id() + " waits, since it fits the clusters "
+                + String.join(" and ", offers.values()) + ": restart it with --cluster-id, or correct --discover");
+            return Optional.empty();
+        }
+        if (!fitting.isEmpty()) {
+            return fitting.entrySet().stream().findFirst().map(at -> rebuilt(options, at.getKey(), at.getValue()));
         }
         final boolean mayHaveHistory = hasSeenLog || !refusing.isEmpty() || options.rebuild();
         if (!mayHaveHistory && (options.bootstrap() || new FoundingMarker(options.dir()).isSet())) {
@@ -92,19 +103,24 @@ final class Discovery {
         }
     }
 
-    private Optional<Options> rebuilt(Options options, String peer, NodeStatus status) {
+    private boolean hasPlace(Options options, String peer, NodeStatus status) {
         final String cluster = status.clusterId();
         final long clusterId = Long.parseUnsignedLong(cluster, 16);
         if (options.clusterId().orElse(clusterId) != clusterId
             || status.peers().stream().noneMatch(member -> member.id() == options.id())) {
             sayOnce("cluster " + cluster + " at " + peer + " has no place for node " + options.id()
                 + ": check --discover, --id and --cluster-id, or add the node with --join");
-            return Optional.empty();
+            return false;
         }
+        return true;
+    }
+
+    private Options rebuilt(Options options, String peer, NodeStatus status) {
+        final String cluster = status.clusterId();
         out.accept("directory " + options.dir() + " is empty and " + peer + " holds the log of cluster " + cluster
             + ": node " + options.id() + " is rebuilt from the others");
-        return Optional.of(options.withBootstrap(false).withRebuild(true).withClusterId(clusterId)
-            .withDurability(status.durability()));
+        return options.withBootstrap(false).withRebuild(true).withClusterId(Long.parseUnsignedLong(cluster, 16))
+            .withDurability(status.durability());
     }
 
     private void sayOnce(String line) {

@@ -3,6 +3,7 @@ package io.balsa.kv.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 import io.balsa.mmap.MmapStorage;
 import io.balsa.mmap.shared.OwnerOnly;
@@ -42,6 +43,21 @@ record FoundingMarker(Path dir) {
     void clearIfUsed() {
         if (isSet() && !MmapStorage.isEmpty(dir)) {
             clear();
+        }
+    }
+
+    /**
+     * Removes the marker if the node has its data at another place. Up to 1.1.0, {@code init} followed
+     * {@code link/..} and the node did not. After the loss of that data, the node would come here and found a cluster.
+     */
+    void clearBeside(Path data, Consumer<String> out) {
+        try {
+            if (isSet() && !MmapStorage.isEmpty(data)) {
+                clear();
+            }
+        } catch (final RaftException e) {
+            out.accept("warning: remove " + file() + ", or this node founds a cluster once it has lost its data ("
+                + e.getMessage() + ")");
         }
     }
 

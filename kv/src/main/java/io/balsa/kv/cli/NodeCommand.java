@@ -222,6 +222,8 @@ final class NodeCommand implements Callable<Integer> {
             });
         } finally {
             new FoundingMarker(options.dir()).clearIfUsed();
+            new FoundingMarker(Path.of(spec.findOption("--dir").originalStringValues().getLast()))
+                .clearBeside(options.dir(), Messages::info);
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import java.util.function.UnaryOperator;
 
 import com.google.gson.Gson;
 import io.balsa.harness.Poll;
@@ -57,6 +58,28 @@ final class DiscoveryTest {
         assertEquals(Optional.empty(), besidePeer(9, 2).decide(options()));
         assertEquals(Optional.empty(), besidePeer(9, 1).decide(options().withClusterId(5)));
         assertTrue(said.getFirst().contains("--join"), said::toString);
+    }
+
+    @Test
+    void ofTwoClustersThatFitOnlyTheSelectedOneIsEntered() {
+        final List<String> peers = List.of("a:1", "b:1");
+        final UnaryOperator<String> statusAt = peer -> status(9, 1).replace("fffffffffffffffe", peer.substring(0, 1));
+        assertEquals(Optional.empty(), new Discovery(peers, statusAt, said::add).decide(options()));
+        assertTrue(said.getFirst().contains("a at a:1 and b at b:1"), said::toString);
+        assertTrue(new Discovery(peers, statusAt, said::add).await(options().withClusterId(0xb)).rebuild());
+    }
+
+    @Test
+    void aMarkerAtTheSystemsPlaceGoesOnceTheFormerPlaceHoldsData() throws IOException {
+        Files.createSymbolicLink(dir.resolve("current"), Files.createDirectories(dir.resolve("releases/1")));
+        new FoundingMarker(dir.resolve("releases/data")).set();
+        final FoundingMarker typed = new FoundingMarker(dir.resolve("current/../data"));
+        final Path former = Files.createDirectory(dir.resolve("data"));
+        typed.clearBeside(former, said::add);
+        assertTrue(typed.isSet());
+        Files.writeString(former.resolve("vote"), "data");
+        typed.clearBeside(former, said::add);
+        assertFalse(typed.isSet());
     }
 
     @Test
