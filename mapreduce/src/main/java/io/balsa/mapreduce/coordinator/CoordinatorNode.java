@@ -166,8 +166,10 @@ public final class CoordinatorNode implements AutoCloseable {
         final CompletableFuture<RequestLink> link = new CompletableFuture<>(); // it is asked before open returns
         try {
             final RaftReplica replica = new RaftReplica(raft, machine);
-            final Coordinator coordinator =
-                new Coordinator(replica, options.endsWithJobs(), options.lease(), replica::look, System::nanoTime);
+            @SuppressWarnings("FutureReturnValueIgnored") // the status shows the outcome
+            final SnapshotRetry retry = new SnapshotRetry(raft::takeSnapshot);
+            final Coordinator coordinator = new Coordinator(replica, options.endsWithJobs(), options.lease(),
+                () -> retry.poll(replica.look().snapshots(), System.nanoTime()), System::nanoTime);
             replica.look(); // before the first request
             final Supplier<SealStatus> seal = () -> link.join().sealStatus().plus(opened.peers.sealStatus());
             final RequestHandler requests = new GroupRequests(raft, replica, opened.advertised,

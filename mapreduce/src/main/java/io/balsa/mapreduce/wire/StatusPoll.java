@@ -27,12 +27,15 @@ final class StatusPoll {
     private static final byte[] STATUS = GroupMessages.encode(List.of(GroupMessages.GROUP, GroupMessages.STATUS));
     /** What the others get once each cluster's leader, and all that it hears, have answered. */
     private static final long GRACE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Replaces the grace for an address that no answer names, since it may belong to a second cluster. */
+    private static final long STRANGER_GRACE_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final RequestLink link;
     private final Duration timeout;
     private final BlockingQueue<Map.Entry<Endpoint, String>> arrivals = new LinkedBlockingQueue<>();
     private final Set<Endpoint> asked = new HashSet<>();
     private final Set<Endpoint> silent = new LinkedHashSet<>();
+    private final Set<Endpoint> named = new HashSet<>();
     /** By identity, since a coordinator may be known by two addresses. */
     private final SortedMap<Identity, StatusAnswer> answers =
         new TreeMap<>(Comparator.comparing(Identity::cluster).thenComparingInt(Identity::node));
@@ -60,7 +63,8 @@ final class StatusPoll {
                 break;
             }
             take(arrival.getKey(), arrival.getValue());
-            deadlineNs = isComplete() ? Math.min(deadlineNs, System.nanoTime() + GRACE_NS) : endNs;
+            final long graceNs = named.containsAll(silent) ? GRACE_NS : STRANGER_GRACE_NS;
+            deadlineNs = isComplete() ? Math.min(deadlineNs, System.nanoTime() + graceNs) : endNs;
         }
         final List<StatusAnswer> all = new ArrayList<>(answers.values());
         silent.forEach(address -> all
@@ -83,7 +87,7 @@ final class StatusPoll {
         answers.put(Identity.inClusterOf(node, node.id()), new StatusAnswer.Answered(address.toString(), json));
         if (!node.removed()) {
             node.peers().stream().filter(peer -> !peer.resp().isEmpty() && !hasAnswered(node, peer))
-                .forEach(peer -> ask(Endpoint.parse(peer.resp())));
+                .map(peer -> Endpoint.parse(peer.resp())).filter(named::add).forEach(this::ask);
         }
     }
 

@@ -190,6 +190,10 @@ final class CoordinatorsTest {
         assertTrue(ok("status", "--check", "--all", "--cluster-id", id).startsWith("ok: node 0 leads"));
         assertTrue(ok("status", "--cluster-id", id).contains(job));
         assertEquals(ExitStatus.UNAVAILABLE, mr("status", "--cluster-id", "f").status());
+
+        final long startNs = System.nanoTime();
+        assertEquals(ExitStatus.OK, Said.at(link(0) + "," + link(2), "status", "--check").status());
+        assertTrue(System.nanoTime() - startNs >= 2_000_000_000L, "an address of no known member gets 2 s");
     }
 
     private void found(int count) {
