@@ -43,8 +43,8 @@ public final class ClusterChoice {
      * warning, and silent addresses stay in the list.
      */
     public List<String> forSnapshots(List<String> addresses, Clusters found, Consumer<String> messages) {
+        conflict(found).ifPresent(line -> messages.accept("warning: " + line));
         if (selected == null) {
-            found.conflict().ifPresent(line -> messages.accept("warning: " + line));
             return addresses;
         }
         final Set<String> ours = requireSelected(found);
@@ -60,10 +60,10 @@ public final class ClusterChoice {
      */
     public List<String> forBackup(List<String> addresses, Optional<String> at, Clusters found,
                                   Consumer<String> messages) {
+        conflict(found).ifPresent(line -> {
+            throw new RaftException("nothing was saved, since " + line);
+        });
         if (selected == null) {
-            found.conflict().ifPresent(line -> {
-                throw new RaftException("nothing was saved, since " + line);
-            });
             return addresses;
         }
         final Set<String> ours = requireSelected(found);
@@ -73,6 +73,10 @@ public final class ClusterChoice {
         }
         leftOut(found).ifPresent(messages);
         return List.copyOf(ours);
+    }
+
+    private Optional<String> conflict(Clusters found) {
+        return id().map(found::conflictWithin).orElseGet(found::conflict);
     }
 
     private Set<String> requireSelected(Clusters found) {

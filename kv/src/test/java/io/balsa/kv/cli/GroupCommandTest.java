@@ -11,14 +11,17 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.logging.Handler;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClientKeys;
 import io.balsa.client.ClientPort;
+import io.balsa.harness.Poll;
 import io.balsa.node.BalsaNode;
 import io.balsa.node.ExitStatus;
 import io.balsa.raft.RaftNode;
@@ -162,6 +165,56 @@ final class GroupCommandTest {
             final String save = "backup save @backup" + both.replace("@operator", "@saver");
             assertEnds(ExitStatus.FAILED, named, save);
             assertTrue(prints(save + " --cluster-id " + ours).contains(" cluster " + ours));
+        }
+    }
+
+    @Test
+    void twoGroupsOfOneNameFailTheCheckAndTheBackup() {
+        final int first = FreePorts.neighbours(3);
+        final String second = "127.0.0.1:" + (first + 2);
+        final BalsaNode other = BalsaNode.of(0, Map.of(0, "127.0.0.1:" + first), dir.resolve("other"));
+        try (RaftNode<Long> twin = other.cluster("orders").bootstrap(true).start(new Registers());
+             ClientPort itsPort = ClientPort.on(second).keys(ClientKeys.read(dir.resolve("keys"))).start()) {
+            itsPort.add(more -> more.serve(twin));
+            final String named = "at " + second + " and at " + address;
+            final String both = remote(" --cluster " + second);
+            Poll.await("both groups are founded", () -> prints("status" + both).contains(named));
+
+            assertEquals(ExitStatus.NEGATIVE, run("status --check" + both));
+            assertEnds(ExitStatus.FAILED, named, "backup save @backup" + both);
+            assertEnds(ExitStatus.FAILED, named,
+                "backup save @backup --cluster-id " + Long.toHexString(node.status().clusterId()) + both);
+        }
+    }
+
+    @Test
+    void statesThatDifferFailTheCheckOfAllUntilTheMemberIsCured() {
+        final int first = FreePorts.neighbours(7);
+        final Map<Integer, String> members =
+            Map.of(0, "127.0.0.1:" + first, 1, "127.0.0.1:" + (first + 2), 2, "127.0.0.1:" + (first + 4));
+        final IntFunction<BalsaNode> member = id -> BalsaNode.of(id, members, dir.resolve("member" + id))
+            .cluster("orders").bootstrap(true).raft(config -> config.stateHashEvery(1)
+                .electionTimeout(id == 0 ? Duration.ofSeconds(1) : PATIENCE));
+        final IntFunction<Registers> state = salt -> {
+            final Registers registers = new Registers();
+            registers.apply(0, 0, new UnsafeBuffer(new byte[] {(byte) salt}), 0, 1);
+            return registers;
+        };
+        final String itsAddress = "127.0.0.1:" + (first + 6);
+        final String check = remote("status --check --all").replace(address, itsAddress);
+        try (RaftNode<Long> leader = member.apply(0).start(state.apply(0));
+             ClientPort itsPort = ClientPort.on(itsAddress).keys(ClientKeys.read(dir.resolve("keys"))).start()) {
+            itsPort.add(more -> more.serve(leader));
+            try (RaftNode<Long> diverged = member.apply(1).start(state.apply(1))) {
+                Poll.await("the check names the states", () -> run(check) == ExitStatus.NEGATIVE
+                    && out.toString(UTF_8).contains("node 0 reports that the voters' states differ"));
+                assertTrue(diverged.status().failure().isEmpty());
+            }
+            try (RaftNode<Long> cured = member.apply(1).start(state.apply(0));
+                 RaftNode<Long> third = member.apply(2).start(state.apply(0))) {
+                Poll.await("the check passes",
+                    () -> cured.status().voter() && third.status().voter() && run(check) == ExitStatus.OK);
+            }
         }
     }
 

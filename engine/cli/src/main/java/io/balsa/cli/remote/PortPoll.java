@@ -8,6 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
+import com.google.gson.JsonObject;
 import io.balsa.admin.Json;
 import io.balsa.admin.NodeStatus;
 import io.balsa.admin.StatusAnswer;
@@ -43,10 +44,18 @@ final class PortPoll implements AutoCloseable {
         return ask(ports, port -> json(status(port)));
     }
 
-    /** Finds the clusters with the right {@code backup}, which shows no more of a status than its cluster id. */
+    /** Finds the clusters, also with only the right {@code backup}, which shows a cluster id and no status. */
     Clusters clustersForBackup(List<String> ports) throws InterruptedException {
-        return Clusters.of(ask(ports,
-            port -> Json.write(Map.of("clusterId", Long.toHexString(client.admin().clusterId(port, timeout))))));
+        return Clusters.of(ask(ports, port -> {
+            try {
+                return json(status(port));
+            } catch (AdminException e) {
+                if (!e.isRefusal()) {
+                    throw e;
+                }
+                return Json.write(Map.of("clusterId", Long.toHexString(client.admin().clusterId(port, timeout))));
+            }
+        }));
     }
 
     /** Asks the leader that the member at {@code port} follows. */
@@ -94,7 +103,14 @@ final class PortPoll implements AutoCloseable {
     private static String json(RaftStatus status) {
         final boolean isVoter =
             status.members().membership().find(status.nodeId()).filter(Membership.Member::votes).isPresent();
-        return Json.write(NodeStatus.of(status, isVoter ? Storage.Standing.REBUILDING : Storage.Standing.JOINING,
+        final JsonObject fields = Json.tree(NodeStatus.of(status,
+            isVoter ? Storage.Standing.REBUILDING : Storage.Standing.JOINING,
             SealStatus.NONE, NodeStatus.Store.NONE, List.of()));
+        final long founding = status.members().membership().founding();
+        // The next leader may replace a founding that is not committed.
+        if (founding != Membership.NO_FOUNDING && status.members().index() <= status.commitIndex()) {
+            fields.addProperty("founding", Long.toHexString(founding));
+        }
+        return Json.write(fields);
     }
 }
