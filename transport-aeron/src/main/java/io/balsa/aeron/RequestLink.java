@@ -3,49 +3,24 @@ package io.balsa.aeron;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 
-import io.aeron.exceptions.AeronException;
-import io.balsa.aeron.internal.ClientSecret;
 import io.balsa.aeron.internal.TransportThreads;
 import io.balsa.aeron.internal.address.AddressLookup;
 import io.balsa.aeron.internal.buffer.BufferPlan;
-import io.balsa.aeron.internal.buffer.Channel;
 import io.balsa.aeron.internal.buffer.SocketBuffers;
 import io.balsa.aeron.internal.driver.ConnectionCap;
 import io.balsa.aeron.internal.driver.EmbeddedAeron;
 import io.balsa.aeron.internal.driver.NetworkStart;
-import io.balsa.aeron.internal.driver.Origin;
 import io.balsa.aeron.internal.link.KeyWatch;
 import io.balsa.aeron.internal.link.LinkDirectory;
-import io.balsa.aeron.internal.link.LinkFrame;
 import io.balsa.aeron.internal.link.LinkLimits;
-import io.balsa.aeron.internal.link.LinkPeer;
+import io.balsa.aeron.internal.link.LinkLoop;
 import io.balsa.aeron.internal.link.LinkRole;
-import io.balsa.aeron.internal.link.LinkStream;
-import io.balsa.aeron.internal.link.LinkStreams;
 import io.balsa.aeron.internal.link.PendingAnswer;
-import io.balsa.aeron.internal.stream.FrameCounters;
-import io.balsa.aeron.internal.stream.Outbound;
-import io.balsa.raft.shared.Cleanup;
-import io.balsa.raft.spi.Causes;
-import io.balsa.raft.spi.GuardedLogger;
-import io.balsa.raft.spi.Threads;
-import io.balsa.raft.spi.TimerSlack;
 import io.balsa.raft.spi.TransportException;
 import org.jspecify.annotations.NullMarked;
 
@@ -74,81 +49,10 @@ public final class RequestLink implements AutoCloseable {
     /** The bytes that the buffers of all clients may take at a port, unless it is given another bound. */
     public static final long DEFAULT_BUFFER_BYTES = LinkLimits.DEFAULT_BUFFER_BYTES;
 
-    /** The pause between attempts to send a message that a peer has not accepted. */
-    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** The longest time for which the link's thread sleeps without running the media driver. */
-    private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long TIMEOUT_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(5);
-    /** How long a closing port waits for its clients to take its last answers. */
-    private static final long LAST_ANSWERS_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    /** The time without progress after which a long message, one of several parts, no longer counts as on its way. */
-    private static final long TRANSFER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private final LinkLoop loop;
 
-    private final LinkDirectory directory;
-    private final LinkRole role;
-    private final BufferPlan plan;
-    private final EmbeddedAeron aeron;
-    private final AddressLookup.NameService names;
-    /** How long a message may make no progress before the link gives it up. */
-    private final long giveUpNs;
-    /** The interval at which idle peers are closed. */
-    private final long restPeriodNs;
-    private final LinkStreams streams;
-    private final Optional<KeyWatch> keys;
-    private final Endpoint address;
-    private final FrameCounters counters = new FrameCounters();
-    private final Map<Route, LinkPeer> peers = new HashMap<>();
-    /** The routes whose askers have disconnected or lost their key since the last {@link #releaseGone}. */
-    private final Set<Route> gone = new HashSet<>();
-    /** The questions that await an answer, by request id. */
-    private final Map<Long, Question> questions = new TreeMap<>();
-    private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
-    private final Thread thread;
-    /** The client keys that {@code followKeys} last put in force. */
-    private Map<ClientSecret, ClientGrant> admitted = Map.of();
-    private long nextId = new SecureRandom().nextLong() >>> 1;
-    /**
-     * When {@link #expireQuestions} next scans {@code questions}: at the first deadline, or sooner to drop cancelled
-     * ones.
-     */
-    private long sweepNs = System.nanoTime();
-    /** When a long message was last seen on its way. */
-    private volatile long transferredNs = System.nanoTime() - TRANSFER_PAUSE_NS;
-    /** When a long message to or from each peer last made progress, by the address as the caller wrote it. */
-    private final Map<Endpoint, Long> transferredWithNs = new ConcurrentHashMap<>();
-    /** The links of older versions that hear this one, and whose answers do not arrive. */
-    private volatile Set<Endpoint> oneWay = Set.of();
-    private volatile boolean running = true;
-    private volatile boolean ended;
-    private volatile int peerCount;
-    private volatile long queuedBytes;
-    private volatile Optional<String> failure = Optional.empty();
-
-    /**
-     * Binds the socket at {@code own}, blocking until it is open, and creates the link's thread without starting it. It
-     * warns if other hosts can reach a link of a cluster without a key.
-     */
-    private RequestLink(LinkDirectory directory, LinkRole role, BufferPlan plan, EmbeddedAeron aeron,
-                        InetSocketAddress own, AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
-        this.directory = directory;
-        this.role = role;
-        this.plan = plan;
-        this.aeron = aeron;
-        this.names = names;
-        giveUpNs = tuning.giveUpNs();
-        restPeriodNs = tuning.restNs();
-        if (tuning.hasReturnPaths()) {
-            aeron.sockets().serveLink(!role.isPort());
-        }
-        if (role.isPort()) {
-            aeron.capConnections(role.limits().connections(), role.limits().bufferBytes());
-        }
-        streams = new LinkStreams(aeron, own, role.stream(), new Arrivals());
-        address = streams.awaitSocket();
-        keys = role.keys();
-        role.gates().exposure(new InetSocketAddress(own.getAddress(), address.port()))
-            .ifPresent(line -> GuardedLogger.of(RequestLink.class).log(System.Logger.Level.WARNING, line));
-        thread = Thread.ofPlatform().daemon().name("balsa-link-" + address.port()).unstarted(this::run);
+    private RequestLink(LinkLoop loop) {
+        this.loop = loop;
     }
 
     /**
@@ -225,7 +129,7 @@ public final class RequestLink implements AutoCloseable {
     static RequestLink openAsClient(String host, Path base, Optional<ClientKey> key, EmbeddedAeron.Tuning tuning) {
         final LinkRole role = LinkRole.client(key.map(ClientKey::secret));
         final RequestLink link = open(host, ANY_PORT, base, role, InetAddress::getByName, tuning);
-        link.aeron.sockets().flows.wantAtMost(ConnectionCap.MAX_TERM_LENGTH);
+        link.loop.limitTermLength(ConnectionCap.MAX_TERM_LENGTH);
         return link;
     }
 
@@ -257,38 +161,21 @@ public final class RequestLink implements AutoCloseable {
             tuning.isOnThisHost(address));
         final LinkDirectory directory = LinkDirectory.claim(base);
         try {
-            return open(directory, role, plan, own, names, tuning);
+            return new RequestLink(LinkLoop.start(directory, role, plan, own, names, tuning));
         } catch (RuntimeException | Error e) {
             directory.close();
             throw e;
         }
     }
 
-    /**
-     * Launches the driver in {@code directory}, binds {@code own}, and starts the link's thread. After a failure the
-     * driver is closed, and the caller must close {@code directory}.
-     */
-    private static RequestLink open(LinkDirectory directory, LinkRole role, BufferPlan plan, InetSocketAddress own,
-                                    AddressLookup.NameService names, EmbeddedAeron.Tuning tuning) {
-        final EmbeddedAeron aeron = directory.launch(plan, role, tuning);
-        try {
-            final RequestLink link = new RequestLink(directory, role, plan, aeron, own, names, tuning);
-            link.thread.start();
-            return link;
-        } catch (RuntimeException | Error e) {
-            aeron.close();
-            throw e;
-        }
-    }
-
     /** Returns the address at which this link receives requests. */
     public Endpoint address() {
-        return address;
+        return loop.address();
     }
 
     /** Returns the key's fingerprints and the counts of dropped datagrams. Any thread may call this. */
     public SealStatus sealStatus() {
-        return role.gates().status();
+        return loop.sealStatus();
     }
 
     /**
@@ -297,7 +184,7 @@ public final class RequestLink implements AutoCloseable {
      * @hidden
      */
     public int peerCount() {
-        return ended ? 0 : peerCount;
+        return loop.peerCount();
     }
 
     /**
@@ -306,12 +193,12 @@ public final class RequestLink implements AutoCloseable {
      * @hidden
      */
     public long queuedBytes() {
-        return ended ? 0 : queuedBytes;
+        return loop.queuedBytes();
     }
 
     /** Returns a one-line reason if an error has stopped this link, and otherwise empty. */
     public Optional<String> failure() {
-        return failure;
+        return loop.failure();
     }
 
     /**
@@ -326,18 +213,7 @@ public final class RequestLink implements AutoCloseable {
      * @throws IllegalStateException when this link is a client port
      */
     public CompletableFuture<byte[]> ask(Endpoint whom, byte[] question, Duration timeout) {
-        if (role.isPort()) {
-            throw new IllegalStateException("the client port " + address + " only answers; ask through another link");
-        }
-        requireLength(question);
-        final long nowNs = System.nanoTime();
-        final PendingAnswer answer = new PendingAnswer(nowNs);
-        final long timeoutNs = Math.min(TimeUnit.NANOSECONDS.convert(timeout), Long.MAX_VALUE / 2); // deadlines compare
-        send(new Question(whom, question, nowNs + timeoutNs, timeout, answer));
-        if (ended) { // the loop reads the queue no more
-            answer.completeExceptionally(closed());
-        }
-        return answer;
+        return loop.ask(whom, question, timeout);
     }
 
     /**
@@ -348,10 +224,7 @@ public final class RequestLink implements AutoCloseable {
      * @hidden
      */
     public Optional<String> obstacle(Endpoint whom) {
-        return !oneWay.contains(whom) ? Optional.empty()
-            : Optional.of(whom + " hears this process, but its answers do not arrive: it has an older version, which "
-                + "sends them to UDP " + address + " here, where a firewall, a NAT or that address may keep them out; "
-                + "upgrade it, or let them in");
+        return loop.obstacle(whom);
     }
 
     /**
@@ -360,13 +233,12 @@ public final class RequestLink implements AutoCloseable {
      * Any thread may call this.
      */
     public boolean isTransferring() {
-        return System.nanoTime() - transferredNs < TRANSFER_PAUSE_NS;
+        return loop.isTransferring();
     }
 
     /** Returns whether a long question to {@code whom}, or a long answer from it, is on its way. */
     public boolean isTransferring(Endpoint whom) {
-        final Long seenNs = transferredWithNs.get(whom);
-        return seenNs != null && System.nanoTime() - seenNs < TRANSFER_PAUSE_NS;
+        return loop.isTransferring(whom);
     }
 
     /**
@@ -387,367 +259,6 @@ public final class RequestLink implements AutoCloseable {
      */
     @Override
     public void close() {
-        running = false;
-        aeron.wake();
-        if (Thread.currentThread() != thread) {
-            Threads.join(thread);
-        }
-    }
-
-    /** Queues {@code message} for the link's thread, and wakes that thread. Any thread may call this. */
-    private void send(Outgoing message) {
-        outgoing.add(message);
-        if (Thread.currentThread() != thread) { // the loop checks the queue before it sleeps
-            aeron.wake();
-        }
-    }
-
-    /**
-     * Runs the link until it is closed or fails; a failure is logged and kept in {@code failure}. It then closes the
-     * driver and the directory, and fails all open questions.
-     */
-    private void run() {
-        TimerSlack.lower();
-        try {
-            keys.ifPresent(watch -> watch.start(TransportThreads.UNNAMED));
-            followKeys();
-            loop();
-            if (role.isPort()) {
-                sendLastAnswers();
-            }
-        } catch (RuntimeException | Error e) {
-            failure = Optional.of("link " + address + " has stopped: "
-                + Causes.of(e));
-            GuardedLogger.of(RequestLink.class).log(System.Logger.Level.ERROR, failure.get(),
-                e instanceof TransportException ? null : e);
-        } finally {
-            ended = true;
-            Cleanup.all(() -> keys.ifPresent(KeyWatch::stop), aeron, directory, this::failQuestions);
-        }
-    }
-
-    private void failQuestions() {
-        outgoing.forEach(message -> {
-            if (message instanceof Question question) {
-                question.answer.completeExceptionally(closed());
-            }
-        });
-        questions.values().forEach(question -> question.answer.completeExceptionally(closed()));
-    }
-
-    /**
-     * Sends, runs the driver and receives until {@code running} is false, and sleeps when there is no work. It also
-     * does the periodic work, such as expiring questions, applying key changes and closing idle peers.
-     */
-    private void loop() {
-        long timeoutsNs = System.nanoTime();
-        long restNs = timeoutsNs + restPeriodNs;
-        while (running) {
-            final long nowNs = System.nanoTime();
-            int work = sendAll(nowNs);
-            work += aeron.invoke(work > 0);
-            role.handler().afterSending();
-            work += streams.poll();
-            if (nowNs - timeoutsNs >= TIMEOUT_CHECK_NS) {
-                timeoutsNs = nowNs;
-                expireQuestions(nowNs);
-                followKeys();
-                releaseGone();
-                peerCount = peers.size();
-                queuedBytes = heldByPeers(Long.MAX_VALUE);
-                role.handler().onTime();
-                aeron.logWarnings(nowNs);
-            }
-            if (nowNs - restNs >= 0) {
-                restNs = nowNs + restPeriodNs;
-                final Set<Route> awaited = awaitedRoutes();
-                peers.entrySet().removeIf(peer -> !awaited.contains(peer.getKey()) && peer.getValue().closeIfIdle());
-                transferredWithNs.values().removeIf(seenNs -> nowNs - seenNs >= TRANSFER_PAUSE_NS);
-            }
-            if (work == 0 && outgoing.isEmpty()) {
-                aeron.await(sleepNs(nowNs));
-                Thread.interrupted(); // clears the interrupt flag, which would end every wait at once
-            }
-        }
-    }
-
-    /**
-     * Calls the handler's {@code onClose}, and keeps the port working until the connected clients have received their
-     * answers, for at most {@code LAST_ANSWERS_NS}.
-     */
-    private void sendLastAnswers() {
-        role.handler().onClose();
-        final long startNs = System.nanoTime();
-        do {
-            final int work = streams.poll() + sendAll(System.nanoTime());
-            if (aeron.invoke(work > 0) == 0) {
-                aeron.await(RETRY_NS);
-            }
-            releaseGone();
-        } while (peers.values().stream().anyMatch(LinkPeer::isDelivering)
-            && System.nanoTime() - startNs < LAST_ANSWERS_NS);
-    }
-
-    /** Applies a change of the client keys: admits the current keys, and closes the streams of removed ones. */
-    private void followKeys() {
-        final Map<ClientSecret, ClientGrant> current = keys.isPresent() ? keys.get().current() : admitted;
-        if (!current.equals(admitted)) {
-            streams.admitOnly(current);
-            peers.keySet().stream().filter(route -> route.stream.isClosed()).forEach(gone::add);
-        }
-        admitted = current;
-    }
-
-    /** Returns the routes of the open questions, whose sockets must stay open for the answers. */
-    private Set<Route> awaitedRoutes() {
-        return questions.values().stream().map(this::routeOf).collect(Collectors.toSet());
-    }
-
-    private Route routeOf(Question question) {
-        return new Route(streams.own(), question.whom, Origin.NO_PATH);
-    }
-
-    /** Closes the peers in {@code gone}, except those from which an answer is awaited. */
-    private void releaseGone() {
-        if (gone.isEmpty()) {
-            return;
-        }
-        gone.removeAll(awaitedRoutes());
-        for (final Route route : gone) {
-            Optional.ofNullable(peers.remove(route)).ifPresent(LinkPeer::close);
-        }
-        gone.clear();
-    }
-
-    /**
-     * Returns how long the loop may sleep without delaying a retry to a peer, or the next expiry of questions by more
-     * than {@code TIMEOUT_CHECK_NS}.
-     */
-    private long sleepNs(long nowNs) {
-        long sleepNs = MAX_SLEEP_NS;
-        for (final LinkPeer peer : peers.values()) {
-            sleepNs = peer.isWaiting() ? RETRY_NS : sleepNs;
-        }
-        return questions.isEmpty() ? sleepNs : Math.min(sleepNs, Math.max(sweepNs - nowNs, TIMEOUT_CHECK_NS));
-    }
-
-    /**
-     * Moves the messages in {@code outgoing} to their peers' queues, flushes every peer, and returns the work count.
-     * Each question gets its id and enters {@code questions}. It also notes the progress of long messages. A
-     * publication that the driver refuses is recorded as an error, and not thrown.
-     */
-    private int sendAll(long nowNs) {
-        int work = 0;
-        for (Outgoing message = outgoing.poll(); message != null; message = outgoing.poll()) {
-            work++;
-            switch (message) {
-                case Question question -> {
-                    questions.put(++nextId, question);
-                    sweepAtDeadlineOf(question);
-                    peer(routeOf(question))
-                        .addQuestion(nextId, address.port(), question.bytes, question.answer, nowNs);
-                }
-                case Answer answer -> enqueue(answer, nowNs);
-            }
-        }
-        for (final Map.Entry<Route, LinkPeer> peer : peers.entrySet()) {
-            try {
-                work += peer.getValue().flush(nowNs);
-                if (peer.getValue().takeProgress(nowNs)) {
-                    transferredNs = nowNs;
-                    transferredWithNs.put(peer.getKey().whom, nowNs);
-                }
-            } catch (AeronException e) { // no room: this one peer is tried again in a while
-                aeron.errors().onRefused(peer.getKey().whom.toString(), e);
-            }
-        }
-        return work;
-    }
-
-    /**
-     * Queues an answer for its peer, or drops it and completes its {@code departure}. An answer is dropped if it is
-     * cancelled or exceeds its limits, if its key was removed, or if the link is closing and has no peer for it.
-     */
-    private void enqueue(Answer answer, long nowNs) {
-        // A closing port makes no buffers for clients that have left.
-        if (answer.route.stream.isClosed() || answer.departure.isDone()
-            || (!running && !peers.containsKey(answer.route))) {
-            answer.departure.complete(null);
-            return;
-        }
-        final LinkPeer peer = peer(answer.route);
-        final LinkLimits limits = answer.limits;
-        // One client's use of the reserve must leave the others their usual room.
-        if (limits.allows(peer.heldBytes(), answer.bytes.length, () -> heldByPeers(limits.bytesOfOne()))) {
-            peer.addAnswer(answer.id, address.port(), answer.bytes, answer.departure, nowNs);
-        } else {
-            answer.departure.complete(null);
-        }
-    }
-
-    /** Returns the bytes that wait for all peers, of which each counts with {@code maxBytesOfOne} at most. */
-    private long heldByPeers(long maxBytesOfOne) {
-        return peers.values().stream().mapToLong(peer -> Math.min(peer.heldBytes(), maxBytesOfOne)).sum();
-    }
-
-    /** Returns the peer for {@code route}, and creates it if there is none. */
-    private LinkPeer peer(Route route) {
-        return peers.computeIfAbsent(route, added -> new LinkPeer(
-            new AddressLookup(added.whom, names, Optional.empty(), System.nanoTime()),
-            new Outbound(aeron, added.stream.id(), true, counters), to -> channel(added, to), giveUpNs));
-    }
-
-    /**
-     * Returns the channel to {@code to}. Its datagrams are short if {@code to} is another host, even if this link binds
-     * loopback.
-     */
-    private Channel channel(Route route, InetSocketAddress to) {
-        final BufferPlan fitting =
-            aeron.sockets().flows.isOnThisHost(to) ? plan : plan.offHost(AeronConfig.DEFAULT_MTU);
-        return aeron.sockets().along(route.pathId, route.stream.id(),
-            fitting.leavingRoomFor(role.gates().overhead()).controlChannel(to));
-    }
-
-    /** Moves {@code sweepNs} to the deadline of {@code question}, if that is earlier. */
-    private void sweepAtDeadlineOf(Question question) {
-        if (question.deadlineNs - sweepNs < 0) {
-            sweepNs = question.deadlineNs;
-        }
-    }
-
-    /**
-     * Fails the overdue questions with a {@code TimeoutException}, removes cancelled ones, and refreshes
-     * {@code oneWay}. It does nothing before {@code sweepNs}.
-     */
-    private void expireQuestions(long nowNs) {
-        if (nowNs - sweepNs < 0) {
-            return;
-        }
-        sweepNs = nowNs + MAX_SLEEP_NS;
-        if (!questions.isEmpty() || !oneWay.isEmpty()) {
-            oneWay = peers.entrySet().stream().filter(peer -> peer.getValue().isOneWay())
-                .map(peer -> peer.getKey().whom).collect(Collectors.toSet());
-        }
-        for (final Iterator<Question> all = questions.values().iterator(); all.hasNext();) {
-            final Question question = all.next();
-            if (question.answer.isDone()) {
-                all.remove(); // the caller has cancelled it
-            } else if (nowNs - question.deadlineNs >= 0) {
-                all.remove();
-                question.answer.completeExceptionally(new TimeoutException(
-                    "no answer from " + question.whom + " within " + question.timeout.toMillis() + " ms"
-                        + obstacle(question.whom).map("; "::concat).orElse("")));
-            } else {
-                sweepAtDeadlineOf(question);
-            }
-        }
-    }
-
-    /** Returns the exception for questions to a stopped link, with the text of {@code failure} if there is one. */
-    private TransportException closed() {
-        return new TransportException(failure.orElse("the link " + address + " is closed"));
-    }
-
-    private static void requireLength(byte[] message) {
-        if (message.length > MAX_MESSAGE) {
-            throw new IllegalArgumentException(
-                "a message of " + message.length + " bytes: at most " + MAX_MESSAGE + " go over a link");
-        }
-    }
-
-    /** Passes questions to the handler, and answers to their futures. */
-    private final class Arrivals implements LinkStream.Listener {
-        /** Notes the progress of a long message, and returns whether the link's limits allow the part. */
-        @Override
-        public boolean onPart(long id, int held, int length) {
-            transferredNs = System.nanoTime();
-            final Question question = questions.get(id);
-            if (question != null) {
-                transferredWithNs.put(question.whom, transferredNs);
-                question.answer.onPart(transferredNs + giveUpNs);
-            }
-            return role.limits().allows(held, length, streams::heldBytes);
-        }
-
-        /**
-         * Passes a question to the handler, or completes the future of an answer. An answer without an open question is
-         * ignored.
-         */
-        @Override
-        public void onMessage(LinkStream stream, Origin sender, long id, int flags, byte[] message) {
-            if ((flags & LinkFrame.ANSWER) == 0) {
-                final Route route = new Route(stream, sender);
-                gone.remove(route); // it has connected again
-                role.handler().onRequest(stream.grant(), message, new RouteReply(route, id, role.limits()));
-                return;
-            }
-            final Question question = questions.remove(id);
-            if (question != null) {
-                question.answer.complete(message);
-            }
-        }
-
-        /** Marks the sender's route, so that {@code releaseGone} closes its peer. */
-        @Override
-        public void onGone(LinkStream stream, Origin sender) {
-            gone.add(new Route(stream, sender)); // otherwise short-lived askers would leave a log each for a minute
-        }
-    }
-
-    /** Queues the answer to the question {@code id} for {@code route}, subject to {@code limits}. */
-    private final class RouteReply implements RequestHandler.Reply {
-        private final Route route;
-        private final long id;
-        private final LinkLimits limits;
-
-        RouteReply(Route route, long id, LinkLimits limits) {
-            this.route = route;
-            this.id = id;
-            this.limits = limits;
-        }
-
-        @Override
-        public Optional<?> connection() {
-            return Optional.of(route);
-        }
-
-        @Override
-        public RequestHandler.Reply withReserve() {
-            return new RouteReply(route, id, limits.withReserve());
-        }
-
-        @Override
-        public void send(byte[] answer) {
-            send(answer, new CompletableFuture<>());
-        }
-
-        @Override
-        public void send(byte[] answer, CompletableFuture<?> departure) {
-            requireLength(answer);
-            RequestLink.this.send(new Answer(route, id, answer, limits, departure));
-        }
-    }
-
-    /**
-     * Identifies a peer. Answers go back on the stream of their question, and so under its key.
-     *
-     * @param pathId the return path to the socket that sent the question, or {@code Origin.NO_PATH} to connect to
-     *               {@code whom}
-     */
-    private record Route(LinkStream stream, Endpoint whom, long pathId) {
-        Route(LinkStream stream, Origin sender) {
-            this(stream, sender.address(), sender.pathId());
-        }
-    }
-
-    /** A message that any thread has queued for the link's thread to send. */
-    private sealed interface Outgoing {}
-
-    private record Question(Endpoint whom, byte[] bytes, long deadlineNs, Duration timeout, PendingAnswer answer)
-        implements Outgoing {
-    }
-
-    private record Answer(Route route, long id, byte[] bytes, LinkLimits limits, CompletableFuture<?> departure)
-        implements Outgoing {
+        loop.close();
     }
 }
