@@ -160,8 +160,8 @@ public final class AeronTransport implements Transport {
 
     /**
      * Binds the node's two ports, makes the buffers and resolves the peers' names. May wait for a name server; a peer
-     * whose name is unknown now is looked up again later. Peers need not be there. The caller becomes the transport's
-     * thread, or hands it over safely.
+     * whose name is unknown now, or that has no route, is tried again later. Peers need not be there. The caller
+     * becomes the transport's thread, or hands it over safely.
      *
      * @throws TransportException when a port is in use, the buffers find no room, the JVM lacks a flag, the name to
      *     bind is unknown, the version of Aeron or Agrona is unsupported, or the driver does not start
@@ -422,11 +422,11 @@ public final class AeronTransport implements Transport {
     }
 
     /**
-     * Logs the driver's pending warnings, and checks each peer's address and connection. It sets
+     * Maintains the driver, and checks each peer's address and connection. It sets
      * {@code lacksPublication} if a peer's publication is missing.
      */
     private void checkPeers(long nowNs) {
-        aeron.logWarnings(nowNs);
+        aeron.maintain(nowNs);
         for (int i = 0; i < peersInOrder.size(); i++) {
             final Peer peer = peersInOrder.get(i);
             peer.checkConnection(nowNs);

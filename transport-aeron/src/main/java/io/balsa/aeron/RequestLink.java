@@ -217,9 +217,9 @@ public final class RequestLink implements AutoCloseable {
     }
 
     /**
-     * Returns why the answers of {@code whom} cannot arrive and what to do, or empty if no cause is known. The one
-     * known cause is a link of an older version that hears this one but has not connected back. Any thread may call
-     * this.
+     * Returns why the answers of {@code whom} cannot arrive and what to do, or empty if no cause is known. The known
+     * causes are a missing route, and a link of an older version that hears this one but has not connected back. Any
+     * thread may call this.
      *
      * @hidden
      */

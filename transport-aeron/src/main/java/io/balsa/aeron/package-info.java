@@ -87,6 +87,8 @@
  * <tr><td>{@code SendingSocket}, {@code ListeningSocket} <td>{@code SendChannelEndpoint},
  * {@code ReceiveChannelEndpoint} <td>every datagram passes the overridden methods; <b>any other way bypasses the
  * seal</b>
+ * <tr><td>{@code SendingSocket}, {@code DriverParts} <td>{@code ControlTransportPoller}, its package-private getter
+ * <td>an endpoint can open its channel again between two turns
  * <tr><td>{@code SendFlow}, {@code ReceiveFlow} <td>{@code UnicastFlowControl}, {@code CongestionControl},
  * {@code NetworkPublication} <td>the driver calls them on the loop
  * <tr><td>{@code SocketBell} <td>{@code FeedbackDelayGenerator} <td>a retry's delay is asked for with each NAK

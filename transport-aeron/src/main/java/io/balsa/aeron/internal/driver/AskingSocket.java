@@ -20,7 +20,6 @@ final class AskingSocket extends SendingSocket {
 
     private final LinkSocket link;
     private final long pathId;
-    private int port;
     private boolean connectsBack;
 
     AskingSocket(DriverSockets sockets, LinkSocket link, long pathId, UdpChannel channel, AtomicCounter status,
@@ -34,10 +33,6 @@ final class AskingSocket extends SendingSocket {
         return pathId;
     }
 
-    int port() {
-        return port;
-    }
-
     /** Returns whether the other end has an older version, and so answers by a connection of its own. */
     boolean connectsBack() {
         return connectsBack;
@@ -46,7 +41,6 @@ final class AskingSocket extends SendingSocket {
     @Override
     public void openChannel() {
         super.openChannel();
-        port = receiveDatagramChannel.socket().getLocalPort();
         link.asking.put(udpChannel.remoteData(), this);
     }
 
@@ -84,7 +78,7 @@ final class AskingSocket extends SendingSocket {
     int transmit(ByteBuffer datagram) {
         final int length = datagram.remaining();
         // An image of answers outlives this socket for a moment, and still reports.
-        return sendDatagramChannel.isOpen() && super.transmit(ReturnFrames.withPathId(datagram, pathId)) > 0 ? length
-            : 0;
+        return receiveDatagramChannel.isOpen() && super.transmit(ReturnFrames.withPathId(datagram, pathId)) > 0
+            ? length : 0;
     }
 }

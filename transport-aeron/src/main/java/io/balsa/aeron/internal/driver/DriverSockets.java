@@ -10,11 +10,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.UdpChannelTransport;
 import io.aeron.protocol.SetupFlyweight;
 import io.balsa.aeron.internal.buffer.Channel;
 import io.balsa.aeron.internal.buffer.ClientRoom;
 import io.balsa.aeron.internal.flow.Flows;
 import io.balsa.aeron.internal.seal.Gates;
+import org.agrona.ErrorHandler;
 
 /**
  * Supplies a media driver with {@link SendingSocket}s and {@link ListeningSocket}s, and holds their shared state. The
@@ -28,6 +30,9 @@ public final class DriverSockets {
     public final Flows flows;
     public final UdpOffload offload = new UdpOffload();
     private final Optional<Predicate<InetSocketAddress>> faults;
+    private final ErrorHandler errors;
+    /** The open sending sockets, except those that answer through a link's port. */
+    final List<SendingSocket> sending = new ArrayList<>();
     /** Holds a watcher for each peer that does not answer. It is usually empty. */
     public final List<Watcher> watching = new ArrayList<>();
     private Optional<ConnectionCap> cap = Optional.empty();
@@ -54,11 +59,13 @@ public final class DriverSockets {
      *
      * @param faults says whether the next datagram to an address is lost on purpose, for tests
      */
-    DriverSockets(SocketBell bell, Gates gates, Flows flows, Optional<Predicate<InetSocketAddress>> faults) {
+    DriverSockets(SocketBell bell, Gates gates, Flows flows, Optional<Predicate<InetSocketAddress>> faults,
+                  ErrorHandler errors) {
         this.bell = bell;
         this.gates = gates;
         this.flows = flows;
         this.faults = faults;
+        this.errors = errors;
     }
 
     /**
@@ -108,6 +115,28 @@ public final class DriverSockets {
     /** Returns whether a link of an older version is at this address, and its connection for answers is missing. */
     public boolean missesConnectionOf(InetSocketAddress port) {
         return link.isPresent() && link.get().missesConnectionOf(port);
+    }
+
+    /** Returns the system's reason while it refuses to connect to {@code port}, as it does without a route. */
+    public Optional<String> refusalOf(InetSocketAddress port) {
+        for (int i = 0; i < sending.size(); i++) {
+            if (sending.get(i).udpChannel().remoteData().equals(port)) {
+                return sending.get(i).refusal();
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** See {@link SendingSocket#renewIfDue}. */
+    void renewDue(long nowNs) {
+        for (int i = 0; i < sending.size(); i++) {
+            sending.get(i).renewIfDue(nowNs);
+        }
+    }
+
+    /** Reports that the system refuses to send. It bypasses Aeron's log, which keeps a record for each address. */
+    void onSendError(IOException error, InetSocketAddress to) {
+        UdpChannelTransport.onSendError(error, to, errors);
     }
 
     /** Limits incoming connections to {@code maxSenders}, and to those whose buffers fit into {@code room}. */

@@ -117,7 +117,7 @@ public final class EmbeddedAeron implements AutoCloseable {
             bell = new SocketBell();
             final Flows flows = new Flows(tuning::isOnThisHost, directory.growthLimit(),
                 new LogAllocator(logs, directory.plan(), tuning::offLoop), threads);
-            final DriverSockets sockets = new DriverSockets(bell, gates, flows, faults);
+            final DriverSockets sockets = new DriverSockets(bell, gates, flows, faults, errors);
             sockets.installIn(driverContext);
             if (isClient) {
                 // Answers arrive at the sending sockets, which Aeron otherwise skips in most turns that send.
@@ -237,10 +237,11 @@ public final class EmbeddedAeron implements AutoCloseable {
     }
 
     /**
-     * Logs the start or end of buffer shortages and send failures. After an error of Aeron, it also recreates buffer
-     * folders that another process has removed, and logs that. It is called periodically.
+     * Renews the sockets that are due, and logs buffer shortages and send failures. After an error of Aeron, it also
+     * recreates buffer folders that another process has removed, and logs that. It is called a few times a second.
      */
-    public void logWarnings(long nowNs) {
+    public void maintain(long nowNs) {
+        sockets.renewDue(nowNs());
         errors.shortage.look(nowNs);
         errors.sendTrouble.look(nowNs);
         errors.removedFolders.look();
@@ -426,7 +427,7 @@ public final class EmbeddedAeron implements AutoCloseable {
         }
 
         /**
-         * Counts {@code error}, passes it to the checks behind {@code logWarnings}, and keeps it unless a fatal error
+         * Counts {@code error}, passes it to the checks behind {@code maintain}, and keeps it unless a fatal error
          * is kept already.
          */
         @Override

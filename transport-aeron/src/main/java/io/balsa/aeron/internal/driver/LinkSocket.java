@@ -1,6 +1,5 @@
 package io.balsa.aeron.internal.driver;
 
-import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -59,18 +58,7 @@ final class LinkSocket extends ListeningSocket {
                AtomicCounter state, MediaDriver.Context driver) {
         super(sockets, channel, dispatcher, state, driver);
         this.asks = asks;
-        conductor = conductorOf(driver);
-    }
-
-    /** Aeron demands the proxy with each status message, but keeps the getter to its package. */
-    private static DriverConductorProxy conductorOf(MediaDriver.Context driver) {
-        try {
-            final Method getter = MediaDriver.Context.class.getDeclaredMethod("driverConductorProxy");
-            getter.setAccessible(true);
-            return (DriverConductorProxy) getter.invoke(driver);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("this release of Aeron has no DriverConductorProxy", e);
-        }
+        conductor = DriverParts.conductor(driver);
     }
 
     /** Makes the socket for one of this link's channels. */

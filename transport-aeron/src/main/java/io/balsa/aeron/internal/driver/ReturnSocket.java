@@ -1,10 +1,7 @@
 package io.balsa.aeron.internal.driver;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.DatagramChannel;
 import java.util.Optional;
 
 import io.aeron.CommonContext;
@@ -48,15 +45,9 @@ final class ReturnSocket extends SendingSocket {
         return link.paths.address(path);
     }
 
-    /** Opens a descriptor for Aeron's selector, which demands one. Reading from it would bind it. */
     @Override
     public void openDatagramChannel(AtomicCounter status) {
-        try {
-            receiveDatagramChannel = DatagramChannel.open();
-            receiveDatagramChannel.configureBlocking(false);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        openPlaceholder();
     }
 
     @Override

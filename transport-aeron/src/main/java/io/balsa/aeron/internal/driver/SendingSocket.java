@@ -1,18 +1,25 @@
 package io.balsa.aeron.internal.driver;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.Optional;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
+import io.aeron.driver.media.ControlTransportPoller;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.exceptions.AeronException;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.balsa.aeron.internal.flow.NetworkPath;
 import io.balsa.aeron.internal.flow.SendFlow;
 import io.balsa.aeron.internal.seal.Gate;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -24,6 +31,9 @@ import org.agrona.concurrent.status.AtomicCounter;
  *
  * <p>The <i>gate</i> filters the socket's datagrams and, with a key, encrypts and authenticates them. A <i>flow</i>
  * controls the congestion and loss repair of one publication.
+ *
+ * <p>The system's socket is replaced when {@link SocketRenewal} says so, while the publications keep their buffers.
+ * Until the system first has a route, {@code sendDatagramChannel} is null and every datagram is lost.
  */
 sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, ReturnSocket {
     private final DriverSockets sockets;
@@ -31,11 +41,13 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
     private final SocketReader reader;
     private final NanoClock clock;
     private final NetworkPath path;
+    private final SocketRenewal renewal;
     private final DataHeaderFlyweight header = new DataHeaderFlyweight();
     /** Whether this socket sends to another host. It is false until a publication is registered. */
     private boolean leavesHost;
     /** Batches datagrams for UDP offload. It is null if each datagram takes a system call of its own. */
     private RunWriter runs;
+    private int port;
 
     SendingSocket(DriverSockets sockets, UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
         super(channel, status, driver);
@@ -44,6 +56,7 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         reader = new SocketReader(super::receive, gate);
         clock = driver.senderCachedNanoClock();
         path = NetworkPath.unmeasured(clock.nanoTime());
+        renewal = new SocketRenewal(clock.nanoTime());
     }
 
     /** Opens the socket and registers it with the selector, so that a reply wakes the driver's thread. */
@@ -51,6 +64,72 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
     public void openChannel() {
         super.openChannel();
         sockets.bell.register(receiveDatagramChannel, reader);
+    }
+
+    /** Connects to the peer. If the system refuses, {@link #renewIfDue} tries again. */
+    @Override
+    public void openDatagramChannel(AtomicCounter status) {
+        if (!tryConnect()) {
+            openPlaceholder();
+        }
+        sockets.sending.add(this);
+    }
+
+    /** Opens a descriptor for Aeron's selector, which demands one. Reading from it would bind it. */
+    final void openPlaceholder() {
+        try {
+            receiveDatagramChannel = DatagramChannel.open();
+            receiveDatagramChannel.configureBlocking(false);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Replaces the system's socket if a new one is due and can be had. It must be called between the turns. */
+    final void renewIfDue(long nowNs) {
+        final DatagramChannel former = receiveDatagramChannel;
+        if (!renewal.isDue(nowNs) || !tryConnect()) {
+            return;
+        }
+        final ControlTransportPoller poller = DriverParts.replyPoller(context);
+        poller.cancelRead(this);
+        poller.registerForRead(this);
+        sockets.bell.register(receiveDatagramChannel, reader);
+        sockets.offload.remove(runs);
+        runs = null;
+        startOffload();
+        CloseHelper.close(errorHandler, former);
+    }
+
+    /** Points Aeron's two channels at a new socket, or reports the refusal and leaves them as they were. */
+    private boolean tryConnect() {
+        final DatagramChannel sending = sendDatagramChannel;
+        final DatagramChannel receiving = receiveDatagramChannel;
+        sendDatagramChannel = null; // after a failure, Aeron closes what it finds here
+        receiveDatagramChannel = null;
+        try {
+            super.openDatagramChannel(null);
+            port = receiveDatagramChannel.socket().getLocalPort();
+            renewal.onConnected();
+            return true;
+        } catch (AeronException | UnsupportedOperationException e) { // the latter if the JVM lacks IPv6
+            sendDatagramChannel = sending;
+            receiveDatagramChannel = receiving;
+            final IOException cause = e.getCause() instanceof IOException io ? io : new IOException(e.getMessage(), e);
+            renewal.onRefused(String.valueOf(cause.getMessage()));
+            sockets.onSendError(cause, connectAddress);
+            return false;
+        }
+    }
+
+    /** See {@link SocketRenewal#refusal}. */
+    final Optional<String> refusal() {
+        return renewal.refusal();
+    }
+
+    /** Returns the local port, or 0 until the first connection. */
+    final int port() {
+        return port;
     }
 
     /**
@@ -62,6 +141,10 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         super.registerForSend(publication);
         sockets.flows.add(publication, path);
         leavesHost = sockets.flows.sending(publication.sessionId()) != null;
+        startOffload();
+    }
+
+    private void startOffload() {
         if (runs == null && leavesHost && sockets.offload.isEnabled() && sendDatagramChannel != null) {
             runs = sockets.offload.add(sendDatagramChannel, connectAddress, clock, errorHandler);
         }
@@ -77,6 +160,7 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
     /** Closes the socket. Datagrams that still wait in {@code runs} are dropped. */
     @Override
     public void close() {
+        sockets.sending.remove(this);
         sockets.offload.remove(runs);
         super.close();
     }
@@ -95,7 +179,7 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
      * Reads the next datagram that the gate admits into {@code buffer}. Returns its source, or null if there is none.
      */
     final InetSocketAddress read(ByteBuffer buffer) {
-        return sockets.receive(reader, buffer);
+        return sendDatagramChannel == null ? null : sockets.receive(reader, buffer);
     }
 
     /** Requests another driver turn after a reply from another host, since more replies may be waiting. */
@@ -170,7 +254,7 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
      * dropped datagram is reported as sent. Only the faults use {@code to}: the datagram goes to the connected address.
      */
     private int write(ByteBuffer datagram, InetSocketAddress to) {
-        if (sockets.losesNext(to)) {
+        if (sendDatagramChannel == null || sockets.losesNext(to)) {
             return datagram.remaining();
         }
         return runs == null ? super.send(datagram) : runs.send(datagram);

@@ -90,8 +90,8 @@ public final class LinkLoop {
     private volatile long transferredNs = System.nanoTime() - TRANSFER_PAUSE_NS;
     /** When a long message to or from each peer last made progress, by the address as the caller wrote it. */
     private final Map<Endpoint, Long> transferredWithNs = new ConcurrentHashMap<>();
-    /** The links of older versions that hear this one, and whose answers do not arrive. */
-    private volatile Set<Endpoint> oneWay = Set.of();
+    /** The known reasons for which peers cannot answer. */
+    private volatile Map<Endpoint, String> obstacles = Map.of();
     private volatile boolean running = true;
     private volatile boolean ended;
     private volatile int peerCount;
@@ -183,10 +183,7 @@ public final class LinkLoop {
     }
 
     public Optional<String> obstacle(Endpoint whom) {
-        return !oneWay.contains(whom) ? Optional.empty()
-            : Optional.of(whom + " hears this process, but its answers do not arrive: it has an older version, which "
-                + "sends them to UDP " + address + " here, where a firewall, a NAT or that address may keep them out; "
-                + "upgrade it, or let them in");
+        return Optional.ofNullable(obstacles.get(whom));
     }
 
     public boolean isTransferring() {
@@ -268,7 +265,7 @@ public final class LinkLoop {
                 peerCount = peers.size();
                 queuedBytes = heldByPeers(Long.MAX_VALUE);
                 role.handler().onTime();
-                aeron.logWarnings(nowNs);
+                aeron.maintain(nowNs);
             }
             if (nowNs - restNs >= 0) {
                 restNs = nowNs + restPeriodNs;
@@ -429,16 +426,18 @@ public final class LinkLoop {
 
     /**
      * Fails the overdue questions with a {@code TimeoutException}, removes cancelled ones, and refreshes
-     * {@code oneWay}. It does nothing before {@code sweepNs}.
+     * {@code obstacles}. It does nothing before {@code sweepNs}.
      */
     private void expireQuestions(long nowNs) {
         if (nowNs - sweepNs < 0) {
             return;
         }
         sweepNs = nowNs + MAX_SLEEP_NS;
-        if (!questions.isEmpty() || !oneWay.isEmpty()) {
-            oneWay = peers.entrySet().stream().filter(peer -> peer.getValue().isOneWay())
-                .map(peer -> peer.getKey().whom).collect(Collectors.toSet());
+        if (!questions.isEmpty() || !obstacles.isEmpty()) {
+            final Map<Endpoint, String> found = new HashMap<>();
+            peers.forEach((route, peer) -> peer.obstacle(route.whom, address)
+                .ifPresent(obstacle -> found.put(route.whom, obstacle)));
+            obstacles = found;
         }
         for (final Iterator<Question> all = questions.values().iterator(); all.hasNext();) {
             final Question question = all.next();

@@ -2,9 +2,11 @@ package io.balsa.aeron.internal.link;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
+import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.internal.address.AddressLookup;
 import io.balsa.aeron.internal.buffer.Channel;
 import io.balsa.aeron.internal.stream.Outbound;
@@ -137,9 +139,15 @@ public final class LinkPeer {
         return undelivered > LinkQueue.PART && undelivered < before;
     }
 
-    /** See {@link Outbound#isOneWay}. */
-    public boolean isOneWay() {
-        return outbound.isOneWay();
+    /** Returns why this peer, {@code whom}, cannot answer the link at {@code own} and what to do, if that is known. */
+    Optional<String> obstacle(Endpoint whom, Endpoint own) {
+        if (outbound.isOneWay()) {
+            return Optional.of(whom + " hears this process, but its answers do not arrive: it has an older version, "
+                + "which sends them to UDP " + own + " here, where a firewall, a NAT or that address may keep them "
+                + "out; upgrade it, or let them in");
+        }
+        return outbound.refusal()
+            .map(reason -> "this machine cannot send to " + whom + " (" + reason + "); check its route to there");
     }
 
     /** Returns whether {@link #flush} has pending work: queued parts, a missing publication, or a resize. */

@@ -44,11 +44,12 @@ final class PortCheck implements DriverSockets.Watcher {
         }
         final TransportThreads threads = sockets.flows.threads;
         final int port = address.getPort();
-        if (neverReached.shouldWarn(wasReached, !isHeard, nowNs)) {
+        final boolean hasRoute = sockets.refusalOf(address).isEmpty(); // a missing route has its own warning
+        if (neverReached.shouldWarn(wasReached, hasRoute && !isHeard, nowNs)) {
             threads.warn(peer + " has not answered on UDP port " + port + " yet. Start it; if it runs, let "
                 + "datagrams to and from that port pass the firewalls, and have it bind that very address");
         }
-        if (oneWay.shouldWarn(isAnswered, isHeard, nowNs)) {
+        if (oneWay.shouldWarn(isAnswered, hasRoute && isHeard, nowNs)) {
             threads.warn(peer + " does not answer on UDP port " + port + ", though its host sends to this node. "
                 + "If it runs with the same cluster key, a firewall drops datagrams to that port, or the answers, "
                 + "which go to random ports here: let both pass");

@@ -1,5 +1,6 @@
 package io.balsa.aeron.internal.stream;
 
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.Aeron;
@@ -113,6 +114,12 @@ public final class Outbound {
      */
     public boolean isOneWay() {
         return isAnswered() && sockets.missesConnectionOf(channel.address());
+    }
+
+    /** Returns the system's reason while it refuses to connect to the peer, as it does without a route. */
+    public Optional<String> refusal() {
+        return publication == null || publication.isConnected() ? Optional.empty()
+            : sockets.refusalOf(channel.address());
     }
 
     /**

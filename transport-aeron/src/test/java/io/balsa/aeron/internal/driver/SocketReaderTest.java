@@ -72,7 +72,7 @@ class SocketReaderTest {
     }
 
     private DriverSockets afterTheFirstBatch() {
-        final DriverSockets sockets = new DriverSockets(bell, null, null, Optional.empty());
+        final DriverSockets sockets = new DriverSockets(bell, null, null, Optional.empty(), null);
         sockets.beginBatch();
         return sockets;
     }
@@ -132,7 +132,7 @@ class SocketReaderTest {
 
     @Test
     void aClosedSocketIsReleasedWithoutAWaitAndNoRingIsLost() throws IOException {
-        final DriverSockets sockets = new DriverSockets(bell, null, null, Optional.empty());
+        final DriverSockets sockets = new DriverSockets(bell, null, null, Optional.empty(), null);
         sockets.beginBatch();
         assertTrue(socket.isRegistered());
         socket.close();

@@ -1,0 +1,33 @@
+package io.balsa.aeron.internal.driver;
+
+import java.lang.reflect.Method;
+
+import io.aeron.driver.DriverConductorProxy;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.ControlTransportPoller;
+
+/** Finds the parts of a running driver whose getters Aeron keeps to its package. */
+final class DriverParts {
+    private DriverParts() {
+    }
+
+    /** Returns the proxy that Aeron demands with each status message. */
+    static DriverConductorProxy conductor(MediaDriver.Context driver) {
+        return (DriverConductorProxy) get(driver, "driverConductorProxy");
+    }
+
+    /** Returns the poller that reads the sending sockets. */
+    static ControlTransportPoller replyPoller(MediaDriver.Context driver) {
+        return (ControlTransportPoller) get(driver, "controlTransportPoller");
+    }
+
+    private static Object get(MediaDriver.Context driver, String name) {
+        try {
+            final Method getter = MediaDriver.Context.class.getDeclaredMethod(name);
+            getter.setAccessible(true);
+            return getter.invoke(driver);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this release of Aeron has no " + name, e);
+        }
+    }
+}
