@@ -56,10 +56,11 @@
  * short-lived threads.
  *
  * <p><b>Addresses.</b> A peer's publications are opened when it is located, and closed when it is forgotten. They are
- * reopened when its address changes, and the frames on their way are lost. Its name is looked up again when its
- * connection ends, and while the engine does not hear it. The sender also renews an unanswered publication, because a
- * receiver that once had no memory for a session ignores it permanently. Datagrams are long for a peer on this host,
- * and within {@link io.balsa.aeron.AeronConfig#mtu} for any other.
+ * reopened when its address changes, and the frames on their way are lost. Its name is looked up again while it is
+ * unconnected, and while the engine does not hear it. A socket without replies is replaced beneath its publications
+ * ({@code SocketRenewal}). The sender also renews an unanswered publication, because a receiver that once had no memory
+ * for a session ignores it permanently. Datagrams are long for a peer on this host, and within
+ * {@link io.balsa.aeron.AeronConfig#mtu} for any other.
  *
  * <p><b>Memory.</b> The driver's buffers are files in shared memory, allocated in full before they are used, so a full
  * file system gives an error instead of a bus error. A driver or a later log that finds no room goes to a private

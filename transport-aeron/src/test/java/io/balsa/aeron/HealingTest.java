@@ -4,27 +4,41 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.PortManager;
 import io.aeron.driver.media.UdpChannel;
+import io.balsa.aeron.internal.Endpoints;
+import io.balsa.aeron.internal.buffer.BufferPlan;
 import io.balsa.harness.Poll;
 import io.balsa.raft.spi.Transport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Breaks and mends the paths of real sockets, on a clock that the test steps. */
 @Tag("system")
@@ -81,10 +95,108 @@ class HealingTest {
         }
     }
 
+    @ParameterizedTest(name = "sealed: {0}")
+    @ValueSource(booleans = {false, true})
+    void eachStreamOfAMemberGetsPastADeadMapping(boolean isSealed) throws IOException {
+        try (Group group = start(isSealed)) {
+            final Endpoint inner = group.members.get(1);
+            final Endpoint outer = Loopback.members(1).get(0);
+            try (Relay first = new Relay(outer, inner);
+                 Relay second = new Relay(Endpoints.forSnapshots(outer), Endpoints.forSnapshots(inner))) {
+                group.node(0).locate(1, first.address());
+                for (int stream = 0; stream < Transport.STREAMS; stream++) {
+                    final Relay relay = stream == Transport.SNAPSHOT ? second : first;
+                    assertHeals(group, stream, relay::turn);
+                    final int sockets = relay.sources.size();
+                    relay.strand();
+                    assertHeals(group, stream, relay::turn);
+                    assertEquals(sockets + 1, relay.sources.size());
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(LinkKind.class)
+    void aLinkGetsPastADeadMapping(LinkKind kind) throws IOException {
+        try (RequestLink port = echo(kind);
+             RequestLink client = kind.asking(HOST, directory, network);
+             Relay relay = new Relay(port.address())) {
+            final Endpoint outer = Endpoint.parse(relay.address());
+            awaitAnswer(client, outer, relay::turn);
+            final int sockets = relay.sources.size();
+            relay.strand();
+            Poll.await("a new socket", () -> {
+                pass(1, relay::turn);
+                return relay.sources.size() > sockets;
+            });
+            awaitAnswer(client, outer, relay::turn);
+        }
+    }
+
+    @Test
+    void aPathWithRareRepliesKeepsItsSocket() throws IOException {
+        try (Group group = start(false); Relay relay = new Relay(group.members.get(1))) {
+            group.node(0).locate(1, relay.address());
+            assertHeals(group, Transport.CONTROL, relay::turn);
+            for (int i = 0; i < 10; i++) {
+                pass(3, group::turn);
+                relay.turn();
+            }
+            assertEquals(1, relay.sources.size());
+        }
+    }
+
+    @Test
+    void aNameThatNeverAnsweredIsResolvedAgain() {
+        final Map<Integer, Endpoint> members = Loopback.members(2);
+        final AtomicReference<String> meaning = new AtomicReference<>("127.0.0.3");
+        final AeronConfig named = Loopback.config(0,
+            Map.of(0, members.get(0), 1, new Endpoint("peer.test", members.get(1).port())), directory);
+        try (AeronTransport a = AeronTransport.open(small(named),
+            host -> InetAddress.getByName(host.equals("peer.test") ? meaning.get() : host), network);
+             AeronTransport b =
+                 AeronTransport.open(small(Loopback.config(1, members, directory)), InetAddress::getByName, network)) {
+            meaning.set(HOST);
+            assertTrue(Group.awaitHeard(a, b, Transport.CONTROL, network::step) > 0);
+        }
+    }
+
+    @Test
+    void aDeadPeerCostsNoDescriptorsAndNoLargeBuffers() throws IOException {
+        final UnixOperatingSystemMXBean system =
+            (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        final BufferPoolMXBean direct = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+            .filter(pool -> pool.getName().equals("direct")).findFirst().orElseThrow();
+        try (Group group = start(true)) {
+            assertHeals(group, Transport.APPEND, () -> {});
+            group.nodes.removeLast().close();
+            pass(20, group::turn);
+            final List<Path> files = largeFiles();
+            final long descriptors = system.getOpenFileDescriptorCount();
+            final long directBytes = direct.getMemoryUsed();
+            pass(Integer.getInteger("dead.seconds", 300), group::turn);
+            assertEquals(files, largeFiles());
+            // The margins are for other threads of this JVM. Sixty sockets would exceed them.
+            assertTrue(system.getOpenFileDescriptorCount() < descriptors + 20, "descriptors");
+            assertTrue(direct.getMemoryUsed() < directBytes + (1 << 20), "direct memory");
+        }
+    }
+
+    private List<Path> largeFiles() throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.toFile().length() > 4L * BufferPlan.CONTROL_TERM).sorted().toList();
+        }
+    }
+
+    private AeronConfig small(AeronConfig config) {
+        return config.withDirectoryBase(directory).withProfile(Profile.SMALL);
+    }
+
     private Group start(boolean isSealed) {
         final ClusterKey key = ClusterKey.parse("A".repeat(43) + "=");
-        return Group.start(2, directory, config -> (isSealed ? config.toBuilder().clusterKey(key).build() : config)
-            .withDirectoryBase(directory).withProfile(Profile.SMALL), network);
+        return Group.start(2, directory,
+            config -> small(isSealed ? config.toBuilder().clusterKey(key).build() : config), network);
     }
 
     private RequestLink echo(LinkKind kind) {

@@ -7,20 +7,30 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 import io.balsa.aeron.internal.seal.Envelopes;
 
 /** Passes datagrams between one sender and one port on loopback, and records the sender's. Turned by the test. */
 final class Relay implements AutoCloseable {
     final List<byte[]> recorded = new ArrayList<>();
+    /** Every address from which the sender has sent. */
+    final Set<InetSocketAddress> sources = new HashSet<>();
+    private final Set<InetSocketAddress> stranded = new HashSet<>();
     private final DatagramChannel socket = DatagramChannel.open();
     private final ByteBuffer buffer = ByteBuffer.allocate(Envelopes.MAX_LENGTH);
-    private final Endpoint address = Loopback.members(1).get(0);
+    private final Endpoint address;
     private final InetSocketAddress target;
     private InetSocketAddress sender;
 
     Relay(Endpoint target) throws IOException {
+        this(Loopback.members(1).get(0), target);
+    }
+
+    Relay(Endpoint address, Endpoint target) throws IOException {
+        this.address = address;
         this.target = new InetSocketAddress(target.host(), target.port());
         socket.bind(new InetSocketAddress(address.host(), address.port())).configureBlocking(false);
     }
@@ -29,14 +39,22 @@ final class Relay implements AutoCloseable {
         return address.toString();
     }
 
+    /** Cuts off the sources so far for good, as a forwarder does whose old mappings lead nowhere. */
+    void strand() {
+        stranded.addAll(sources);
+    }
+
     void turn() {
         try {
             while (socket.receive(buffer.clear()) instanceof InetSocketAddress source) {
                 if (!source.equals(target)) {
                     sender = source;
+                    sources.add(source);
                     recorded.add(Arrays.copyOf(buffer.array(), buffer.position()));
                 }
-                socket.send(buffer.flip(), source.equals(target) ? sender : target);
+                if (!stranded.contains(sender)) {
+                    socket.send(buffer.flip(), source.equals(target) ? sender : target);
+                }
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

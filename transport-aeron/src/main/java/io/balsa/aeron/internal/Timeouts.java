@@ -9,8 +9,8 @@ public final class Timeouts {
     /** A receiver drops a connection after this long without a datagram. */
     public static final long IMAGE_NS = TimeUnit.SECONDS.toNanos(2);
     /**
-     * A publication that stays unconnected for this long may be replaced. A live peer answers sooner, even on a busy
-     * computer.
+     * A publication or a socket that stays unanswered for this long may be replaced. A live peer answers sooner, even
+     * on a busy computer.
      */
     public static final long UNANSWERED_NS = TimeUnit.SECONDS.toNanos(5);
     /** How long a link waits for a message that makes no progress. The asker then asks again. */

@@ -13,12 +13,12 @@ import io.balsa.aeron.internal.Endpoints;
 /**
  * Finds the address of one endpoint given by name, and finds it again where the name leads to another one. A name
  * server may take seconds, so the loop only ever starts a look-up on a thread of its own and collects the answer later.
- * Look-ups that bring nothing new come less and less often, at last further apart than the 30 s for which a JVM keeps
- * an answer.
+ * Look-ups that bring nothing new come less and less often, at last every five seconds. The JVM's own cache
+ * spares the name server.
  */
 public final class AddressLookup {
     private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long MAX_PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long MAX_PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final Endpoint endpoint;
     private final NameService names;

@@ -1,5 +1,6 @@
 package io.balsa.aeron.internal.driver;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -47,7 +48,7 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
                     MediaDriver.Context driver) {
         super(channel, dispatcher, state, driver);
         this.sockets = sockets;
-        gate = sockets.gates.listeningAt(channel.remoteData(), super::sendTo,
+        gate = sockets.gates.listeningAt(channel.remoteData(), this::write,
             (datagram, to) -> DriverSockets.sendQuietly(sendDatagramChannel, datagram, to));
         reader = new SocketReader(this::read, gate);
         clock = driver.nanoClock();
@@ -199,6 +200,16 @@ sealed class ListeningSocket extends ReceiveChannelEndpoint permits LinkSocket {
     @Override
     public int sendTo(ByteBuffer buffer, InetSocketAddress to) {
         return gate.send(buffer, to);
+    }
+
+    /** Replaces Aeron's method, whose error log would fill up with the ever new ports of an unanswered sender. */
+    private int write(ByteBuffer datagram, InetSocketAddress to) {
+        try {
+            return sendDatagramChannel.isOpen() ? sendDatagramChannel.send(datagram, to) : 0;
+        } catch (IOException e) {
+            sockets.onSendError(e, to);
+            return 0;
+        }
     }
 
     /**

@@ -88,16 +88,20 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
     /** Replaces the system's socket if a new one is due and can be had. It must be called between the turns. */
     final void renewIfDue(long nowNs) {
         final DatagramChannel former = receiveDatagramChannel;
-        if (!renewal.isDue(nowNs) || !tryConnect()) {
-            return;
+        // The system may give out the port of a peer that is down on this host. That socket would hear itself.
+        if ((renewal.isDue(nowNs) || port == connectAddress.getPort()) && tryConnect()) {
+            switchFrom(former);
         }
+        startOffload();
+    }
+
+    private void switchFrom(DatagramChannel former) {
         final ControlTransportPoller poller = DriverParts.replyPoller(context);
         poller.cancelRead(this);
         poller.registerForRead(this);
         sockets.bell.register(receiveDatagramChannel, reader);
         sockets.offload.remove(runs);
         runs = null;
-        startOffload();
         CloseHelper.close(errorHandler, former);
     }
 
@@ -144,8 +148,10 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
         startOffload();
     }
 
+    /** Waits for the end of an outage, since each writer takes direct memory that only the collector frees. */
     private void startOffload() {
-        if (runs == null && leavesHost && sockets.offload.isEnabled() && sendDatagramChannel != null) {
+        if (runs == null && leavesHost && sockets.offload.isEnabled() && sendDatagramChannel != null
+            && !renewal.isInOutage()) {
             runs = sockets.offload.add(sendDatagramChannel, connectAddress, clock, errorHandler);
         }
     }
@@ -179,7 +185,11 @@ sealed class SendingSocket extends SendChannelEndpoint permits AskingSocket, Ret
      * Reads the next datagram that the gate admits into {@code buffer}. Returns its source, or null if there is none.
      */
     final InetSocketAddress read(ByteBuffer buffer) {
-        return sendDatagramChannel == null ? null : sockets.receive(reader, buffer);
+        final InetSocketAddress source = sendDatagramChannel == null ? null : sockets.receive(reader, buffer);
+        if (source != null) {
+            renewal.onReply();
+        }
+        return source;
     }
 
     /** Requests another driver turn after a reply from another host, since more replies may be waiting. */

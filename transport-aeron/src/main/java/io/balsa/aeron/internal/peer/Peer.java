@@ -129,7 +129,7 @@ public final class Peer {
 
     /**
      * Switches to a newly resolved address, warns of silent ports, and replaces publications that stay unconnected. The
-     * transport calls it a few times a second. A lost control connection requests a new lookup of the name. The append
+     * transport calls it a few times a second. The name is looked up while the control stream is silent. The append
      * and snapshot publications are replaced only if the control stream was connected at this check and the last.
      */
     public void checkConnection(long nowNs) {
@@ -137,6 +137,8 @@ public final class Peer {
         answered = control.isAnswered();
         if (wasAnswered && !answered) {
             lookup.againSoon(nowNs);
+        } else if (!answered) {
+            lookup.again(nowNs);
         }
         pollLookup(nowNs);
         if (ports.isPresent()) {

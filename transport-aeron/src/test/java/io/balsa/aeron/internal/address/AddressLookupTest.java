@@ -65,9 +65,10 @@ class AddressLookupTest {
         assertEquals(0, asked.get(), "nobody misses it");
 
         assertEquals(List.of(), poll(lookup, true, 100 * SECOND_NS, 220 * SECOND_NS));
-        assertTrue(asked.get() >= 8 && asked.get() <= 10, "after 0.5, 1, 2 ... 30 s, asked " + asked + " times");
+        assertTrue(asked.get() >= 26 && asked.get() <= 28, "after 0.5, 1, 2 ... 5 s, asked " + asked + " times");
         means.set(InetAddress.getByName("10.0.0.7"));
-        assertEquals(List.of("10.0.0.7"), poll(lookup, true, 220 * SECOND_NS, 300 * SECOND_NS));
+        assertEquals(List.of("10.0.0.7"), poll(lookup, true, 220 * SECOND_NS, 226 * SECOND_NS));
+        assertEquals(List.of(), poll(lookup, true, 226 * SECOND_NS, 300 * SECOND_NS));
 
         means.set(InetAddress.getByName("10.0.0.8"));
         lookup.againSoon(301 * SECOND_NS);
