@@ -20,6 +20,7 @@
   <dependencies>
     <dependency><groupId>io.balsa</groupId><artifactId>engine</artifactId></dependency>
     <dependency><groupId>io.balsa</groupId><artifactId>transport-aeron</artifactId></dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>test</scope></dependency>
   </dependencies>
 

@@ -10,12 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.client.internal.ClientRunner;
-import io.balsa.client.internal.Requester;
-import io.balsa.client.internal.Response;
 import io.balsa.client.internal.admin.AdminCalls;
 import io.balsa.client.internal.admin.AdminLine;
 import io.balsa.client.internal.admin.WantedChange;
+import io.balsa.client.internal.caller.ClientRunner;
+import io.balsa.client.internal.caller.Requester;
+import io.balsa.client.internal.caller.Response;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.OpenSnapshot;

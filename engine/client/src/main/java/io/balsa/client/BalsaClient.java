@@ -17,10 +17,11 @@ import io.balsa.aeron.AeronConfig;
 import io.balsa.aeron.ClientKey;
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestLink;
-import io.balsa.client.internal.ClientAgent;
-import io.balsa.client.internal.ClientLink;
-import io.balsa.client.internal.ClientRunner;
-import io.balsa.client.internal.PortRequest;
+import io.balsa.client.internal.Cancellation;
+import io.balsa.client.internal.caller.ClientAgent;
+import io.balsa.client.internal.caller.ClientLink;
+import io.balsa.client.internal.caller.ClientRunner;
+import io.balsa.client.internal.message.PortRequest;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Feed;
@@ -223,7 +224,7 @@ public final class BalsaClient implements AutoCloseable {
                                                                                            MachineCodecs<C, R> codecs,
                                                                                            Duration timeout) {
         final CompletableFuture<SubmitOutcome<R>> outcome = runner.call(submission(id, command, codecs, timeout));
-        return ClientRunner.cancelling(outcome, outcome.whenCompleteAsync((value, thrown) -> {}, runner.futures()));
+        return Cancellation.passBack(outcome, outcome.whenCompleteAsync((value, thrown) -> {}, runner.futures()));
     }
 
     /** Starts a request that opens, uses or closes a session, and returns the future of its outcome. */
@@ -284,7 +285,7 @@ public final class BalsaClient implements AutoCloseable {
         final CompletableFuture<LookOutcome.Seen<byte @Nullable []>> seen =
             startQuery(query, question, reading, timeout);
         // Unlike thenApplyAsync, this passes a failure on by the pool as well.
-        return ClientRunner.<@Nullable A>cancelling(seen,
+        return Cancellation.<@Nullable A>passBack(seen,
             seen.<@Nullable A>handleAsync((value, thrown) -> decode(query, seen.join()).value(), runner.futures()));
     }
 

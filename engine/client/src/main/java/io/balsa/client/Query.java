@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Objects;
 
-import io.balsa.client.internal.PortRequest;
+import io.balsa.client.internal.message.PortRequest;
 import io.balsa.raft.spi.Codec;
 import org.jspecify.annotations.NullMarked;
 

@@ -4,21 +4,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** Bounds what the requests under way at a port hold together. The port's thread takes, and any thread gives back. */
-final class Quota {
+/** Bounds what the requests under way hold together. One thread at a time takes, and any thread gives back. */
+public final class Quota {
     private final long most;
     private final AtomicLong held = new AtomicLong();
 
-    Quota(long most) {
+    public Quota(long most) {
         this.most = most;
     }
 
-    long held() {
+    public long held() {
         return held.get();
     }
 
     /** Returns what is free; zero or less when it is used up. */
-    long left() {
+    public long left() {
         return most - held.get();
     }
 
@@ -26,13 +26,13 @@ final class Quota {
      * Returns whether one of the groups that share this quota may take more. It may hold as much as it leaves free, or
      * else an equal share. The shares come on top of what others took before, up to twice the quota in all.
      */
-    boolean hasRoomFor(Quota ofGroup, int groups) {
+    public boolean hasRoomFor(Quota ofGroup, int groups) {
         return ofGroup.held() < left() || (ofGroup.held() * groups < most && held() < 2 * most);
     }
 
     /** Holds an amount until the work has ended, and returns the work's own future, so that cancelling reaches it. */
     @SuppressWarnings("FutureReturnValueIgnored") // giving back cannot fail
-    <T> CompletableFuture<T> hold(long amount, Supplier<CompletableFuture<T>> work) {
+    public <T> CompletableFuture<T> hold(long amount, Supplier<CompletableFuture<T>> work) {
         final CompletableFuture<T> begun;
         try {
             begun = work.get();

@@ -1,14 +1,22 @@
 /**
  * Holds the threadless cores of the client and the port, and their messages. No API: any part may change.
  *
- * <p>To add an operation, name a {@link io.balsa.client.internal.PortOperation}, give each
- * {@link io.balsa.client.internal.ServedGroup} a handler for it, and ask it through
- * {@link io.balsa.client.internal.Requester}. Groups, rights, the cluster id and failover are handled for it.
+ * <p>A package uses only those in the rows below it, which {@code ArchitectureTest} checks:
+ * <pre>
+ *   admin          administration, built on both ends
+ *   caller, port   the two ends of the protocol, which share only the rows below
+ *   message        requests, answers and their bodies
+ *   this package   quotas and the cancellation of futures
+ * </pre>
+ *
+ * <p>To add an operation, name a {@link io.balsa.client.internal.message.PortOperation}, give each
+ * {@link io.balsa.client.internal.port.ServedGroup} a handler for it, and ask it through
+ * {@link io.balsa.client.internal.caller.Requester}. Groups, rights, the cluster id and failover are handled for it.
  *
  * <h2>Repetitions</h2>
- * A request has a {@link io.balsa.client.internal.Ticket}. {@code WatchedRequests} joins its copies at the port, and
- * cancels the handler's future when the caller has left; {@code KeepAliveSender} is the client's side. The jobs of
- * administration go without tickets, since a job outlives its caller and keeps its outcome for later requests.
+ * A request has a {@link io.balsa.client.internal.message.Ticket}. {@code WatchedRequests} joins its copies at the
+ * port, and cancels the handler's future when the caller has left; {@code KeepAliveSender} is the client's side. Jobs
+ * of administration go without tickets, since a job outlives its caller and keeps its outcome for later requests.
  *
  * <p>A keep-alive tells the port which requests are still wanted, and the client which are under way. The client
  * repeats none of those while the member is in touch with a leader. Each request carries the highest index that the

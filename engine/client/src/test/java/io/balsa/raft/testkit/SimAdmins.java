@@ -7,14 +7,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.client.internal.ClientAgent;
-import io.balsa.client.internal.PortOperation;
-import io.balsa.client.internal.PortRequest;
-import io.balsa.client.internal.Requester;
-import io.balsa.client.internal.Response;
-import io.balsa.client.internal.Wire;
 import io.balsa.client.internal.admin.AdminCalls;
 import io.balsa.client.internal.admin.AdminLine;
+import io.balsa.client.internal.caller.ClientAgent;
+import io.balsa.client.internal.caller.Requester;
+import io.balsa.client.internal.caller.Response;
+import io.balsa.client.internal.caller.Wire;
+import io.balsa.client.internal.message.PortOperation;
+import io.balsa.client.internal.message.PortRequest;
 import io.balsa.raft.spi.Codec;
 
 /** Gives the scripts of a lab administrators, whose real calls reach the real handlers of {@link SimPorts}. */

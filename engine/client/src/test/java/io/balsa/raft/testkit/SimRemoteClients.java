@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.client.internal.ClientAgent;
+import io.balsa.client.internal.caller.ClientAgent;
 import io.balsa.raft.CommandStream;
 import io.balsa.raft.Feed;
 import io.balsa.raft.LookOutcome;

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.client.internal.ClientAgent;
+import io.balsa.client.internal.caller.ClientAgent;
 import io.balsa.raft.CommandId;
 import io.balsa.raft.SubmitOutcome;
 import io.balsa.raft.SubmitOutcome.Cause;

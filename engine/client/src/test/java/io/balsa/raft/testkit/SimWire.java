@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
 
 import io.balsa.aeron.Endpoint;
 import io.balsa.aeron.RequestHandler;
-import io.balsa.client.internal.Wire;
+import io.balsa.client.internal.caller.Wire;
 
 /**
  * Carries one client's messages at a rate, through a queue at each end. As the link's queue does, it sends in parts and

@@ -6,11 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
-import io.balsa.client.internal.MessageReader;
-import io.balsa.client.internal.PortRequest;
-import io.balsa.client.internal.Result;
-import io.balsa.client.internal.ServedGroup;
 import io.balsa.client.internal.admin.JobAnswer.Verdict;
+import io.balsa.client.internal.message.MessageReader;
+import io.balsa.client.internal.message.PortRequest;
+import io.balsa.client.internal.message.Result;
+import io.balsa.client.internal.port.ServedGroup;
 import io.balsa.client.shared.Downloads;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.Leadership;

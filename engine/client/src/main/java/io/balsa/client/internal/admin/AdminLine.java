@@ -3,8 +3,8 @@ package io.balsa.client.internal.admin;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-import io.balsa.client.internal.Requester;
-import io.balsa.client.internal.Response;
+import io.balsa.client.internal.caller.Requester;
+import io.balsa.client.internal.caller.Response;
 
 /** Gives {@link AdminCalls} the requests of a client and its clock. A simulated line runs its world while it waits. */
 public interface AdminLine {

@@ -2,7 +2,7 @@ package io.balsa.client.internal.admin;
 
 import java.io.InputStream;
 
-import io.balsa.client.internal.MessageReader;
+import io.balsa.client.internal.message.MessageReader;
 import io.balsa.client.wire.BackupOfferDecoder;
 import io.balsa.client.wire.BackupOfferEncoder;
 import io.balsa.client.wire.MessageHeaderDecoder;

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-import io.balsa.client.internal.MessageReader;
+import io.balsa.client.internal.message.MessageReader;
 import io.balsa.raft.spi.Membership;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.concurrent.CompletionException;
 
-import io.balsa.client.internal.MessageReader;
+import io.balsa.client.internal.message.MessageReader;
 import io.balsa.client.wire.JobAnswerDecoder;
 import io.balsa.client.wire.JobAnswerEncoder;
 import io.balsa.client.wire.MessageHeaderDecoder;

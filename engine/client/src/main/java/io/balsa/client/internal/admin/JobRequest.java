@@ -1,6 +1,6 @@
 package io.balsa.client.internal.admin;
 
-import io.balsa.client.internal.MessageReader;
+import io.balsa.client.internal.message.MessageReader;
 import io.balsa.client.wire.JobRequestDecoder;
 import io.balsa.client.wire.JobRequestEncoder;
 import io.balsa.client.wire.MessageHeaderDecoder;

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 import io.balsa.aeron.Endpoint;
-import io.balsa.client.internal.MessageReader;
+import io.balsa.client.internal.message.MessageReader;
 import io.balsa.raft.spi.RaftException;
 
 /**

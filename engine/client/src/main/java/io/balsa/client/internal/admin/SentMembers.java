@@ -4,7 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.nio.ByteBuffer;
 
-import io.balsa.client.internal.MessageReader;
+import io.balsa.client.internal.message.MessageReader;
 import io.balsa.raft.spi.Levels;
 import io.balsa.raft.spi.Membership;
 

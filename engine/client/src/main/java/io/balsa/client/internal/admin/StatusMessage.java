@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.balsa.client.internal.MalformedException;
-import io.balsa.client.internal.MessageReader;
+import io.balsa.client.internal.message.MalformedException;
+import io.balsa.client.internal.message.MessageReader;
 import io.balsa.client.wire.MemberStatusDecoder;
 import io.balsa.client.wire.MemberStatusDecoder.PeersDecoder;
 import io.balsa.client.wire.MemberStatusDecoder.StagesDecoder;

@@ -1,6 +1,6 @@
 package io.balsa.client.internal.admin;
 
-import io.balsa.client.internal.MessageReader;
+import io.balsa.client.internal.message.MessageReader;
 import io.balsa.client.wire.LeaderSurveyDecoder;
 import io.balsa.client.wire.LeaderSurveyEncoder;
 import io.balsa.client.wire.MessageHeaderDecoder;

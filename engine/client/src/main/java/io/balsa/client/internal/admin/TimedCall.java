@@ -8,10 +8,10 @@ import io.balsa.aeron.Endpoint;
 import io.balsa.client.AdminException;
 import io.balsa.client.ClientException;
 import io.balsa.client.ClientException.Kind;
-import io.balsa.client.internal.PortOperation;
-import io.balsa.client.internal.Response;
-import io.balsa.client.internal.Result;
 import io.balsa.client.internal.admin.JobAnswer.Verdict;
+import io.balsa.client.internal.caller.Response;
+import io.balsa.client.internal.message.PortOperation;
+import io.balsa.client.internal.message.Result;
 
 /** Makes the requests of one call of administration, within the time of that call. */
 final class TimedCall {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.balsa.client.internal.MalformedException;
-import io.balsa.client.internal.MessageReader;
+import io.balsa.client.internal.message.MalformedException;
+import io.balsa.client.internal.message.MessageReader;
 import io.balsa.client.wire.MessageHeaderDecoder;
 import io.balsa.client.wire.MessageHeaderEncoder;
 import io.balsa.client.wire.WantedChangeDecoder;

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.balsa.aeron.ClientGrant.Right;
-import io.balsa.client.internal.PortOperation;
+import io.balsa.client.internal.message.PortOperation;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.RaftStatus;

@@ -3,7 +3,7 @@ package io.balsa.client.internal.admin;
 import java.util.List;
 import java.util.Optional;
 
-import io.balsa.client.internal.SentMessage;
+import io.balsa.client.internal.message.SentMessage;
 import io.balsa.raft.ChangeOutcome;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.spi.Levels;

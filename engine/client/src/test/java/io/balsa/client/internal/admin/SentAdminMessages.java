@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-import io.balsa.client.internal.SentMessage;
 import io.balsa.client.internal.admin.JobAnswer.Verdict;
+import io.balsa.client.internal.message.SentMessage;
 import io.balsa.raft.Change;
 import io.balsa.raft.ChangeFence;
 import io.balsa.raft.RaftStatus;

@@ -1,0 +1,125 @@
+package io.balsa.client.internal.caller;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+import io.balsa.aeron.Endpoint;
+import io.balsa.aeron.RequestLink;
+import io.balsa.client.ClientException;
+import io.balsa.client.ClientException.Kind;
+import io.balsa.raft.FuturePool;
+import io.balsa.raft.spi.Threads;
+
+/** Holds what the clients of several groups share: a link, a thread for their timers, and a pool for their futures. */
+public final class ClientLink {
+    private static final String CLOSED = "the client is closed";
+    /** How long closing waits for commands and queries, for the sessions, and for the callers' futures. */
+    private static final long COMMANDS_NS = 5_000_000_000L;
+    private static final long SESSIONS_NS = 1_000_000_000;
+    private static final long FUTURES_NS = 1_000_000_000;
+
+    private final RequestLink link;
+    private final List<Endpoint> addresses;
+    private final FuturePool pool;
+    /** Runs the client's own work, which must not queue behind the callers' actions. */
+    private final FuturePool workers;
+    private final HostAddresses hosts;
+    private final Thread timer;
+    private final List<ClientRunner> runners = new CopyOnWriteArrayList<>();
+    private boolean closing;
+    private volatile boolean closed;
+
+    /** Owns the link from here on. The threads' names begin with {@code name}. */
+    public ClientLink(RequestLink link, List<Endpoint> addresses, String name) {
+        this.link = link;
+        this.addresses = addresses;
+        pool = new FuturePool(name + "-client-future", Runtime.getRuntime().availableProcessors());
+        workers = new FuturePool(name + "-client-work", Integer.MAX_VALUE);
+        hosts = new HostAddresses(InetAddress::getAllByName, workers, System::nanoTime);
+        timer = Thread.ofPlatform().daemon().name(name + "-client-timer").start(this::keepTime);
+    }
+
+    /** Starts the client of a group. Throws {@link ClientException} once {@link #closeAll} has begun. */
+    public synchronized ClientRunner open(String group) {
+        if (closing) {
+            throw new ClientException(Kind.CLOSED, CLOSED + "; open another for group " + group);
+        }
+        final ClientRunner runner = new ClientRunner(link, addresses, group, pool, workers, hosts, timer);
+        runners.add(runner);
+        return runner;
+    }
+
+    private void keepTime() {
+        while (!closed) {
+            long leftNs = Long.MAX_VALUE;
+            for (final ClientRunner runner : runners) {
+                leftNs = Math.min(leftNs, runner.keepTime());
+            }
+            LockSupport.parkNanos(this, leftNs);
+            Thread.interrupted(); // with the interrupt flag set, no wait would last
+        }
+    }
+
+    /** Gives one client's streams and queries some seconds to end, then ends its requests. */
+    public void close(ClientRunner runner) {
+        if (runners.contains(runner)) {
+            end(List.of(runner));
+            awaitFutures(List.of(runner));
+            runners.remove(runner);
+        }
+    }
+
+    /** Closes all clients side by side, and then the link. */
+    public void closeAll() {
+        synchronized (this) {
+            closing = true;
+        }
+        end(runners);
+        closed = true;
+        LockSupport.unpark(timer);
+        link.close();
+        if (Thread.currentThread() != timer) {
+            Threads.join(timer);
+        }
+        awaitFutures(runners);
+        pool.close();
+        workers.close();
+    }
+
+    /** Waits for the answers first, unless the caller is interrupted or runs an agent, as a codec of replies does. */
+    private void end(List<ClientRunner> some) {
+        final List<CompletableFuture<ClientAgent.Closing>> closings =
+            some.stream().map(runner -> runner.closeStreams(CLOSED)).toList();
+        try {
+            if (!closed && runners.stream().noneMatch(ClientRunner::isRunByCaller)) {
+                allOf(closings, ClientAgent.Closing::answered).get(COMMANDS_NS, TimeUnit.NANOSECONDS);
+                allOf(closings, ClientAgent.Closing::left).get(SESSIONS_NS, TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // the commands without an outcome become unknown, and their sessions expire
+        }
+        some.forEach(runner -> runner.end(CLOSED));
+    }
+
+    private static CompletableFuture<?> allOf(List<CompletableFuture<ClientAgent.Closing>> closings,
+                                              Function<ClientAgent.Closing, CompletableFuture<Boolean>> step) {
+        return CompletableFuture
+            .allOf(closings.stream().map(each -> each.thenCompose(step)).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void awaitFutures(List<ClientRunner> some) {
+        if (runners.stream().noneMatch(ClientRunner::isRunByCaller) && !Thread.currentThread().isInterrupted()) {
+            final long deadlineNs = System.nanoTime() + FUTURES_NS;
+            some.forEach(runner -> runner.awaitFutures(deadlineNs));
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.balsa.client.internal.caller;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+import io.balsa.aeron.Endpoint;
+
+/** Keeps all addresses of the hosts that clients ask. A name server may take seconds, so no caller waits for it. */
+final class HostAddresses {
+    /** A name that is asked for is looked up again after this long. The JVM's own cache spares the name server. */
+    static final long FRESH_NS = 1_000_000_000;
+
+    private static final int MAX_HOSTS = 1024;
+    private static final int MAX_ADDRESSES = 128;
+
+    private final NameService names;
+    private final Executor threads;
+    private final LongSupplier clock;
+    private final SequencedMap<String, Host> hosts = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** As {@link InetAddress#getAllByName}. */
+    @FunctionalInterface
+    interface NameService {
+        InetAddress[] addressesOf(String host) throws UnknownHostException;
+    }
+
+    private static final class Host {
+        volatile List<String> addresses;
+        volatile long dueNs;
+        volatile boolean isUnderWay;
+
+        Host(String name, long nowNs) {
+            addresses = List.of(name);
+            dueNs = nowNs;
+        }
+    }
+
+    HostAddresses(NameService names, Executor threads, LongSupplier clock) {
+        this.names = names;
+        this.threads = threads;
+        this.clock = clock;
+    }
+
+    /** As {@link Wire#addressesOf}. Any thread. */
+    synchronized List<Endpoint> of(Endpoint port) {
+        if (port.host().chars().allMatch(letter -> letter == '.' || Character.isDigit(letter))) {
+            return List.of(port);
+        }
+        final long nowNs = clock.getAsLong();
+        final Host host = hosts.computeIfAbsent(port.host(), name -> new Host(name, nowNs));
+        if (hosts.size() > MAX_HOSTS) {
+            hosts.pollFirstEntry();
+        }
+        if (!host.isUnderWay && nowNs - host.dueNs >= 0) {
+            host.isUnderWay = true;
+            threads.execute(() -> lookUp(port.host(), host));
+        }
+        return host.addresses.stream().map(address -> new Endpoint(address, port.port())).toList();
+    }
+
+    private void lookUp(String name, Host host) {
+        try {
+            final List<String> found =
+                Arrays.stream(names.addressesOf(name)).limit(MAX_ADDRESSES).map(InetAddress::getHostAddress).toList();
+            // A server that rotates its answers would make a client's round pass over some addresses.
+            if (!Set.copyOf(found).equals(Set.copyOf(host.addresses))) {
+                host.addresses = found;
+            }
+        } catch (UnknownHostException | RuntimeException e) {
+            // the members may outlast their name server, so the last addresses stay
+        } finally {
+            host.dueNs = clock.getAsLong() + FRESH_NS;
+            host.isUnderWay = false;
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.balsa.client.internal.message;
+
+import static io.balsa.client.internal.message.MessageReader.DATA_HEADER;
+import static io.balsa.client.internal.message.MessageReader.FIELDS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.client.wire.AnswerDecoder;
+import io.balsa.client.wire.AnswerEncoder;
+import io.balsa.client.wire.MessageHeaderDecoder;
+import io.balsa.client.wire.MessageHeaderEncoder;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Carries the result of an operation, and what the member knows of its group.
+ *
+ * @param electionTimeoutMs 0 where the port speaks for no group; the other components then say nothing
+ * @param leader            the address of the leader's port, or empty
+ * @param ports             the ports of all members, where they are news to the client
+ */
+public record PortAnswer(Result result, long clusterId, int electionTimeoutMs, Role role, String leader,
+                         PortList ports) {
+    /** A member's default election timeout, which a client assumes until an answer tells the real one. */
+    public static final long DEFAULT_TIMEOUT_NS = 300_000_000;
+
+    private static final Result.Status[] STATUSES = Result.Status.values();
+    private static final Role[] ROLES = Role.values();
+
+    /** Says whether the member leads. The order is part of the messages. */
+    public enum Role {
+        LEADERLESS, FOLLOWS, LEADS
+    }
+
+    /** Makes an answer without a list of ports. */
+    public PortAnswer(Result result, long clusterId, int electionTimeoutMs, Role role, String leader) {
+        this(result, clusterId, electionTimeoutMs, role, leader, PortList.NONE);
+    }
+
+    /** Returns an answer that tells nothing of any group. */
+    public static PortAnswer anonymous(Result result) {
+        return new PortAnswer(result, 0, 0, Role.LEADERLESS, "");
+    }
+
+    /** Returns whether the answer comes from a member of the group that was asked for. */
+    public boolean namesGroup() {
+        return electionTimeoutMs > 0;
+    }
+
+    /** Returns the message. */
+    @SuppressWarnings("EnumOrdinal") // both orders are part of the messages
+    public byte[] encode() {
+        final byte[] address = leader.getBytes(UTF_8);
+        final byte[] body = result.body();
+        final byte[] bytes = new byte[FIELDS + AnswerEncoder.BLOCK_LENGTH + 2 * DATA_HEADER + address.length
+            + body.length + ports.length()];
+        new AnswerEncoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderEncoder())
+            .clusterId(clusterId).index(result.index()).electionTimeoutMs(electionTimeoutMs)
+            .status((short) result.status().ordinal()).role((short) role.ordinal())
+            .putLeader(address, 0, address.length).putBody(body, 0, body.length);
+        ports.writeAtEnd(bytes);
+        return bytes;
+    }
+
+    /** Reads a message, or throws {@link MalformedException}. */
+    public static PortAnswer decode(byte[] bytes) {
+        final MessageReader in = new MessageReader(bytes, AnswerDecoder.TEMPLATE_ID, AnswerDecoder.BLOCK_LENGTH);
+        final AnswerDecoder fields = new AnswerDecoder().wrapAndApplyHeader(in.buffer(), 0, new MessageHeaderDecoder());
+        MessageReader.require(fields.status() < STATUSES.length && fields.role() < ROLES.length, "status");
+        final String leader = in.text(PortRequest.MAX_NAME);
+        return new PortAnswer(new Result(STATUSES[fields.status()], fields.index(), in.data()), fields.clusterId(),
+            fields.electionTimeoutMs(), ROLES[fields.role()], leader, PortList.read(in));
+    }
+
+    /** Returns whether a message is readable, and its result {@link Result#provesNoEffect}. */
+    public static boolean provesNoEffect(byte[] bytes) {
+        try {
+            return decode(bytes).result.provesNoEffect();
+        } catch (MalformedException unreadable) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.balsa.client.internal.port;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import io.balsa.raft.CommandId;
+import io.balsa.raft.Feed;
+import io.balsa.raft.Leadership;
+import io.balsa.raft.LookOutcome;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.Reading;
+import io.balsa.raft.SubmitOutcome;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the calls of a port at its member, which is a {@link RaftNode} or a simulated one. None of them waits. */
+public interface LocalMember<R extends @Nullable Object> {
+    /** As {@link RaftNode#config}. */
+    RaftConfig config();
+
+    /** As {@link RaftNode#leadership}. */
+    Leadership leadership();
+
+    /** As {@link RaftNode#foundingTrouble}. */
+    default Optional<String> foundingTrouble() {
+        return Optional.empty();
+    }
+
+    /** As {@link RaftNode#lookAsync}. */
+    <T> CompletableFuture<LookOutcome<T>> look(Supplier<T> function, Reading reading);
+
+    /** As {@link RaftNode#openSessionAsync}. */
+    CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout);
+
+    /** As {@link RaftNode#closeSessionAsync}. By default the session stays open, as below level 8. */
+    default CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
+        return CompletableFuture.completedFuture(new SubmitOutcome.Rejected<>(SubmitOutcome.Reason.NOT_UPGRADED));
+    }
+
+    /** As {@link RaftNode#submitForPort}. */
+    CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command, Duration timeout);
+
+    /** As {@link RaftNode#streamWindow}. */
+    int streamWindow();
+
+    /** As {@link RaftNode#submitInOrder}. */
+    List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
+                                                            Duration timeout);
+
+    /** As {@link RaftNode#feedAsync}. */
+    CompletableFuture<Feed<byte[]>> feed(Feed.Position position, int maxBytes, Duration timeout);
+
+    /** Returns the calls of a node. */
+    static <R extends @Nullable Object> LocalMember<R> of(RaftNode<R> node) {
+        return new LocalMember<>() {
+            @Override
+            public RaftConfig config() {
+                return node.config();
+            }
+
+            @Override
+            public Leadership leadership() {
+                return node.leadership();
+            }
+
+            @Override
+            public Optional<String> foundingTrouble() {
+                return node.foundingTrouble();
+            }
+
+            @Override
+            public <T> CompletableFuture<LookOutcome<T>> look(Supplier<T> function, Reading reading) {
+                return node.lookAsync(function, reading);
+            }
+
+            @Override
+            public CompletableFuture<SubmitOutcome<Long>> openSession(Duration timeout) {
+                return node.openSessionAsync(timeout);
+            }
+
+            @Override
+            public CompletableFuture<SubmitOutcome<Long>> closeSession(long session, Duration timeout) {
+                return node.closeSessionAsync(session, timeout);
+            }
+
+            @Override
+            public CompletableFuture<SubmitOutcome<R>> submit(CommandId id, byte[] command, Duration timeout) {
+                return node.submitForPort(id, command, timeout);
+            }
+
+            @Override
+            public int streamWindow() {
+                return node.streamWindow();
+            }
+
+            @Override
+            public List<CompletableFuture<SubmitOutcome<R>>> submitInOrder(CommandId first, List<byte[]> commands,
+                                                                           Duration timeout) {
+                return node.submitInOrder(first, commands, timeout);
+            }
+
+            @Override
+            public CompletableFuture<Feed<byte[]>> feed(Feed.Position position, int maxBytes, Duration timeout) {
+                return node.feedAsync(position, maxBytes, timeout);
+            }
+        };
+    }
+}

@@ -1,0 +1,69 @@
+package io.balsa.client.internal.port;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
+
+import io.balsa.client.internal.message.Result;
+import io.balsa.client.internal.message.StreamMessages;
+import io.balsa.client.internal.message.StreamMessages.Reply;
+import io.balsa.raft.SubmitOutcome;
+import io.balsa.raft.spi.Causes;
+import io.balsa.raft.spi.Codec;
+import io.balsa.raft.spi.GuardedLogger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the replies of one group for a port's clients. It logs the first reply that the codec refuses, and the first
+ * that is too long for an answer. Any thread may call it.
+ */
+final class ReplyWriter<R extends @Nullable Object> {
+    /** Applications may have configured their logging with this name. */
+    private static final String LOGGER_NAME = "io.balsa.client.internal.ReplyWriter";
+
+    static final int MAX_REPLY_BYTES = Result.MAX_BODY - StreamMessages.REPLIES_HEADER - StreamMessages.REPLY_HEADER;
+
+    private final String group;
+    private final Codec<R> codec;
+    private final AtomicBoolean hasWarnedOfCodec = new AtomicBoolean();
+    private final AtomicBoolean hasWarnedOfLength = new AtomicBoolean();
+
+    ReplyWriter(String group, Codec<R> codec) {
+        this.group = group;
+        this.codec = codec;
+    }
+
+    /**
+     * Returns the reply of {@code done} as an answer carries it, or {@link Reply#LOST} if the codec throws or the bytes
+     * exceed {@code MAX_REPLY_BYTES}. {@code onReplyBytes} gets the encoded length, or 0 if there are no bytes.
+     */
+    Reply write(SubmitOutcome.Applied<R> done, IntConsumer onReplyBytes) {
+        if (done.reply() == null) {
+            onReplyBytes.accept(0);
+            return new Reply(done.index(), Reply.Kind.NULL, Reply.LOST.value());
+        }
+        try {
+            final byte[] value = codec.encode(done.reply());
+            onReplyBytes.accept(value.length);
+            if (value.length <= MAX_REPLY_BYTES) {
+                return new Reply(done.index(), Reply.Kind.VALUE, value);
+            }
+            if (hasWarnedOfLength.compareAndSet(false, true)) {
+                warn(done, "has " + value.length + " bytes, and a port sends " + MAX_REPLY_BYTES + " at most",
+                    "return a shorter reply, and let clients query the rest in parts");
+            }
+        } catch (RuntimeException unwritable) { // the command is applied all the same
+            onReplyBytes.accept(0);
+            if (hasWarnedOfCodec.compareAndSet(false, true)) {
+                warn(done, "cannot be encoded (" + Causes.of(unwritable) + ")",
+                    "correct the reply or the port's codec of replies");
+            }
+        }
+        return Reply.LOST;
+    }
+
+    private void warn(SubmitOutcome.Applied<R> done, String event, String action) {
+        GuardedLogger.of(LOGGER_NAME).log(System.Logger.Level.WARNING, "the reply to entry " + done.index()
+            + " of group " + group + " " + event + ": such commands are applied, and end as REPLY_GONE at remote"
+            + " clients; " + action);
+    }
+}

@@ -1,0 +1,27 @@
+package io.balsa.client.internal.caller;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+
+import io.balsa.aeron.Endpoint;
+import org.junit.jupiter.api.Test;
+
+class KnownPortsTest {
+    private static final Endpoint FIRST = new Endpoint("n", 1);
+    private static final Endpoint SECOND = new Endpoint("n", 2);
+
+    @Test
+    void aPortThatFallsSilentIsNotAwakeUntilItAnswersAgain() {
+        final KnownPorts ports = new KnownPorts(new PortAddresses(List.of(FIRST, SECOND), List::of));
+        ports.onHeard(FIRST, 1);
+        assertTrue(ports.isAwake(FIRST, 2));
+
+        ports.onLeft(FIRST, 2, SECOND, 3);
+        assertFalse(ports.isAwake(FIRST, 4));
+
+        ports.onHeard(FIRST, 5);
+        assertTrue(ports.isAwake(FIRST, 6));
+    }
+}

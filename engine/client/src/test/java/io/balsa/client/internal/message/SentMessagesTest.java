@@ -1,0 +1,43 @@
+package io.balsa.client.internal.message;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+
+/** Reads and writes the messages between clients and ports of former versions. */
+class SentMessagesTest {
+    private final List<String> recorded = new ArrayList<>();
+    private final List<SentMessage> samples =
+        Stream.of(SentMessages.all(), LevelEightMessages.all(), PortListMessages.all()).flatMap(List::stream)
+            .toList();
+
+    SentMessagesTest() throws IOException {
+        for (final String commit : List.of("fcb8a450", "5df88623", "b8e52cdb")) {
+            recorded.addAll(Files.readAllLines(Path.of("src/test/resources", commit, "messages.txt")));
+        }
+    }
+
+    @Test
+    void theyAreWrittenAsBefore() {
+        assertEquals(recorded, samples.stream().map(SentMessage::line).toList());
+    }
+
+    @Test
+    void recordedOnesAreReadWithoutLoss() {
+        assertEquals(recorded.size(), samples.size());
+        for (int i = 0; i < recorded.size(); i++) {
+            final String[] words = recorded.get(i).split(" ", 2);
+            final byte[] bytes = HexFormat.of().parseHex(words[1]);
+            assertArrayEquals(bytes, samples.get(i).reread().apply(bytes), words[0]);
+        }
+    }
+}
