@@ -35,6 +35,10 @@ public final class Timers {
             set.add(this);
         }
 
+        boolean isSet() {
+            return set.contains(this);
+        }
+
         /** Takes the setting back. */
         public void cancel() {
             set.remove(this);

@@ -634,7 +634,7 @@ class ClientAgentTest {
     @Test
     void aBurstOfQueriesEndsNoStream() {
         final StreamAgent<String> stream = stream();
-        for (int i = 0; i < Requester.MAX_CALLS; i++) {
+        for (int i = 0; i < OpenCalls.MAX_CALLS; i++) {
             agent.query("echo", new byte[0], Reading.STALE, LONG_NS);
         }
         assertFails("are under way", agent.query("echo", new byte[0], Reading.STALE, LONG_NS));

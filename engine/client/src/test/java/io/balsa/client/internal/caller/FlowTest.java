@@ -208,7 +208,7 @@ class FlowTest {
     @Test
     void theBytesOfWaitingRequestsAreBounded() {
         final List<CompletableFuture<?>> queries = Stream.<CompletableFuture<?>>generate(
-            () -> client.query(MIB, SECOND)).limit(Requester.MAX_BYTES / MIB).toList();
+            () -> client.query(MIB, SECOND)).limit(OpenCalls.MAX_BYTES / MIB).toList();
         assertEquals(Kind.OVERLOADED, kindOf(queries.getLast()));
         queries.reversed().forEach(query -> query.cancel(false));
         assertTrue(world.await(client.query(MIB, SECOND)));
