@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.balsa.admin.DirectoryNotices;
+import io.balsa.admin.OptionNames;
 import io.balsa.kv.resp.HostPort;
 import io.balsa.node.OpenNode;
+import io.balsa.raft.shared.WrongClusterId;
 import io.balsa.raft.spi.Storage;
 
 /** Tells an operator how a node has started: its directory, its ports and its key. */
@@ -31,7 +33,8 @@ final class StartNotices {
         if (options.clusterId().orElse(stored) != stored) {
             notices.lines.add("--cluster-id " + Long.toHexString(options.clusterId().getAsLong()) + " has no effect: "
                 + "directory " + options.dir() + " belongs to cluster " + Long.toHexString(stored)
-                + "; leave the option out, or give the directory of that cluster");
+                + "; leave the option out, or give the directory of that cluster. "
+                + OptionNames.translate(WrongClusterId.CURE));
         }
         if (options.unsafeRecovery()) {
             notices.addRecovery();

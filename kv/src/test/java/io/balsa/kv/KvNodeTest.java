@@ -84,7 +84,22 @@ class KvNodeTest {
         final RaftException refusal = assertThrows(RaftException.class,
             () -> KvNode.start(KvNode.Options.of(0, grown, 0, dir)));
         assertTrue(refusal.getMessage().contains("was made for the members 0, not for 0,1,2"), refusal.getMessage());
+        assertTrue(refusal.getMessage().contains("empty it again"), refusal.getMessage());
         KvNode.start(options(dir)).close(); // at another port, and the refusal left nothing locked
+    }
+
+    @Test
+    void aWipedDirectoryWithAnotherClusterIdIsToldTheCure() throws IOException {
+        final String cure = "empty it again, and give --rebuild with --join";
+        final KvNode.Options options =
+            KvNode.Options.of(0, Map.of(0, "127.0.0.1:" + FreePorts.neighbours(2), 1, "127.0.0.1:1"), 0, dir);
+        try (KvNode node = KvNode.start(options)) {
+            assertTrue(node.notices().toString().contains(cure), node.notices()::toString);
+        }
+        try (KvNode node = KvNode.start(options.toBuilder().rebuild(true).clusterId(15).build())) {
+            assertTrue(node.notices().stream().anyMatch(line -> line.matches("--cluster-id f .*" + cure + ".*")),
+                node.notices()::toString);
+        }
     }
 
     @Test

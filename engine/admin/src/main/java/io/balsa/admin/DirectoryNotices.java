@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import io.balsa.mmap.shared.DataFolder;
 import io.balsa.node.OpenNode;
+import io.balsa.raft.shared.WrongClusterId;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Storage;
 
@@ -87,7 +88,7 @@ public final class DirectoryNotices {
                 + "of them has confirmed");
             case JOINING -> lines.add(name + " is new to its group: it votes once the group has made "
                 + "it a voter");
-            case FOLLOWER -> lines.add(neverVotes(name));
+            case FOLLOWER -> lines.add(neverVotes(name) + ". " + OptionNames.translate(WrongClusterId.CURE));
             case VOTER -> {
                 // nothing limits it
             }

@@ -6,6 +6,7 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
+import io.balsa.raft.shared.WrongClusterId;
 import org.jspecify.annotations.NullMarked;
 
 /** Rewrites the engine's messages for operators, by replacing names of the Java API with command-line options. */
@@ -18,6 +19,7 @@ public final class OptionNames {
     public static String translate(String message) {
         return message.replace("BalsaNode.rebuild(true)", "--rebuild")
             .replace("BalsaNode.bootstrap(true)", "--bootstrap")
+            .replace(WrongClusterId.REBUILD, "give --rebuild with --join, or with the group's --cluster-id")
             .replace("RaftConfig.unsafeRecovery", "--unsafe-recover")
             .replace("AeronConfig.bind", "--bind").replace("AeronConfig.mtu", "--mtu")
             .replace("AeronConfig.Builder.udpOffload(false)", "--no-udp-offload")

@@ -25,6 +25,7 @@ import io.balsa.raft.internal.snapshot.SnapshotReceiver;
 import io.balsa.raft.internal.snapshot.SnapshotSender;
 import io.balsa.raft.internal.status.QuorumTrouble;
 import io.balsa.raft.internal.status.StateChecks;
+import io.balsa.raft.shared.WrongClusterId;
 import io.balsa.raft.spi.RaftLog;
 import io.balsa.raft.spi.SnapshotStore.Snapshot;
 import io.balsa.raft.spi.Storage;
@@ -258,7 +259,7 @@ public final class Inbox implements Transport.FrameHandler {
             && envelope.clusterId() != clusterId) {
             otherCluster = "node " + envelope.from() + " of cluster " + Long.toHexString(envelope.clusterId())
                 + " sends to this member of cluster " + Long.toHexString(clusterId) + ". Its messages are dropped. Give"
-                + " all members the same cluster name, and each cluster its own ports";
+                + " all members the same cluster name, and each cluster its own ports. " + WrongClusterId.CURE;
         }
     }
 

@@ -614,5 +614,6 @@ class SubmitTest {
         deliver(frame);
         assertTrue(group.parts(1).inbox.otherCluster()
             .startsWith("node 2 of cluster 11 sends to this member of cluster 4d"));
+        assertTrue(group.parts(1).inbox.otherCluster().contains("empty it again"));
     }
 }

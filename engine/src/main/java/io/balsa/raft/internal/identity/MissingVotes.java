@@ -9,6 +9,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Role;
 import io.balsa.raft.internal.peer.Links;
 import io.balsa.raft.internal.status.Members;
+import io.balsa.raft.shared.WrongClusterId;
 import io.balsa.raft.spi.Durability;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Storage.Standing;
@@ -54,7 +55,8 @@ public final class MissingVotes {
             return describeLostMajority(voteless);
         }
         if (own.stranding() != Stranding.NONE) {
-            return Optional.of(own.stranding().describe(identity.nodeId()) + adviceForNewGroup());
+            return Optional.of(own.stranding().describe(identity.nodeId()) + adviceForNewGroup()
+                + (core.lastIndex() > 0 ? "" : ". " + WrongClusterId.CURE));
         }
         String words = null;
         for (int row = 0; row < links.rows().count(); row++) {

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 
 import io.balsa.mmap.internal.disk.Disk;
 import io.balsa.raft.shared.FileFailures;
+import io.balsa.raft.shared.WrongClusterId;
 import io.balsa.raft.spi.LogCorruptException;
 import io.balsa.raft.spi.Membership;
 import io.balsa.raft.spi.RaftException;
@@ -67,7 +68,7 @@ public final class MembersFile {
                 throw new RaftException("directory " + dir + " was made for the members " + kept.strip() + ", not for "
                     + given.strip()
                     + "; name the same ids again, their addresses may differ, and add or remove members "
-                    + "while the group runs");
+                    + "while the group runs. " + WrongClusterId.CURE);
             }
         } catch (NoSuchFileException e) {
             write(dir, NAME, given, disk);
